@@ -132,7 +132,7 @@ public record AlarmTopicCheck(BackupStack stack) {
       text = email + " has confirmed its subscription.";
     } else if (states.contains(PENDING)) {
       text =
-          "%s won't receive alerts until the subscription is confirmed. Don't click the confirmation link in the email from AWS Notifications: if you do, the unsubscribe link in every alert will work without authentication. Instead, copy the Token parameter from the confirmation link, and run: aws sns confirm-subscription %s --authenticate-on-unsubscribe true --topic-arn %s --token TOKEN"
+          "%s won't receive alerts until the subscription is confirmed. Confirm it with the AWS CLI instead of clicking the emailed link, so that email scanners can't unsubscribe you later. Copy the Token parameter from the link in the email from AWS Notifications, and run: aws sns confirm-subscription %s --authenticate-on-unsubscribe true --topic-arn %s --token TOKEN"
               .formatted(email, stack.account().cliOptions(), Printable.shellWord(topic));
     } else {
       text =

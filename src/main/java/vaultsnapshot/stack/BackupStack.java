@@ -114,7 +114,7 @@ public record BackupStack(
     // A failed update has the states UPDATE_ROLLBACK_..., and leaves a stack that works.
     if (state.equals("ROLLBACK_COMPLETE") || state.equals("ROLLBACK_FAILED")) {
       throw new ExplainedException(
-          "The stack %1$s failed to create (%2$s), so CloudFormation can't update it. Find the cause with 'aws cloudformation describe-stack-events %3$s --stack-name %1$s', and fix it. If the events mention 'MemorySize', set MemoryMegabytes=512, because new AWS accounts can have a reduced Lambda memory quota. After any fix, delete the stack with 'aws cloudformation delete-stack %3$s --stack-name %1$s', and deploy again."
+          "The stack %1$s failed to create (%2$s), so you must delete it and deploy again. First, find the cause with 'aws cloudformation describe-stack-events %3$s --stack-name %1$s'. If it mentions 'MemorySize', your account has a low Lambda memory quota, so set MemoryMegabytes=512. Then run 'aws cloudformation delete-stack %3$s --stack-name %1$s', and deploy again."
               .formatted(name, state, account.cliOptions()));
     }
     if (function().isEmpty()) {

@@ -152,7 +152,12 @@ public record DeployTarget(
       return failure;
     }
     return new ExplainedException(
-        "Can't read the secret of the SAM environment [%1$s]: its CredentialsSecretArn is in AWS account %2$s, but your current account is %3$s. Nothing was changed. If this cluster's backups should run in %2$s, select that account with --profile. If they should run in %3$s, follow \"If the secret is in the wrong account\" in docs/setup/sam.md to delete the misplaced secret, remove [%1$s] from %4$s and run setup again. Cause: %5$s"
+        """
+        Can't read the Secrets Manager secret of [%1$s] in %4$s: the secret is in AWS account %2$s, but your current account is %3$s. Nothing was changed.
+        - If you are using the wrong account, select %2$s with --profile.
+        - Otherwise, follow "If the secret is in the wrong account" in docs/setup/sam.md.
+        Cause: %5$s\
+        """
             .formatted(
                 config.environment(),
                 owner.get(),

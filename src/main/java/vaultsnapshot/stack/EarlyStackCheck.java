@@ -32,7 +32,7 @@ record EarlyStackCheck(BackupStack stack, boolean pathStyle) {
           : Optional.empty();
     } catch (BucketException unreadable) {
       return note(
-          "Upgrading this stack may change how snapshots expire. The bucket's lifecycle rules can't be read (s3:GetLifecycleConfiguration), so check them yourself. If a rule has 'monthly' in its name, it is from an older vault-snapshot release: "
+          "Couldn't check for outdated lifecycle rules (s3:GetLifecycleConfiguration failed). An upgrade changes how such rules expire snapshots. If the bucket has a rule with 'monthly' in its name, "
               + STEPS);
     }
   }

@@ -40,7 +40,7 @@ record ParameterCheck(BackupStack stack) {
           wanted.containsKey(name)
               ? "The stack has \"%s\", but %s has \"%s\". Run sam deploy to apply the file's value, or correct the file."
                   .formatted(deployed, config.file(), value)
-              : "The stack has \"%s\", but %s doesn't set it. SAM keeps the deployed value when you remove a parameter. Add '%s=\"%s\"' to parameter_overrides to return to the default, or add the deployed value to keep it. Then run sam deploy."
+              : "The stack still has \"%s\", although %s doesn't set this parameter, because SAM keeps previously deployed values. To return to the default, add '%s=\"%s\"' to parameter_overrides and run sam deploy. To keep the deployed value, add that instead."
                   .formatted(deployed, config.file(), name, value);
       findings.add(new Finding(Result.WARNING, name, text));
     }

@@ -155,7 +155,11 @@ public record Setup(VaultSession admin, VaultSettings vault) {
     String advice =
         config.isUsed()
             ? adviceIfOwn
-            : "Don't overwrite the secret: it may belong to another cluster, whose backups would stop. If you are setting up this cluster for the first time, pass a new name to --config-env to give it its own secret and stack. If you set it up before, check VAULT_ADDR and --role-name, or use the samconfig.toml that deployed its stack.";
+            : """
+            The secret may belong to another cluster, so don't overwrite it.
+            - For a new cluster, add --config-env NEW_NAME, which gives it its own secret and stack.
+            - For a cluster that you have already set up, check VAULT_ADDR and --role-name, and use its original samconfig.toml.\
+            """;
     return new InvalidInputException(
         "Can't use the existing Secrets Manager secret",
         "%s %s. Nothing was changed. %s".formatted(arn, problem, advice));

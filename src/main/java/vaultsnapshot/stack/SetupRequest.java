@@ -29,7 +29,7 @@ public record SetupRequest(
           && !used.parameters().keySet().containsAll(List.of("ClusterName", SamConfig.SECRET))) {
         throw new InvalidInputException(
             file.toString(),
-            "the SAM environment [%s] lacks ClusterName or CredentialsSecretArn, so setup can't tell which cluster it backs up. Add the missing parameters to its parameter_overrides. To see their deployed values, run 'vault-snapshot check'. Avoid 'sam deploy --save-params', which removes the parameters that aren't on its command line."
+            "the SAM environment [%s] lacks ClusterName or CredentialsSecretArn. Add them to its parameter_overrides; 'vault-snapshot check' shows the deployed values. They may have been removed by 'sam deploy --save-params', which keeps only the parameters on its command line."
                 .formatted(used.environment()));
       }
       if (cluster.equals(used.parameters().get("ClusterName"))) {

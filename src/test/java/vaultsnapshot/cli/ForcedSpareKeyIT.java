@@ -23,7 +23,7 @@ final class ForcedSpareKeyIT {
 
   @ParameterizedTest
   @CsvSource({
-    "AccessDeniedException, true, 0, Using a spare key",
+    "AccessDeniedException, true, 0, using the spare key",
     "NotFoundException, true, 0, was deleted",
     "InvalidCiphertextException, true, 1, wasn't encrypted with that key",
     // So KMS answers for sealed checksums that a stranger's key encrypted.
@@ -49,7 +49,7 @@ final class ForcedSpareKeyIT {
           verify(Map.of("AWS_ENDPOINT_URL_KMS", kms.address().toString(), "AWS_MAX_ATTEMPTS", "1"));
 
       assertThat(result.exitCode()).as(result.err()).isZero();
-      assertThat(result.err()).contains("Check that you can reach KMS", "Using a spare key");
+      assertThat(result.err()).contains("Check that you can reach KMS", "using the spare key");
     }
   }
 

@@ -62,7 +62,7 @@ final class LostKmsKeyIT {
     Result diff = cli.run("diff", "newest");
     assertThat(diff.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(diff.err())
-        .contains("The running cluster couldn't send", "check that the cluster can use its seal");
+        .contains("This command needs a fresh snapshot", "check that Vault can use its KMS key");
     assertThat(diff.err()).doesNotContain("damaged");
   }
 
@@ -90,7 +90,7 @@ final class LostKmsKeyIT {
             succeed(cli.answer(lines(newRecoveryKeys, recoveryKeys), "diff", oldSnapshot, "newest"))
                 .err())
         .containsOnlyOnce("enable it")
-        .contains("Using a spare key for the snapshot " + oldSnapshot);
+        .contains("Decrypting " + oldSnapshot);
   }
 
   @Test

@@ -31,7 +31,7 @@ import vaultsnapshot.support.servers.LocalAws;
 /** Creates and checks spare keys while KMS works. {@link LostKmsKeyIT} uses them. */
 @Tag("vault")
 final class SpareKeyIT {
-  private static final String REPLACED = "the cluster appears to have been rekeyed";
+  private static final String REPLACED = "recovery keys appear to have changed";
 
   @AutoClose private static ClusterWithKms vault;
   private static CommandRunner cli;
@@ -78,9 +78,9 @@ final class SpareKeyIT {
     assertThat(wrong.out())
         .contains(
             "Anyone with 2 of the recovery keys",
-            "can't be undone",
-            "'vault operator rotate' and rekey",
-            "bucket's KMS key",
+            "won't stop someone who has copied it",
+            "'vault operator rotate', rekey",
+            "KMS key that encrypts the S3 bucket",
             "If you have rekeyed since then, take a backup first");
     assertThat(wrong.err()).contains("These aren't the recovery keys");
     assertThat(objectsAfterWrongKeys).isEqualTo(2);
@@ -116,18 +116,18 @@ final class SpareKeyIT {
     vault.backUp("c");
     assertThat(auditOfSpareKeys()).singleElement().asString().contains("recovery keys may have");
     assertThat(succeed(rehearse(recoveryKeys)).err()).contains(REPLACED);
-    assertThat(rehearse(newRecoveryKeys).err()).contains("don't decrypt any spare key", REPLACED);
+    assertThat(rehearse(newRecoveryKeys).err()).contains("don't unlock your spare key", REPLACED);
 
     vault.replaceRootKey(newRecoveryKeys);
     vault.backUp("d");
     assertThat(auditOfSpareKeys()).singleElement().asString().contains("root key or KMS key");
     assertThat(rehearse(recoveryKeys).err())
-        .contains("had a different root key", "If KMS still works, run");
+        .contains("holds a different root key", "If KMS still works, run");
 
     succeed(cli.answer(newRecoveryKeys, "spare-key"));
     assertThat(rehearse(recoveryKeys).err())
         .contains("Enter the recovery keys that were valid at")
-        .doesNotContain("Use a snapshot");
+        .doesNotContain("use a snapshot");
     assertThat(rehearse(List.of()).err()).contains("recovery key 1 of 2 or 3");
     assertThat(auditOfSpareKeys()).isEmpty();
   }

@@ -92,7 +92,7 @@ final class StaticSealIT {
     assertThat(checked.out()).contains("+ kv/");
     assertThat(checked.err())
         .contains("earlier static seal key 'first'")
-        .doesNotContain("tampered with", "Don't trust the snapshot");
+        .doesNotContain("tampered with", "Use the snapshot only if");
   }
 
   @Test
@@ -100,7 +100,7 @@ final class StaticSealIT {
     Result unchecked = succeed(diff(withRecoveryKeys, beforeRotation, "second"));
 
     assertThat(unchecked.out()).contains("+ kv/");
-    assertThat(unchecked.err()).contains("Don't trust the snapshot unless");
+    assertThat(unchecked.err()).contains("Use the snapshot only if");
   }
 
   private static Result diff(LocalCluster cluster, String snapshot, String... keyIds) {

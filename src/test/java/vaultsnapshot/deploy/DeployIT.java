@@ -392,7 +392,8 @@ final class DeployIT {
     void checkNamesTheProblemsOfProduction() throws Exception {
       assertThat(run("./vault-snapshot check"))
           .contains(problemsOfProduction())
-          .contains("failed: The schedule is disabled", "SAM keeps the deployed value", "exit 1");
+          .contains(
+              "failed: The schedule is disabled", "SAM keeps previously deployed values", "exit 1");
     }
 
     @Test

@@ -65,7 +65,7 @@ final class ParameterCheckTest {
     assertThat(findings).extracting(Finding::check).containsExactly("MaxAgeHours", "Schedule");
     assertThat(findings.getFirst().text()).contains("has \"26\"", "has \"3\"");
     assertThat(findings.getLast().text())
-        .contains("when you remove a parameter", "'Schedule=\"rate(1 hour)\"'");
+        .contains("keeps previously deployed values", "'Schedule=\"rate(1 hour)\"'");
   }
 
   @Test

@@ -36,10 +36,7 @@ record DecryptionReport(String location, OpenSnapshot.EntryCounts entries, boole
     }
     printCount(context, entries.decrypted(), "decrypted");
     printCount(context, entries.locked(), "not decrypted, in namespaces with their own keys");
-    printCount(
-        context,
-        entries.unencrypted(),
-        "skipped, as expected: startup data outside Vault's encryption barrier, such as the seal's settings");
+    printCount(context, entries.unencrypted(), "needed no decryption, such as the seal's settings");
     context.print(verdict());
   }
 
@@ -56,6 +53,6 @@ record DecryptionReport(String location, OpenSnapshot.EntryCounts entries, boole
             : "everything except the namespaces that have their own unseal keys.")
         + (authentic
             ? ""
-            : " The snapshot wasn't checked for tampering, so use it only if you trust its source.");
+            : " The CLI couldn't verify that your cluster created this snapshot, so use it only if you trust its source.");
   }
 }

@@ -38,7 +38,7 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 @Command(
     name = "spare-key",
     mixinStandardHelpOptions = true,
-    header = "Back up the root key now, in case you lose the KMS unseal key.",
+    header = "Keep snapshots readable if you lose Vault's KMS unseal key.",
     footer = {
       "  vault-snapshot spare-key",
       "  vault-snapshot spare-key backup.snap --spare-key spare.json"
@@ -69,7 +69,7 @@ public final class SpareKeyCommand implements Callable<Integer> {
       context.print("Stored the spare key as " + location);
       context.print(
           file.isPresent()
-              ? "Keep this file with the snapshots. You won't get an alert when a local spare key becomes outdated, so create a new spare key after each rekey."
+              ? "Keep this file with the snapshots. Run this command again after each rekey, because the file may not decrypt snapshots taken after a rekey. No alert will remind you."
               : "The backup function's daily audit alerts you if the spare key becomes outdated, for"
                   + " example after a rekey.");
       context.print(
@@ -88,8 +88,7 @@ public final class SpareKeyCommand implements Callable<Integer> {
       if (SnapshotFile.find(chosen.value()).isPresent()
           || CatalogConnection.foreignKey(chosen.value()).isPresent()) {
         throw new InvalidInputException(
-            "--spare-key is missing. This snapshot isn't under a cluster's S3 prefix, so the spare key"
-                + " can't be stored in the bucket. Add --spare-key FILE to write it to a new file");
+            "--spare-key FILE is required for this snapshot. By default, the spare key is saved in S3 next to the cluster's backups, but this snapshot isn't one of those backups. Add --spare-key FILE to save the key locally");
       }
     } else if (Files.exists(file.get(), LinkOption.NOFOLLOW_LINKS)) {
       throw new InvalidInputException(
@@ -118,13 +117,14 @@ public final class SpareKeyCommand implements Callable<Integer> {
 
   private static String warning(int threshold, Instant takenAt) {
     return """
-    A spare key changes who can read this cluster's secrets:
+    A spare key is a copy of Vault's root key, encrypted with your recovery keys. It lets you decrypt snapshots if the auto-unseal KMS key is lost.
+    Before you create one, consider the risks:
       - Anyone with %d of the recovery keys, a snapshot and the spare key can decrypt every secret without KMS.
-      - This can't be undone: that person can extract the root key, which also decrypts later snapshots.
-      - If the root key ever leaks, run 'vault operator rotate' and rekey the root key. That protects only data written afterwards, so change your existing secrets too.
-      - A spare key replaces only the auto-unseal KMS key. It doesn't help if the bucket's KMS key is lost.
-    The spare key will match the cluster's keys as of %s. If you have rekeyed since then, take a backup first.
-    To create it, enter the recovery keys. To cancel, press Ctrl-C.\
+      - Deleting the spare key later won't stop someone who has copied it. They can decrypt later snapshots too.
+      - If it leaks, you must run 'vault operator rotate', rekey the root key, and change your existing secrets.
+      - It doesn't help if you lose the KMS key that encrypts the S3 bucket.
+    The root key is copied from the snapshot of %s. If you have rekeyed since then, take a backup first.
+    To create the spare key, enter the recovery keys. To cancel, press Ctrl-C.\
     """
         .formatted(threshold, takenAt);
   }

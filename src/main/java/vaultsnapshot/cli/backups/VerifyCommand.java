@@ -78,8 +78,7 @@ public final class VerifyCommand implements Callable<Integer> {
   @Option(
       names = "--without-kms",
       description =
-          "With --decrypt, simulate losing the KMS key: use only the recovery keys"
-              + " and the root key backup from 'spare-key'.")
+          "Test decryption as if the KMS key were lost. Requires --decrypt, the recovery keys, and an earlier run of 'spare-key'.")
   private boolean withoutKms;
 
   @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();

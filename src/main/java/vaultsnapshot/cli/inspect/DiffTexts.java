@@ -100,7 +100,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
   }
 
   private String uncovered(UncoveredTime time, String typedFrom) {
-    return "This diff doesn't cover the time from %s to %s, because no snapshot was taken at exactly the end time that you asked for. %s, run:\n  %s diff %s%s%s%s"
+    return "Changes between %s and %s aren't shown, because the diff stops at the last snapshot before your end time. %s, run:\n  %s diff %s%s%s%s"
         .formatted(
             time.snapshotTime(),
             time.asked(),
@@ -285,11 +285,11 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
     }
     if (diff.paused()) {
       notes.add(
-          "Rate limit quotas aren't compared: one snapshot has temporary quota values from a 'recover' or 'undo' that was running at the time.");
+          "Rate limit quotas aren't compared. One snapshot was taken while 'recover' or 'undo' had lowered the quotas to block clients.");
     }
     if (!diff.coreRecords().isEmpty()) {
       notes.add(
-          "For information, these entries that Vault manages itself also differ: "
+          "Also changed by Vault's own housekeeping: "
               + Printable.line(someOf(diff.coreRecords(), ", ")));
     }
     return notes;

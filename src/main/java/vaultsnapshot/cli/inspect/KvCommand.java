@@ -15,8 +15,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import vaultsnapshot.cli.options.SecretPath;
 import vaultsnapshot.cli.options.SnapshotOption;
-import vaultsnapshot.cli.selection.SnapshotFile;
-import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
@@ -61,13 +59,7 @@ public record KvCommand(CommandContext context) {
           String path,
       @Option(names = "--json", description = "Print JSON.") boolean json)
       throws IOException, InterruptedException {
-    if (path.endsWith(".snap")
-        && snapshot.argument().equals(SnapshotSelector.NEWEST)
-        && SnapshotFile.find(path).isPresent()) {
-      context.note(
-          "'kv list' expects a path in Vault. To read a snapshot file, use: --snapshot "
-              + Printable.shellWord(path));
-    }
+    snapshot.warnAboutFiles(context, List.of(path));
     try (TemporarySnapshot file = snapshot.fetch(context);
         OpenSnapshot opened = snapshot.unseal(context, file.read())) {
       String folder = SecretPath.strip(path);

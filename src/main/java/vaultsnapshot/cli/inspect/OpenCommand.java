@@ -169,7 +169,7 @@ public final class OpenCommand implements Callable<Integer> {
               server.load(source, ServerVersion.of(source).reporting(reported), deadline);
           RestoreTexts.report(report, Folding.NONE).lines().forEach(context::note);
           context.note(
-              "Any user on this machine can log in to the temporary server if they know a password, secret ID or root token from the time of the snapshot, even one that you have since revoked.");
+              "Warning: Old credentials work on the temporary server. Other users of this machine can log in with any password, secret ID or root token from the snapshot, even if you have since revoked it.");
           String time = selected.takenAt().map(" (taken %s)"::formatted).orElse("");
           context.note(
               selected.title() + time + " is open. Nothing that you do here changes your cluster.");

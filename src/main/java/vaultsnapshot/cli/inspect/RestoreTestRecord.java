@@ -45,8 +45,7 @@ final class RestoreTestRecord {
     if (SnapshotFile.find(snapshot).isPresent()
         || CatalogConnection.foreignKey(snapshot).isPresent()) {
       throw new InvalidInputException(
-          "--record requires a snapshot under a cluster's S3 prefix. Choose one from"
-              + " 'vault-snapshot list', or omit --record to test a local file or another tool's snapshot");
+          "--record works only with this tool's backups in S3. Choose a snapshot from 'vault-snapshot list', or omit --record to run the test without saving its result");
     }
     try (CatalogConnection store = CatalogConnection.openFor(context, snapshot)) {
       requireOneCluster(context, snapshot, store.settings().cluster());

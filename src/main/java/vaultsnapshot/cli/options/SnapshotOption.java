@@ -1,11 +1,14 @@
 package vaultsnapshot.cli.options;
 
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.selection.RelativeTime;
+import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.text.Printable;
 
 /** The options of commands that read secrets from a snapshot. */
 public final class SnapshotOption extends SpareKeyOption {
@@ -19,6 +22,19 @@ public final class SnapshotOption extends SpareKeyOption {
 
   public String argument() {
     return argument;
+  }
+
+  /** Only warns, because a secret's name may end with ".snap" too. */
+  public void warnAboutFiles(CommandContext context, List<String> vaultPaths) {
+    for (String path : vaultPaths) {
+      if (argument.equals(SnapshotSelector.NEWEST)
+          && path.endsWith(".snap")
+          && SnapshotFile.find(path).isPresent()) {
+        context.note(
+            "Warning: %1$s is treated as a path in Vault. To read it as a snapshot file, use: --snapshot %1$s"
+                .formatted(Printable.shellWord(path)));
+      }
+    }
   }
 
   public TemporarySnapshot fetch(CommandContext context) throws IOException, InterruptedException {

@@ -17,7 +17,7 @@ public class SpareKeyOption {
       paramLabel = "FILE",
       order = 1,
       description =
-          "If the KMS key is unavailable, decrypt with this file, created by the 'spare-key' command (default: the spare keys in the bucket).")
+          "Decrypt without KMS, using a file saved by 'spare-key'. Only used if KMS fails (default: search the bucket).")
   private Optional<Path> file = Optional.empty();
 
   public Optional<Path> file() {

@@ -47,7 +47,8 @@ public final class AccessTexts {
       case DEFAULT_POLICY -> "attached to nearly every token";
       case PERMISSION_DENIED ->
           partial + " (your token can't read all roles, users, entities and groups)";
-      case NEEDS_SNAPSHOT -> partial + " (add --exact to count everything that uses this policy)";
+      case NEEDS_SNAPSHOT ->
+          partial + " (this count may be incomplete; --exact gives the full count)";
     };
   }
 

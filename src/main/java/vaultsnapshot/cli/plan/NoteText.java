@@ -49,6 +49,14 @@ public record NoteText(
     return note.paths().getFirst();
   }
 
+  String otherPath() {
+    return suggest.path(other());
+  }
+
+  String lastPath() {
+    return suggest.path(note.paths().getLast());
+  }
+
   String paths() {
     return note.paths().stream().map(suggest()::path).collect(Collectors.joining(", "));
   }

@@ -13,34 +13,34 @@ final class NoticeTexts {
   static String of(Notice code, NoteText note) {
     return switch (code) {
       case WIDER_THAN_REQUESTED ->
-          "The snapshots span a longer period than you asked for, so intended changes may be reverted too. Review every path in the plan, and use --exclude for changes that you want to keep. The plan flags changes outside your period only for KV v2 secrets. Values that existed only between the snapshots can't be recovered.";
+          "This plan covers more time than you asked for, because 'undo' can only work between snapshots. It may revert intended changes too. Review every path, and use --exclude for changes that you want to keep.\nOnly KV v2 secrets are flagged when they changed outside your time range. A value that no snapshot captured can't be recovered.";
       case SERVER_UPGRADED ->
-          "The server was upgraded from %s to %s in this period. The plan leaves the usual upgrade changes alone, but may not recognize them all. If it lists a change that no user or client made, keep that change with --exclude."
+          "The server was upgraded from %s to %s in this period, so the plan may list changes that the upgrade itself made. Use --exclude to keep those changes."
               .formatted(note.note().values().getFirst(), note.note().values().getLast());
       case OTHER_CLUSTER ->
           "Warning: The snapshot is from another cluster, %s (ID %s). That is expected if you have rebuilt the cluster. Otherwise, check that VAULT_ADDR and the snapshot are the ones you meant."
               .formatted(note.value(1), note.value(0));
       case NEWER_SNAPSHOT ->
-          "A later snapshot has newer data for %s than this plan recovers. If you want the newer data, skip the path now with --exclude. Then run a separate 'undo' for it, starting from %s"
+          "This plan recovers an outdated copy of %s. A later snapshot has a more recent copy. To use that copy, skip the path now with --exclude, then run 'undo' for that path with this snapshot as FROM: %s"
               .formatted(note.paths(), note.values());
       case OVERWRITE_ASSUMED -> "This plan overwrites current values with those from the snapshot.";
       case VERSION_CHOSEN_BY_DATE ->
-          "This plan uses version %s, written %s, from the secret's version history in Vault. The snapshot hasn't been decrypted, so its copy of the value and metadata may differ."
+          "This plan rolls back to version %s (written %s), which Vault still has in the secret's history. That version was chosen by its date, and hasn't been compared with the snapshot."
               .formatted(note.value(0), note.value(1));
       case NEW_IDS ->
           "The entities, groups and CAs that this plan recreates get new IDs. Policies, MFA enforcements and OIDC assignments that use the old IDs won't apply to them.";
       case EXACT_KEEPS_IDS ->
           "To keep the original IDs, add --exact. That needs brief downtime and an administrator's token.";
       case ENABLES_ENGINE ->
-          "Your token sees no secrets engine at %s, so this plan enables it again. That is equivalent to running:%s"
+          "No secrets engine was found at %s, so this plan enables one, as this command would:%s"
               .formatted(note.paths(), "\n  " + note.unquoted());
       case DIFFERENT_ENGINE ->
-          "%s is a different mount than in the snapshot: another secrets engine now uses that path. The items will be written to that engine, because your token can't find the original."
+          "The original secrets engine at %s has been replaced by a new one (or moved where your token can't see it). This plan writes the items to the new engine."
               .formatted(note.paths());
       case WITHOUT_KV_HISTORY -> recoveredWithout("older versions and soft-deleted secrets", note);
       case WITHOUT_PKI_HISTORY ->
           recoveredWithout(
-              "its CRL, so revoked certificates become valid again. Issued certificates, issuer IDs, and ACME and tidy settings are missing too",
+              "its CRL, issued certificates, issuer IDs, and ACME and tidy settings. Without the CRL, revoked certificates become valid again",
               note);
       case WITHOUT_WRAPPING_KEY ->
           recoveredWithout("its wrapping key for key imports (BYOK)", note);
@@ -59,7 +59,7 @@ final class NoticeTexts {
           "'undo' doesn't revoke the %s issued since the snapshot that you reverted to. If you are undoing an attack, revoke the attacker's credentials yourself."
               .formatted(issued(note));
       case LOST_WRITES ->
-          "Warning: Any writes that couldn't be blocked during the downtime may be lost, including Vault's own. Check any paths listed above, and repeat the missing writes.";
+          "Warning: Vault may have accepted writes during the recovery, and the recovery would have overwritten them. Check any paths listed above, and repeat the writes that are missing.";
       case CLUSTER_NEEDS_ATTENTION ->
           "The cluster needs attention. Follow the instructions above now. Until you do, clients may get HTTP 429 errors or outdated data.";
     };
@@ -72,7 +72,7 @@ final class NoticeTexts {
   }
 
   private static String recoveredWithout(String lost, NoteText note) {
-    return "%s will be recovered without %s. If you need that data, don't apply this plan: rerun with --whole, which needs brief downtime. --whole works only on the snapshot's own cluster, and only while the engine is disabled or empty."
+    return "%s will be recovered without %s.\nFor a complete recovery, cancel and rerun with --whole, which needs brief downtime. Decide now: --whole requires a disabled or empty mount, in the cluster that took the snapshot."
         .formatted(note.paths(), lost);
   }
 }

@@ -11,7 +11,7 @@ final class OmissionTexts {
       case ADDED -> "created after the snapshot that you are reverting to";
       case DIFFERS -> "differs from the snapshot; add --overwrite to revert it";
       case UNCOMPARED ->
-          "not compared with the snapshot; if you need it recovered, run 'recover' with the item's full path (needs brief downtime)";
+          "skipped, because the API can't compare it with the snapshot; to recover it, pass its full path to 'recover' (needs brief downtime)";
       case SCHEDULED_DELETION ->
           "matches the snapshot, but Vault will delete it at %s (delete_version_after)"
               .formatted(note.values());
@@ -24,20 +24,20 @@ final class OmissionTexts {
           "the mount's tune settings may still differ from the snapshot, because your token can't read them all";
       case NEWER_KEY_VERSIONS -> "recovered without any key versions created after the snapshot";
       case UNCHECKED_REFERENCE ->
-          "its reference to %s may be broken; check that the item still has its original ID, which your token can't read"
+          "refers to %s by ID, but your token can't check whether that ID still exists"
               .formatted(note.paths());
       case ID_OF_COPY ->
-          "was recreated after the snapshot, and keeps its new ID; add --exact --overwrite to recover the original ID";
+          "was deleted and recreated, so its ID has changed; add --exact --overwrite to recover the original ID";
       case ID_IN_OTHER_CLUSTER ->
           "keeps its current ID instead of the snapshot's, because the snapshot is from another cluster";
       case ALIAS_IDS ->
           "its alias IDs will differ from the snapshot's; add --exact --overwrite to recover the original IDs";
       case MFA_SECRETS -> "the entity's deleted MFA secrets, if any, are not recovered";
       case ISSUER_ID ->
-          "gets a new ID. Also recover these roles, which can't issue certificates while they refer to the old ID: "
+          "gets a new issuer ID. These roles still use the old ID, and can't issue certificates until you recover them too: "
               + note.paths();
       case ISSUER_REPLACED ->
-          "a different CA is now named %s, and will sign this role's certificates. To avoid that, rename the new CA and recover the original"
+          "this role's certificates will be signed by a different CA, which has taken over the name %s. To use the original CA, rename the new one, then recover the original"
               .formatted(note.values());
       case ISSUER_NOT_RECOVERED ->
           "refers to a CA that the cluster no longer has, so also recover %s. Until then, certificate requests fail or use the current default CA"

@@ -150,7 +150,7 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
     return join(
         Line.wrap(
             "",
-            "Downtime: about %s, for changes marked [pause]. All clients will get HTTP 429."
+            "Downtime: about %s. Clients get HTTP 429 while the [pause] items are written."
                 .formatted(duration(Duration.ofSeconds(downtime.seconds()))),
             Colour.BOLD,
             layout),

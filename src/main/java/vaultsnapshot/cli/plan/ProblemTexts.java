@@ -47,12 +47,12 @@ final class ProblemTexts {
           "Nothing is mounted at %s. Add that path to the command to recover the mount too."
               .formatted(note.paths());
       case MOUNT_REPLACED ->
-          "This item needs the salts and keys of its original mount, which isn't in the cluster (the mount was disabled, or the snapshot is from another cluster). Recover the entire mount:"
+          "This item can't be recovered on its own, because its original mount isn't in this cluster. A new mount at the same path won't work, since it has different internal keys. Recover the entire mount instead:"
               + note.suggest().recover(note.other(), "--whole");
       case MOUNT_IN_OTHER_NAMESPACE ->
           "This item's mount has moved to another namespace since the snapshot. Move the mount back, then retry.";
       case MOUNT_PATH_TAKEN ->
-          "This mount was moved to %s after the snapshot, and can't move back because a different mount now uses its original path. Move the other mount elsewhere, then retry."
+          "This mount is now at %s. It can't move back, because another mount has taken its original path. Move that other mount elsewhere, then retry."
               .formatted(note.paths());
       case MOUNT_TYPE_CHANGED ->
           "The mount was %s and is now %s. Vault can't change a mount's type back. If you need the old type, enable a new mount and copy the data to it."
@@ -62,34 +62,41 @@ final class ProblemTexts {
       case PLUGINS_UNREADABLE ->
           "Your token can't list the cluster's plugins. Its policy needs: " + PluginCatalog.POLICY;
       case QUOTA_FROM_PAUSE ->
-          "This snapshot doesn't have your real rate limits: it was taken while an earlier 'recover' or 'undo' had temporarily lowered them. Recover the quotas from another snapshot.";
+          "Recover the quotas from another snapshot. This one was taken while 'recover' or 'undo' had lowered the quotas to block clients, so it doesn't have your real rate limits.";
       case QUOTA_MOUNT_MOVED ->
-          "Can't tell which mount this quota belongs to: the snapshot has only the path that the mount had before it was moved (%s). Create the quota yourself, with the same name, the mount's current path and any high rate. Then retry with --overwrite to recover its original rate and other settings."
+          """
+          This quota can't be recovered automatically, because its mount is no longer at %s. To recover it:
+          1. Create a quota with the same name, the mount's current path, and any high rate.
+          2. Retry with --overwrite, which recovers the original rate and settings.\
+          """
               .formatted(note.paths());
       case NEEDS_OPENBAO -> "Only OpenBao has workflows.";
       case NEEDS_EXACT ->
           "Vault's API can't unset %s. Add --exact to revert the change in Vault's storage instead, which needs downtime."
               .formatted(note.values());
       case DIFFERENT_KEY ->
-          "Vault has a different key with this name: the key was recreated, trimmed or restored after the snapshot. To recover the old key under another name, use 'recover' with --to MOUNT/keys/NEW_NAME. "
+          """
+          The snapshot's key conflicts with the current key of the same name, which was recreated, trimmed or restored later. Choose one:
+          - To get the old key under a new name, run 'recover' with --to MOUNT/keys/NEW_NAME.
+          """
               + (note.isUndo()
-                  ? "To give the old key this name and keep the current key under a new name, use --old-credentials with this path."
-                  : "To permanently delete the current key and replace it with the old one, use --overwrite with --old-credentials.");
+                  ? "- To put the old key back under this name, add --old-credentials with this path. The current key is renamed and kept."
+                  : "- To put the old key back under this name, add --overwrite --old-credentials. This permanently deletes the current key.");
       case KEY_TRIMMED ->
           "This key's versions before %s were trimmed after the snapshot, so their ciphertexts can't be decrypted. To recover those versions under another name, use 'recover' with --to."
               .formatted(note.values());
       case ACCOUNT_KEPT ->
-          "Not reverted: %s. This item keeps its current password or key, which may not work with the old settings. To revert both the settings and the password or key, run:%s"
+          "These settings aren't reverted, because their old values may not work with the current password or key: %s. To revert them together with the password or key, run:%s"
               .formatted(
                   note.values(),
                   note.suggest().recover(note.item(), "--overwrite --old-credentials"));
       case ROLE_ID_TAKEN ->
-          "A different role now uses this role's original role ID. Change the other role's ID, then retry.";
+          "This role's original role_id now belongs to another role. Give that role a new role_id, then retry.";
       case LIBRARY_ACCOUNT_TAKEN ->
           "One of this LDAP library's service accounts is now managed by %s. Remove the account there and retry, or skip this library with --exclude."
               .formatted(note.paths());
       case NAME_IN_USE ->
-          "A different item now has this item's original name. Rename the other item, then retry. Or, if the other item was renamed after the snapshot, recover both together so that each gets its old name.";
+          "Another item now has this name. Rename that item, then retry. If it was renamed by mistake, you can instead pass both items to 'recover', which gives each its old name back.";
       case ISSUER_NAME_IN_USE ->
           "A different CA in the cluster now has this name. Rename that CA with this command, then retry:"
               + note.suggest().vault("patch", note.ownPath() + " issuer_name=NEW_NAME");
@@ -105,20 +112,18 @@ final class ProblemTexts {
           "The original was deleted, and a different entity or group now has its name. To replace the new one with the original, add --exact --overwrite. To keep both, rename the new one first.";
       case ENTITY_MISSING ->
           "This alias belongs to an entity that no longer exists. Recover the entity, which includes this alias.";
-      case ALIAS_IN_USE ->
-          "This item's alias can't be recovered, because %1$s now has a conflicting alias. If %1$s was disabled or restricted on purpose, block that login in its auth method first, because those restrictions will stop applying. Delete the conflicting alias, then retry."
-              .formatted(note.paths());
+      case ALIAS_IN_USE -> aliasConflict(note);
       case GROUP_CYCLE ->
           "Adding this group back to its former parent %s would create a membership cycle. Remove the former parent from this group's subgroups, then retry."
               .formatted(note.paths());
       case BREAKS_REFERENCE ->
-          "Recovering this item alone would break it: the snapshot's version refers to %1$s by an ID that no longer exists. In the same command, also recover %1$s %2$s."
+          "This item won't work if you recover it alone, because it refers to %1$s by an ID that no longer exists. Add %1$s to the command, and recover both %2$s."
               .formatted(note.paths(), withOldId(note));
       case DEAD_REFERENCE ->
           "This item refers to %s by an ID that no longer exists, so the reference won't work. Recover the referenced item %s."
               .formatted(note.paths(), withOldId(note));
       case ID_IN_USE ->
-          "Recovering this item would change its ID, and break the references to its current ID in %s. Recover the referring items in the same run, or remove the ID from them."
+          "Recovery would give this item its old ID back, but its current ID is used by %s. Recover those items in the same command, or remove their references to this item first."
               .formatted(note.paths());
       case TOKEN_LOSES_ENTITY ->
           "This run would delete or disable your own token's entity, %s.".formatted(note.values());
@@ -135,14 +140,19 @@ final class ProblemTexts {
           "Your own token would gain the policy %s, which has a deny rule."
               .formatted(note.values());
       case NEEDS_OTHER_TOKEN ->
-          "Your token could lose access before the command finishes. Use a root token, or a token with no entity and a policy that this run doesn't change:\n  vault token create -orphan -no-default-policy -policy=POLICY -ttl=1h";
+          "Your token could lose access before the command finishes. Use a root token, or create an independent token with an admin policy that isn't in this plan:\n  vault token create -orphan -no-default-policy -policy=POLICY -ttl=1h";
       case STILL_DIFFERS ->
           "This item still differs from the snapshot after the write. Run the command again.";
       case CHANGED_SINCE_SAVED -> "no longer matches the saved plan";
-      case NOT_IN_SAVED_PLAN -> "would now have to be written too, but isn't in the saved plan";
+      case NOT_IN_SAVED_PLAN -> "also needs to be recovered now, but isn't in the saved plan";
       case NEEDS_UNLISTED_CHANGE -> "now depends on a change that isn't in the saved plan";
       case NEEDS_NEW_PAUSE -> "now needs downtime, but didn't when the plan was saved";
     };
+  }
+
+  private static String aliasConflict(NoteText note) {
+    return "The original alias can't be recovered, because %s now has a conflicting alias for %s. Look up that alias's ID, delete the alias, and retry:%s\nWarning: If that alias belongs to a disabled or restricted entity, deleting it lifts those restrictions for the user."
+        .formatted(note.otherPath(), note.lastPath(), note.suggest().deleteAlias(note.other()));
   }
 
   private static String withOldId(NoteText note) {
@@ -157,7 +167,7 @@ final class ProblemTexts {
   }
 
   private static String kvCommands(NoteText note) {
-    return "Vault still holds version %s of this secret, written before the snapshot was taken. To use that version instead of the snapshot, run the following, then check the value (it wasn't compared with the snapshot's):%s%s"
+    return "You may not need the snapshot: Vault still has version %s of this secret, which was written before the snapshot was taken. To get that version back, run the following, then check that the value is the one you want:%s%s"
         .formatted(
             note.value(0),
             Boolean.parseBoolean(note.value(1))

@@ -14,27 +14,27 @@ final class ReasonTexts {
   static String of(Reason code, NoteText note) {
     return switch (code) {
       case EDITED_LATER ->
-          "edited again after the second snapshot, so it keeps its current " + note.values();
+          "edited again after the incident, so it keeps its current " + note.values();
       case EDITED_BESIDE ->
-          "the later edit changed %s, and mixing that edit with the old settings could be unsafe"
+          "someone changed %s after the incident, and that change could be unsafe in combination with the old settings"
               .formatted(note.values());
-      case DELETED_LATER -> "someone deleted it after the second snapshot";
-      case CREATED_AGAIN -> "a new item with this name was created after the second snapshot";
+      case DELETED_LATER -> "someone deleted it after the incident";
+      case CREATED_AGAIN -> "a new item with this name was created after the incident";
       case SUCCESSOR_EDITED ->
-          "the incident deleted and recreated it, and someone edited the new item after the second snapshot";
-      case ENGINE_DISABLED -> "its mount was disabled after the second snapshot";
+          "it was deleted and recreated during the incident, and edited since; reverting it would lose that edit";
+      case ENGINE_DISABLED -> "its mount was disabled after the incident";
       case ENGINE_ELSEWHERE -> "its mount %s is now in another namespace".formatted(note.paths());
       case NOT_COMPARED ->
-          "reverting it could overwrite later edits, which can't be detected because its mount was in another namespace at the time of the second snapshot";
+          "its mount was moved between namespaces, so the CLI can't check whether reverting it would overwrite later edits";
       case BOUND_TO_PASSWORD ->
-          "keeps its current %s: the old settings may not work with its new password or key"
+          "its password or key has changed and may not work with the old settings, so these aren't reverted: %s"
               .formatted(note.values());
       case BOUND_TO_SETTINGS ->
-          "keeps its current policies: combining the old policies with its changed settings (%s) could grant unintended access"
+          "its policies aren't reverted, because other settings have also changed (%s), and the old policies could now grant unintended access"
               .formatted(note.values());
       case LIFTS_REVOCATION -> "reverting this CRL would let revoked certificates log in again";
       case DESTROYED_LATER ->
-          "reverting it would bring back the value of version %s, which someone destroyed after the second snapshot"
+          "someone destroyed version %s after the incident, and reverting would bring that destroyed value back"
               .formatted(note.values());
       case TRIMMED ->
           "key versions below %s were trimmed, so Vault can't decrypt their ciphertexts"
@@ -44,16 +44,17 @@ final class ReasonTexts {
               ? "a different item now has its name"
               : note.paths() + " now has its old name or path";
       case ALIAS_TAKEN ->
-          "its old alias can't be recovered, because %s now has a conflicting alias"
-              .formatted(note.other().equals(note.item()) ? "this item itself" : note.paths());
+          "its original alias isn't recovered, because %s now has a conflicting alias for %s"
+              .formatted(
+                  note.other().equals(note.item()) ? "it" : note.otherPath(), note.lastPath());
       case CYCLE ->
           "not added back to %s: that would create a membership cycle".formatted(note.paths());
       case LINK_TO_NAMESAKE ->
-          "membership not recovered: the original %s was deleted, and a different %s now has that name"
+          "the group membership isn't recovered, because %s was deleted and replaced by a different %s with the same name"
               .formatted(
                   note.suggest().path(note.other()), isEntity(note.other()) ? "entity" : "group");
       case UNKNOWN_RECORD ->
-          "the CLI doesn't recognize this kind of storage entry, so it can't tell whether reverting it is safe (it could bring back an outdated password, for example)";
+          "the CLI doesn't recognize this storage entry, so it can't tell whether reverting it is safe";
       case AUDIT_DEVICE ->
           "A broken audit device can block all requests, so audit devices are never recovered automatically. Run 'vault audit enable' with the options from your own configuration.";
       case NAMESPACE_DELETED ->
@@ -66,7 +67,7 @@ final class ReasonTexts {
       case FIXED_RECORD ->
           "Reverting this storage entry alone could make newer data unreadable, because it may hold a salt or an engine's internal key. Recover the entire mount, or use 'restore'.";
       case INCOMPLETE_ENGINE ->
-          "The mount was already being disabled in the first snapshot, so its data may be incomplete. Choose an earlier snapshot as FROM.";
+          "The FROM snapshot was taken while this mount was being disabled, so its data may be incomplete. Choose an earlier snapshot as FROM.";
       case KV_UPGRADED -> "The mount was upgraded from KV v1 to v2, which Vault can't revert.";
       case REVOKED ->
           "This CA was revoked, and revocations are never reverted. Clients that check the CRL will reject its certificates, so issue a new CA certificate.";
@@ -85,10 +86,10 @@ final class ReasonTexts {
           "keeps its current signing keys, because the old ones may have leaked. To trust the old keys again, run:"
               + withOldCredentials(note);
       case LINK_LEFT_OUT ->
-          "won't be associated with %s again, because that path no longer exists or you excluded it"
+          "its link to %s (an alias or group membership) isn't recovered, because that path no longer exists or you excluded it"
               .formatted(note.paths());
       case LINKED_TO_COPY ->
-          "%s was deleted and recreated with the same settings and aliases, so it gets the original's group membership; if it is really a different user or group, skip it with --exclude"
+          "the group membership is recovered for %s, which appears to be a recreated copy of the original (same name, settings and aliases); if it isn't, skip it with --exclude"
               .formatted(note.paths());
       case ALREADY_DELETED ->
           "was already soft-deleted in the snapshot; to get it anyway, pass its exact path to 'recover'";
@@ -111,9 +112,7 @@ final class ReasonTexts {
       if (note.note().code() instanceof Reason reason && reason.kind() == Reason.Kind.CONFLICT) {
         FullPath path = reason == Reason.LINK_TO_NAMESAKE ? note.other() : note.item();
         String caveat =
-            note.suggest().hasChangesBelow(path)
-                ? " and skip the paths under it too (if you need those reverted, do that first)"
-                : "";
+            note.suggest().hasChangesBelow(path) ? ", along with every path under it" : "";
         String goal = reason == Reason.LINK_TO_NAMESAKE ? "skip the membership" : "keep it as is";
         reverts.add(revert(reason, note));
         accepts.add(
@@ -153,7 +152,9 @@ final class ReasonTexts {
               : "To revert it anyway, rename or delete %s, and run:%s"
                   .formatted(note.paths(), suggest.undo(only));
       case ALIAS_TAKEN ->
-          "To revert it anyway, delete the conflicting alias, and run:" + suggest.undoUpToNow(only);
+          "To revert it anyway, look up the conflicting alias's ID, delete that alias, and retry:"
+              + suggest.deleteAlias(note.other())
+              + suggest.undoUpToNow(only);
       case CYCLE ->
           "To revert it anyway, remove the subgroup membership that causes the cycle, and run:"
               + suggest.undoUpToNow(only);

@@ -194,7 +194,7 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
     long versions = countRemaining(Reason.REMOVED_VERSIONS);
     return (credentials == 0
             ? ""
-            : " Vault keeps the current credentials of %s, because the old credentials may no longer work or may have leaked. If you do want the old ones, see the plan above."
+            : " The passwords or keys of %s weren't reverted, because the old ones may have leaked or stopped working. The plan above shows how to revert them."
                 .formatted(Amounts.count(credentials, "item")))
         + (versions == 0
             ? ""

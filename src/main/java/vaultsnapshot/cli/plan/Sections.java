@@ -90,7 +90,7 @@ record Sections(PlanReport report) {
       case ABSENT -> "Not in the snapshot";
       case KEPT -> "Skipped unless you add --overwrite";
       case OMITTED -> "Left as is";
-      case ADDED -> "Created after the first snapshot, and kept";
+      case ADDED -> "New items, which are kept";
     };
   }
 

@@ -12,7 +12,7 @@ final class SideEffectTexts {
       case LOSES_VALUE -> "Vault keeps no copy of the current value";
       case KEEPS_VERSION -> "current version %s stays in its history".formatted(note.values());
       case DESTROYS_VERSIONS ->
-          "the next write will destroy older versions that exceed the snapshot's max_versions";
+          "lowers max_versions, so the next write will permanently delete the oldest versions";
       case EVICTS_VERSIONS ->
           "max_versions is reached, so Vault permanently deletes version " + note.values();
       case UNDELETES -> "undeletes version " + note.values();
@@ -28,13 +28,13 @@ final class SideEffectTexts {
       case SHARED_PATH ->
           note.item().text().contains("identity/")
               ? "overwrites the existing entity or group with the same name"
-              : "this row changes the engine's configuration, not the secret with the same path";
+              : "this is the engine's configuration endpoint, not a secret";
       case EXPIRES_AT -> "expires at " + note.values();
       case UNAUTHENTICATED -> "this workflow can be run without a token";
       case RESETS_TO_DEFAULTS -> "resets the settings to their defaults";
       case REPLACES_DEFAULTS -> "replaces Vault's defaults with the snapshot's settings";
       case UNRECOGNIZED_RECORD ->
-          "unrecognized storage entry; recovering it could make a used one-time credential valid again";
+          "unrecognized storage entry; if it holds a one-time credential, that credential could work again";
       case WITH_SECRET_IDS ->
           "with %s, which will work again even if destroyed or used up after the snapshot"
               .formatted(note.count(0, "secret ID"));
@@ -53,9 +53,10 @@ final class SideEffectTexts {
       case SETS_DEFAULT_ISSUER -> "makes the snapshot's default issuer the default again";
       case ORIGINAL_ID -> "with its original ID";
       case NEW_ID -> "gets a new ID";
-      case TAKES_ALIAS -> "takes its alias back from the auto-created entity " + note.values();
+      case TAKES_ALIAS ->
+          "moves its alias back from the entity that Vault auto-created at login: " + note.values();
       case DELETES_LOGIN_ENTITY ->
-          "deletes the duplicate %s, which Vault created at a login; the duplicate's tokens stop working"
+          "deletes %s, a duplicate entity that Vault auto-created at login; tokens issued to the duplicate stop working"
               .formatted(note.values());
       case DELETES_ENTITY -> "deletes the current entity with this name, whose tokens stop working";
       case DELETES_GROUP ->
@@ -65,7 +66,7 @@ final class SideEffectTexts {
       case REGAINS_SUBGROUPS -> "regains subgroups: " + note.values();
       case REVERTS_MFA_SECRETS -> "reverts its MFA secrets";
       case MATCHED_BY_NAME ->
-          "%s gets the group membership based on its name alone, because the snapshot is from another cluster"
+          "recovers the group membership for %s, matched by name only, because IDs differ between clusters"
               .formatted(note.paths());
       case WHOLE_MOUNT -> "entire %s mount".formatted(note.values());
       case WITH_ITEMS -> "includes " + note.values();
@@ -78,8 +79,7 @@ final class SideEffectTexts {
           "revokes its leases and tokens"
               + (note.values().isEmpty() ? "" : " (" + note.values() + ")");
       case IN_MOVED_MOUNT -> "its mount is now at " + note.paths();
-      case REATTACHES_QUOTA ->
-          "this quota has stopped limiting its original mount, and will be reattached to it";
+      case REATTACHES_QUOTA -> "applies this quota to its original mount again";
       case ROTATES_PASSWORD -> "rotates its password";
       case REBUILDS_CRL -> "rebuilds its missing CRL";
       case CHECKS_IN_ACCOUNTS ->

@@ -44,6 +44,16 @@ public record Suggestions(
             arguments);
   }
 
+  /** Returns the commands that show the aliases of an entity or group, and delete one of them. */
+  String deleteAlias(FullPath owner) {
+    FullPath alias =
+        new FullPath(
+            owner
+                .text()
+                .replaceFirst("(?s)(identity/(?:entity|group))/name/.*", "$1-alias/id/ALIAS_ID"));
+    return vault("read -format=json", path(owner)) + vault("delete", path(alias));
+  }
+
   String recover(FullPath path, String options) {
     return command(
         "recover %s %s --snapshot %s".formatted(path(path), options, SafeText.word(from)));

@@ -12,18 +12,18 @@ final class ActivityTexts {
 
   /** Says why an attempt has failed. */
   static String disturbance(Activity activity) {
-    return "Pausing client requests didn't stop all activity in Vault:" + list(activity);
+    return "Vault had activity while clients were blocked:" + list(activity);
   }
 
   /** Says what the restore has taken back. */
   static List<String> takenBack(Activity activity) {
     List<String> lines = new ArrayList<>();
     if (!activity.isQuiet()) {
-      lines.add("These writes during the downtime may be lost:" + list(activity));
+      lines.add("The recovery may have overwritten these concurrent writes:" + list(activity));
     }
     if (!activity.revoking().isEmpty()) {
       lines.add(
-          "Some leases of %s expired during the downtime, and Vault will revoke them a second time. You only need to act if that fails, as custom revocation_statements can when the user is already gone. In that case, remove the lease with 'vault lease revoke -force -prefix LEASE_ID'."
+          "Some leases of %s expired during the recovery, so Vault will try to revoke them a second time. This is usually harmless. If a revocation fails because the database user is already gone, remove the lease with 'vault lease revoke -force -prefix LEASE_ID'."
               .formatted(Printable.line(String.join(", ", activity.revoking()))));
     }
     return lines;

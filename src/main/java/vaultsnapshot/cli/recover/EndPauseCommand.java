@@ -29,17 +29,19 @@ import vaultsnapshot.recovery.cluster.PauseState;
 public final class EndPauseCommand implements Callable<Integer> {
   private static final String WAY_OUT =
       """
-      Can't unblock clients: the rate limit quota that blocks them blocks this command too (HTTP 429). Vault accepts only the first request from each IP address, so delete the quota from a machine that hasn't contacted Vault since the downtime began:
-        vault delete %s
-      If you already had a global rate limit quota, use its name in that command instead. If you have no such machine, restart the node and send the command as your first request. Then run 'vault-snapshot end-pause' again.\
+      Can't unblock clients, because the rate limit quota rejects this command too (HTTP 429). The quota allows only one request per IP address. To remove it:
+      1. Go to a machine that hasn't contacted Vault since the downtime began. If there is none, restart the Vault node.
+      2. Make this your first request. If you had your own global rate limit quota, use its name instead.
+         vault delete %s
+      3. Run 'vault-snapshot end-pause' again.\
       """
           .formatted(ClientPause.ADDED_LIMIT);
 
   private static final String OLD_LIMITS =
       """
-      Your original rate_limit_exempt_paths (in sys/quotas/config) couldn't be put back, because the saved copy is gone. To recover that setting and your original rate limits from a snapshot, run this command, which overwrites any quota changes made since that snapshot:
+      Your original quota settings, including rate_limit_exempt_paths, couldn't be put back automatically. Recover them from a snapshot taken before the downtime:
         vault-snapshot recover sys/quotas/ --overwrite --snapshot SNAPSHOT
-      For SNAPSHOT, use a backup from before the pause, or the file *-before-restore.snap in the directory where the interrupted command ran.\
+      This overwrites any later quota changes. The interrupted command may have left a suitable snapshot in its working directory, named *-before-restore.snap.\
       """;
 
   private final CommandContext context;
@@ -74,7 +76,7 @@ public final class EndPauseCommand implements Callable<Integer> {
       return ExitCode.SUCCESS;
     }
     context.print(
-        "Client requests to %s are still paused by a 'recover' or 'undo' that %s started at %s. If that command is still running, let it finish. Otherwise, 'end-pause' can make these changes for you:"
+        "Clients of %s are blocked by temporary rate limit quotas. A 'recover' or 'undo' run by %s set them at %s. If that command is still running, let it finish. Otherwise, these changes will unblock the clients:"
             .formatted(api.node(), pause.get().by(), pause.get().since()));
     pause.get().planEnd(api).steps().stream()
         .filter(PauseEnd.Step::changes)
@@ -106,7 +108,7 @@ public final class EndPauseCommand implements Callable<Integer> {
         switch (step.action()) {
           case DELETE -> "delete it, because it was only added to block client requests";
           case OPEN ->
-              "raise it to an effectively unlimited rate, because the pause lowered it and its old rate is no longer stored (set your own rate again afterwards)";
+              "make it unlimited, because its original rate is unknown (set your own rate again afterwards)";
           case SET_BACK ->
               step.body().has("rate")
                   ? "reset it to %s requests per %s s"

@@ -52,7 +52,7 @@ record HeldVersionOffer(
         context.out(),
         layout);
     context.print(
-        "Answer y to use the version that Vault still has, or n to decrypt the snapshot and compare first.");
+        "Answer y to roll back to this version, or n to decrypt the snapshot and recover from that instead.");
     if (!context.confirms("Apply?")) {
       return false;
     }

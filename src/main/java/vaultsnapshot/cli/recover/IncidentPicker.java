@@ -89,7 +89,7 @@ final class IncidentPicker {
           interval.example().map(Printable::shellWord).orElse(""));
     }
     context.print(
-        "Each row counts the changes between its snapshot and the one above it. Row 1 counts up to now.");
+        "Each row shows what changed after that time, until the next snapshot (or until now, for row 1).");
     context.printData(table.text());
   }
 

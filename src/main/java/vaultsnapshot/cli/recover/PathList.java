@@ -98,7 +98,7 @@ final class PathList {
     if (paths.isEmpty()) {
       throw new InvalidInputException(
           "--paths",
-          "the file has no path to recover. List one path per line. Lines that start with + are ignored: in 'diff' output, they mark items added after the snapshot, so there is nothing to recover");
+          "the file lists no paths to recover. List one path per line. If the file is 'diff' output, note that added items (+) are ignored");
     }
     return List.copyOf(paths);
   }

@@ -20,7 +20,7 @@ final class PauseOptions {
   @Option(
       names = "--allow-lost-writes",
       description =
-          "Continue even if some writes can't be blocked during the downtime. Those writes will be lost.")
+          "Accept losing any writes that Vault makes during the downtime. By default, such writes cancel the recovery.")
   private boolean mayLoseWrites;
 
   Optional<String> confirmed() {

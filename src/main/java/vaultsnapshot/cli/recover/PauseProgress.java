@@ -30,7 +30,8 @@ public final class PauseProgress implements PauseListener {
       // "Restoring" would sound as if all data went back.
       case SENDING -> "Writing the recovered data. Don't interrupt this.";
       case APPLYING -> "The node accepted the data. Waiting for the node to apply it.";
-      case REPEATING -> "Retrying the recovery automatically, so that these writes aren't lost.";
+      case REPEATING ->
+          "Starting the recovery over, because continuing would overwrite these writes.";
       default -> StageTexts.stage(stage);
     };
   }
@@ -50,7 +51,7 @@ public final class PauseProgress implements PauseListener {
   @Override
   public void postponed(Duration time) {
     context.print(
-        "Waiting %s so that no password rotation or lease expiration falls within the downtime. Client requests aren't paused yet."
+        "Waiting %s for upcoming password rotations and lease expirations to finish. The downtime hasn't started yet."
             .formatted(PlanRenderer.duration(time)));
   }
 

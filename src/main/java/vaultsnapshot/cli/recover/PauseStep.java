@@ -59,7 +59,7 @@ record PauseStep(ClusterAccess access, PauseOptions options, RunRecord runRecord
       runRecord.deleteFile();
     } else {
       context.print(
-          "If you need to reverse this run, you can roll the whole cluster back to just before the downtime, losing all later writes. To do so, run: VAULT_ADDR=%s %s restore %s"
+          "The CLI backed up the cluster before the recovery. If something goes wrong, you can restore that backup, which discards all later writes: VAULT_ADDR=%s %s restore %s"
               .formatted(
                   Printable.shellWord(plan.target().addressForCommands().toString()),
                   CommandContext.program(),

@@ -35,7 +35,7 @@ final class PauseTexts {
     }
     if (!plan.seesRequests()) {
       lines.add(
-          "Warning: A write that is still in flight when the downtime starts could be acknowledged and then lost. You can continue with this risk. To avoid it, first give your token the 'read' capability on sys/in-flight-req (Vault 1.10 or later), so that the CLI can wait for such writes.");
+          "Warning: The recovery could overwrite a client write that is still in progress when the downtime starts. The CLI normally waits for such writes, but can't list them. To fix this, give your token the 'read' capability on sys/in-flight-req (Vault 1.10 or later).");
     }
     if (!isAuthentic) {
       lines.add(
@@ -76,7 +76,7 @@ final class PauseTexts {
     List<String> lines = new ArrayList<>();
     if (plan.items().stream().anyMatch(MergedItem::needsActivation)) {
       lines.add(
-          "After you complete the recovery, unlock any recovered users and roles that sys/locked-users lists. Also rotate any recovered static roles, because their passwords may be outdated.");
+          "After the recovery, check sys/locked-users, and unlock any recovered users and roles. Also rotate any recovered static roles, because their passwords may be outdated.");
     }
     if (plan.hasReadingStandbys()) {
       lines.add(
@@ -111,7 +111,7 @@ final class PauseTexts {
         .formatted(
             problem.node(),
             target.openBao()
-                ? "After the recovery, start and unseal the node, and let it catch up with the leader. Then restart and unseal it once more to clear its caches. Otherwise it may reject client requests or serve outdated data."
+                ? "When the node is back and has caught up with the leader, restart and unseal it once more to clear its caches. Until then, it may reject requests or serve outdated data."
                 : "It will catch up automatically once it is running and unsealed.");
   }
 }

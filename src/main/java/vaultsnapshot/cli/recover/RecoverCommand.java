@@ -82,7 +82,7 @@ public final class RecoverCommand implements Callable<Integer> {
   @Option(
       names = "--old-credentials",
       description =
-          "With --overwrite, also revert the passwords and keys that Vault stores for PATH. Can permanently delete a current transit key.")
+          "Also revert PATH's passwords and keys, which are kept by default. Requires --overwrite. Can permanently delete a transit key.")
   private boolean oldCredentials;
 
   @Option(
@@ -182,6 +182,7 @@ public final class RecoverCommand implements Callable<Integer> {
   }
 
   private RecoverArguments readArguments() throws InvalidInputException {
+    snapshot.warnAboutFiles(context, paths);
     List<WantedPath> typed =
         SecretPath.readAll(paths).stream().map(path -> WantedPath.of(path, target)).toList();
     List<WantedPath> all = new ArrayList<>(typed);
@@ -234,7 +235,7 @@ public final class RecoverCommand implements Callable<Integer> {
     }
     if (oldCredentials && paths.isEmpty()) {
       throw new InvalidInputException(
-          "--old-credentials needs a PATH argument. As a safeguard, it doesn't apply to paths from the --paths file");
+          "--old-credentials applies only to paths on the command line, not to those in a --paths file. Pass each item whose passwords or keys you want to revert as a PATH argument");
     }
     // A script has its keys at hand, and gets this refusal with the exit code 3.
     if (context.terminal()

@@ -120,7 +120,7 @@ record RecoverDialog(PlanDialog review, PlanReport.Cluster target) {
             .toList();
     return context()
         .confirms(
-            "Recovering through Vault's API would give these items new IDs, which breaks references to them: %s\nTo keep the original IDs, the CLI must pause all client requests while it writes to storage. This causes brief downtime and needs an administrator's token. Plan with a pause?"
+            "Vault's API would recreate these items with new IDs, which breaks references to them: %s\nThe CLI can keep the original IDs by writing to Vault's storage instead. That requires an administrator's token and a brief pause, during which all client requests fail. Plan with a pause?"
                 .formatted(Problems.firstOf(paths, ", ")));
   }
 

@@ -102,7 +102,7 @@ final class RunRecord implements AutoCloseable {
             .print("Saved a record of this run: " + Printable.shellWord(file.get().toString()));
       } catch (ExplainedException failure) {
         context.warn(
-            "Warning: The result couldn't be added to this run's local JSON report, which contains only the plan. This doesn't affect the data in Vault. "
+            "Warning: Couldn't save the result to this command's local log file. The data in Vault isn't affected. "
                 + failure.getMessage());
       }
       file = Optional.empty();

@@ -20,8 +20,8 @@ final class ScheduleTexts {
     if (schedule.mayLoseWrites()) {
       lines.add(
           schedule.attempts() == 1
-              ? "Some writes may get through despite the downtime. Because you passed --allow-lost-writes, the CLI won't retry the recovery, and those writes will be lost."
-              : "If a write gets through despite the downtime, the CLI retries the recovery to avoid losing it (up to %d attempts, about %s of downtime in total). Because you passed --allow-lost-writes, any writes during the last attempt will be lost."
+              ? "You passed --allow-lost-writes: if Vault writes anything during the downtime, the recovery will overwrite it."
+              : "If Vault writes anything during the downtime, the recovery starts over to preserve that write. It makes up to %d attempts, for about %s of downtime in total. Because of --allow-lost-writes, the last attempt goes ahead even if it overwrites such a write."
                   .formatted(schedule.attempts(), PlanRenderer.duration(schedule.longestLength())));
     }
     Map<String, Long> expiring = schedule.expiries().renewableWithin(schedule.expectedLength());
@@ -48,19 +48,24 @@ final class ScheduleTexts {
   private static String expirations(PauseSchedule schedule) {
     String effect;
     if (!schedule.isHopeless()) {
-      effect = ", which may make the downtime longer. You can continue anyway. Optional fix: ";
+      effect =
+          ", which may make the downtime longer. You can continue anyway. To avoid the delay, ";
     } else if (schedule.mayLoseWrites()) {
       effect =
-          ", so the result may report lost writes even if none were lost. You can continue anyway. Optional fix: ";
+          ". The CLI can't tell these expirations from client writes, so it may falsely report lost writes. You can continue anyway. For an accurate report, ";
     } else {
       effect =
-          ", and the CLI needs more information from Vault to recover safely while they do. Before you can apply this plan, ";
+          ". The CLI can't tell these expirations from client writes, which it must not overwrite, so it won't apply this plan. To fix this, ";
     }
     return "Warning: Tokens or leases expire soon" + effect + remedy(schedule);
   }
 
   static String refusal(PauseSchedule schedule) {
-    return "The recovery didn't start, because the CLI can't check that no client write would be lost. Nothing was changed.\nTo enable that check on a cluster where tokens or leases expire frequently, %s\nOr add --allow-lost-writes to continue anyway, and lose any write that gets through during the downtime."
+    return """
+    The recovery didn't start, because it could overwrite a concurrent client write. Nothing was changed. Tokens or leases expire constantly on this cluster, and the CLI can't tell those expirations from client writes.
+    - To fix this, %s
+    - To accept the risk instead, add --allow-lost-writes.\
+    """
         .formatted(remedy(schedule));
   }
 
@@ -86,7 +91,7 @@ final class ScheduleTexts {
               case NO_PROBE ->
                   "give your token the capabilities 'create', 'update' and 'delete' on cubbyhole/vault-snapshot, where the CLI makes a test write.";
               case INCOMPLETE ->
-                  "let the CLI monitor expirations by allowing the metrics vault.route, vault.token, vault.expire and vault.database in the servers' telemetry prefix_filter.";
+                  "allow the metrics vault.route, vault.token, vault.expire and vault.database in each server's telemetry prefix_filter.";
             })
         .orElseGet(() ->
             "upgrade Vault and let the static role %s rotate once, so that the CLI can read its next rotation time."

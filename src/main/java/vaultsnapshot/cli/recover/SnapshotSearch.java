@@ -144,7 +144,7 @@ final class SnapshotSearch implements AutoCloseable {
         || !dialog
             .context()
             .confirms(
-                "This snapshot matches the cluster at the requested paths. Search %s for the most recent one that differs?"
+                "This snapshot has the same data as the cluster, so there is nothing to recover from it. Search %s for the most recent one that differs?"
                     .formatted(older.describe()))) {
       return true;
     }

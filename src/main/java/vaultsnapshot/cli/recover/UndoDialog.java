@@ -136,7 +136,7 @@ record UndoDialog(
     if (times.uncovered().isPresent() && !isReviewed && !isSameAsSelected(end, from, keys)) {
       context().note(times.offer(start) + "\n" + times.commands());
       throw HostConfirmation.refused(
-          "No snapshot was taken at the end time (TO). To use a different end point, run a command suggested above");
+          "there is no snapshot at the end time that you specified. To continue, run one of the commands above");
     }
   }
 

@@ -17,7 +17,7 @@ final class ClientTexts {
   static List<String> steps(Optional<Consequences> known, Folding folding) {
     if (known.isEmpty()) {
       return List.of(
-          "Issue new credentials to clients that use a single-use secret ID or a manually created token, because they can't log in again on their own. One example is another Vault that uses this cluster for transit auto-unseal.",
+          "Give new credentials to clients that can't log in again by themselves: those with a single-use secret ID or a manually created token. This includes any Vault that uses this cluster for transit auto-unseal.",
           RESTART);
     }
     Consequences consequences = known.get();
@@ -46,7 +46,7 @@ final class ClientTexts {
             "Issue new secret IDs to the clients of these roles. Their current secret IDs may be used up or missing from the snapshot:",
             List.copyOf(consequences.secretIds().needed())),
         texts.list(
-            "Create new tokens to replace the manually created ones that the restore invalidated. Their clients may not be able to log in by themselves. The tokens were created at these paths:",
+            "Replace the manually created tokens that no longer work after the restore, because their clients may have no other way to log in. They were created at these paths:",
             createdTokens),
         consequences.mayUnsealOthers() && (!createdTokens.isEmpty() || !consequences.isCompared())
             ? "If another Vault uses this cluster for transit auto-unseal, check that its seal"

@@ -34,6 +34,11 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
                     + " To review them, run 'vault-snapshot diff' with this snapshot.")
                 .formatted(
                     Amounts.count(all, "item"), items.added(), items.changed(), items.deleted());
+    if (items.insideMounts() > 0) {
+      count +=
+          "\nThis total includes %s inside added or deleted mounts. 'diff' counts only the mounts themselves."
+              .formatted(Amounts.count(items.insideMounts(), "item"));
+    }
     return items.unread().isEmpty()
         ? count
         : count
@@ -56,7 +61,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
         + row(
             "Passwords",
             list(
-                "These items will revert to older passwords or keys in Vault, but not in the external systems. Vault may then fail to log in to those systems, or give clients an outdated password:",
+                "The passwords or keys of these items were changed after the snapshot. The restore puts the old ones back in Vault, but your databases and other systems expect the new ones, so logins may fail:",
                 rotations.passwords()),
             list(
                 "These static roles are due for rotation, so Vault will rotate their"
@@ -69,8 +74,8 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
             "Expired",
             leases(
                 consequences.isCompared()
-                    ? "These tokens and leases are valid now, but in the snapshot they (or their parent tokens) are past their expiry time. Vault will revoke them right after the restore, and delete their database and cloud users:"
-                    : "These tokens and leases will be restored as expired, even if clients renewed them after the snapshot. Vault will revoke them immediately and delete the database and cloud users created for them:",
+                    ? "The restore discards recent renewals, so these tokens and leases (or their parent tokens) will expire immediately. Vault will delete their database and cloud users:"
+                    : "The restore discards any renewals since the snapshot, so these tokens and leases will expire immediately. Vault will delete their database and cloud users:",
                 consequences.leases().expiring()))
         + row(
             "Orphaned",
@@ -123,8 +128,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
       return "";
     }
     return hasBackup
-        ? "After the restore, you will get commands that recover the current keys and"
-            + " passwords from the pre-restore backup."
+        ? "You can get the newer keys and passwords back. They are backed up first, and after the restore the CLI prints the commands to recover them."
         : "With --no-backup, the current keys and passwords will be permanently lost. To be able to recover them after the restore, omit --no-backup.";
   }
 

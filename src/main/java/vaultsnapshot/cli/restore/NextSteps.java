@@ -24,12 +24,12 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
 /** Texts that {@code restore} prints after the user has confirmed. */
 final class NextSteps {
   private static final String NEW_SPARE_KEY =
-      "Create a new spare key after this cluster's first backup. A spare key decrypts snapshots if the seal's key is lost, and the one you just used won't work for this cluster's future snapshots:\n  "
+      "Create a new spare key after this cluster's first backup, so that you can decrypt its snapshots if its KMS key is lost. Your old spare key works only for the old cluster's snapshots:\n  "
           + CommandContext.program()
           + " spare-key";
 
   private static final String POSSIBLE_PAUSE =
-      "Only if clients get HTTP 429 errors: the snapshot may contain temporary rate limit quotas from an earlier 'recover' or 'undo' run. To reset them, run:\n  "
+      "If clients get HTTP 429, the snapshot may have been taken while 'recover' or 'undo' was blocking them with rate limit quotas. To unblock them, run:\n  "
           + CommandContext.program()
           + " end-pause";
 
@@ -61,7 +61,7 @@ final class NextSteps {
         comparison.target().contents().isEmpty()
             ? "the old cluster was lost"
             : "this restore began (" + begin.truncatedTo(ChronoUnit.SECONDS) + ")";
-    return "If you restored the wrong snapshot, restore again with one from before %s. 'vault-snapshot list' shows them. Don't use 'newest', which by then may be a backup of the wrong data."
+    return "If this was the wrong snapshot, run 'vault-snapshot list' and restore another one taken before %s. Avoid 'newest': backups after that time may contain the data that you just restored."
         .formatted(limit);
   }
 
@@ -176,16 +176,16 @@ final class NextSteps {
       return "";
     }
     if (result.pause().equals(PauseState.UNKNOWN)) {
-      return "The cluster is rejecting requests, possibly because the snapshot contains temporary rate limit quotas from an earlier 'recover' or 'undo' run. To reset them, wait until a node is active, log in as an administrator and run: "
+      return "The cluster is rejecting requests. The snapshot may have been taken while 'recover' or 'undo' was blocking clients with rate limit quotas. To unblock them, wait until a node is active, log in as an administrator and run: "
           + CommandContext.program()
           + " end-pause\n";
     }
     if (result
         .pause()
         .equals(new PauseState(PauseState.Clients.PAUSE_ENDED, List.of(), List.of()))) {
-      return "The CLI reset the temporary rate limit quotas that an earlier 'recover' or 'undo' run left in the snapshot. They no longer block clients, and need no action from you.\n";
+      return "This snapshot was taken while 'recover' or 'undo' was blocking clients with rate limit quotas. The CLI has reset those quotas, so no action is needed.\n";
     }
-    return "The snapshot contains temporary rate limit quotas that an earlier 'recover' or 'undo' run used to pause client requests. "
+    return "This snapshot was taken while 'recover' or 'undo' was blocking clients with rate limit quotas, so the restore brought those quotas back. "
         + StageTexts.state(result.pause(), plan.target().program())
         + "\n";
   }

@@ -32,10 +32,9 @@ record RepairTexts(Rotations rotations, URI cluster, String backup, boolean inNa
     if (rotations.pathsToRecover().isEmpty()) {
       return "";
     }
-    return "Once all nodes are running, recover the newer keys and passwords from the"
-        + " pre-restore backup. Your encrypted data and external systems depend on them:\n"
+    return "The restore reverted keys and passwords that your encrypted data and external systems still need. Once all nodes are running, recover the newer ones from the pre-restore backup:\n"
         + recover(rotations.pathsToRecover(), REPLACE)
-        + "This command also recovers the pre-restore settings of these items. If you restored because of an attack, it could bring back the attacker's changes, so review its plan before you confirm.\n";
+        + "If you restored because of an attack, review this command's plan carefully. It also brings back these items' newer settings, which the attacker may have changed.\n";
   }
 
   /** Only OpenBao has namespaces. Each needs its parent. */
@@ -46,7 +45,7 @@ record RepairTexts(Rotations rotations, URI cluster, String backup, boolean inNa
     }
     Set<String> namespaces = new TreeSet<>();
     keys.forEach(key -> namespaces.addAll(key.missingNamespaces()));
-    return "A restore removes namespaces that the snapshot doesn't have, including their keys. If you need those keys, recreate the namespaces and recover their secrets engines from the pre-restore backup:\n"
+    return "The restore removed namespaces that were created after the snapshot, along with their keys. To get those keys back, recreate the namespaces and recover their secrets engines from the pre-restore backup:\n"
         + namespaces.stream().map(this::create).collect(Collectors.joining())
         + recover(keys.stream().map(LostKey::pathToRecover).distinct().toList(), "");
   }
@@ -67,11 +66,11 @@ record RepairTexts(Rotations rotations, URI cluster, String backup, boolean inNa
     if (paths.isEmpty()) {
       return "";
     }
-    return "These restored transit keys can't decrypt newer ciphertexts, because someone trimmed or recreated the keys after the snapshot. To decrypt both old and new data, recover each newer key under a different name:\n"
+    return "These transit keys were trimmed or recreated after the snapshot, so the restored keys can't decrypt recent data. To decrypt that data, recover each newer key under a second name:\n"
         + paths.stream()
             .map(path -> recover(List.of(path), " --to " + shellWord(path + "-newer")))
             .collect(Collectors.joining())
-        + "If you need only the newer key, replace --to and its path with --overwrite --old-credentials. This deletes the restored key versions, so data that only they can decrypt becomes unreadable.\n";
+        + "To replace the restored key instead, use --overwrite --old-credentials in place of --to. Older data may then become unreadable.\n";
   }
 
   private String recover(List<String> paths, String options) {

@@ -96,7 +96,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--move",
       description =
-          "Take over the source cluster's leases and static roles. Use this if it is no longer running.")
+          "Replace the snapshot's source cluster, which must no longer be running. This cluster takes over its leases and static roles.")
   private boolean move;
 
   @Option(
@@ -108,7 +108,7 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--confirm",
       paramLabel = "HOST",
       description =
-          "Confirm without a prompt. HOST is the cluster's host name. The value of CLUSTER_NAME also works if the snapshot is from this cluster, or if the cluster is empty.")
+          "Confirm without a prompt. HOST is the cluster's host name. (CLUSTER_NAME is also accepted, unless you are overwriting a different cluster.)")
   private Optional<String> confirmed = Optional.empty();
 
   @Option(names = "--dry-run", description = "Show the plan without changing anything.")
@@ -117,7 +117,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--decrypt",
       description =
-          "Decrypt the snapshot, so that the plan shows what the restore will change. Reads the unseal keys from standard input. Only needed with --confirm or in a script.")
+          "Read unseal keys from standard input, so that the plan can show what will change. Interactive runs prompt for the keys without this option.")
   private boolean decrypt;
 
   @Option(

@@ -208,13 +208,13 @@ public final class RestoreTexts {
     return (hasPresentData
             ? "This plan can't show who regains access. Anyone whose access was revoked, deleted or restricted since the snapshot will get it back.\n"
             : "")
-        + "This plan can't show whether keys or passwords were rotated since the snapshot. If they were, the restore reverts Vault to the old ones, and Vault won't be able to decrypt newer ciphertexts or log in to its databases."
+        + "If keys or passwords were rotated since the snapshot, the restore reverts them. Vault then can't decrypt newer ciphertexts or log in to its databases. This plan can't show which ones are affected."
         + (hasPresentData && !hasBackup
             ? " With --no-backup, the newer keys and passwords will be permanently lost."
             : "")
         + (review.consequences().isPresent()
             ? ""
-            : "\nThis plan can't show which tokens and leases will expire right after the restore. Renewals since the snapshot are lost, so Vault revokes any that are past their old expiry time, and deletes their database and cloud users.")
+            : "\nRenewals since the snapshot are lost, so some tokens and leases may expire right after the restore. Vault then deletes their database and cloud users. This plan can't show which ones are affected.")
         + "\n"
         + reason;
   }
@@ -251,7 +251,7 @@ public final class RestoreTexts {
     if (shared.isEmpty() || !plan.isRewritten() || !plan.target().seal().isShamir()) {
       return "";
     }
-    return "These nodes share one api_addr, so the CLI can't unseal them individually. If any are sealed after the restore, connect directly to each one's API port (not its Raft port) and unseal it. Nodes: "
+    return "The CLI can't unseal these nodes, because they share one api_addr. If a node is sealed after the restore, connect to its own API port and unseal it yourself. Nodes: "
         + shared.stream().map(NextSteps::name).collect(Collectors.joining(", "));
   }
 
@@ -260,7 +260,7 @@ public final class RestoreTexts {
    */
   private static String undecided(RestorePlan plan) {
     return plan.comparison().needsDecision(plan.oldCluster())
-        ? "Without --copy, this restore can break the source cluster's clients: this cluster will rotate the passwords of the snapshot's static roles, and delete database and cloud users as the snapshot's leases expire.\nIf the source cluster is still running, add --copy. Otherwise, add --move."
+        ? "If the snapshot's source cluster is still running, add --copy. Without it, both clusters will manage the same database and cloud users, and this one will rotate or delete credentials that are still in use.\nIf the source cluster is gone, add --move."
         : "";
   }
 
@@ -281,7 +281,7 @@ public final class RestoreTexts {
           .formatted(nodes);
     }
     if (!Collections.disjoint(comparison.meta().nodes(), comparison.target().raftAddresses())) {
-      return "The snapshot comes from another cluster whose nodes had the same addresses: %s.\nThis is normal after a rebuild or an earlier restore. Otherwise, check VAULT_ADDR."
+      return "The snapshot has this cluster's node addresses, but comes from another cluster: %s.\nThis is normal if you have rebuilt or restored the cluster since then. Otherwise, check VAULT_ADDR."
           .formatted(nodes);
     }
     return "The snapshot comes from another cluster: %s.\nCheck VAULT_ADDR%s if you didn't expect this."
@@ -300,7 +300,7 @@ public final class RestoreTexts {
       return comparison.source() != ClusterComparison.Source.TARGET
               && !comparison.target().openBao()
               && comparison.target().addresses().size() > 1
-          ? "Unless you use --copy, stop the source cluster's nodes first. Otherwise, this cluster's standbys will connect to those nodes after the restore, and drop out of this cluster."
+          ? "Stop the source cluster's nodes before you restore, or use --copy. If those nodes are still running, this cluster's standbys will connect to them and leave this cluster."
           : "";
     }
     return comparison.target().plugins().isKnown()
@@ -376,9 +376,9 @@ public final class RestoreTexts {
           case TARGET ->
               copy
                   ? "Preparing to restore as a copy."
-                  : "The snapshot may predate a rekey, a seal change, a restore or a migration between Vault and OpenBao.";
+                  : "The snapshot's encryption keys or format may differ from the cluster's, for example after a rekey, a seal change or an earlier restore.";
         };
     return why
-        + " This cluster keeps its current seal and any root tokens. To re-encrypt the data for this cluster, the CLI needs the unseal keys (or access to the auto-unseal key) of both the snapshot and the cluster.";
+        + " The CLI will re-encrypt the data, so that this cluster keeps its current seal and any root tokens. To do that, it must unseal both the snapshot and the cluster's current data.";
   }
 }

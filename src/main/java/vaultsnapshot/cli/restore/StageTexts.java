@@ -21,7 +21,7 @@ public final class StageTexts {
           "Pausing client requests (downtime starts now). If this command is killed, Vault may keep rejecting requests until you run: "
               + END;
       case REPEATING ->
-          "Vault may have written data during the pause. Starting over automatically with the cluster's latest data, so that no write is lost.";
+          "Vault may have written new data since the recovery began. Starting over automatically, so that this data isn't overwritten.";
       case SENDING -> "Restoring. Don't interrupt this.";
       case APPLYING -> "The node accepted the snapshot. Waiting for the node to apply it.";
       case STILL_APPLYING ->
@@ -43,7 +43,7 @@ public final class StageTexts {
     return switch (effect) {
       case UNCHANGED -> "The cluster was not changed.";
       case UNCLEAR ->
-          "It is unclear whether the cluster was changed. Look for 'applying snapshot' in the node's log. If this run logged that line, the node began to replace its data, so let it finish and check the data before you run the command again.";
+          "It is unclear whether the cluster was changed. Check the node's log for a recent 'applying snapshot' line. If there is one, the restore has started: let it finish, and check the data before you retry.";
       case ACCEPTED ->
           "The node accepted the snapshot and continues to apply it, even though this command has stopped. The node's log shows when it is done.";
       case APPLIED -> "The cluster has the restored data.";
@@ -53,14 +53,14 @@ public final class StageTexts {
   /** Says whether the clients are paused, and how to end that. */
   public static String state(PauseState state, String program) {
     if (!state.stuckLimits().isEmpty()) {
-      return "Client requests are still paused, because these rate limit quotas couldn't be reset. Run the commands below to show and delete each quota, and recreate those that existed before the pause. Then make sure that rate_limit_exempt_paths in sys/quotas/config is back to its value from before the pause."
+      return "Clients are still blocked, because the CLI couldn't reset the rate limit quotas that it used to pause them. Delete those quotas with the commands below. Then recreate any that were your own, and reset rate_limit_exempt_paths in sys/quotas/config to its earlier value."
           + state.stuckLimits().stream()
               .map(Printable::shellWord)
               .map(path -> "\n  %s read %s\n  %s delete %s".formatted(program, path, program, path))
               .collect(Collectors.joining());
     }
     if (!state.openedLimits().isEmpty()) {
-      return "The pause of client requests has ended. The pause overwrote the rates of these rate limit quotas, and the original values are lost. The quotas have no effect until you set their rates again:"
+      return "Clients are no longer blocked. However, the CLI couldn't find the original rates of the quotas that it had lowered to block them. These quotas are now unlimited, so set their rates again:"
           + state.openedLimits().stream()
               .map(path -> "\n  " + Printable.shellWord(path))
               .collect(Collectors.joining());

@@ -29,7 +29,7 @@ public final class WarningTexts {
       case TargetWarning.UntestedSnapshot(ServerVersion snapshot) ->
           untested("The snapshot comes from", snapshot);
       case TargetWarning.LargeMountTable(int bytes, Optional<Long> limit) ->
-          "The mount table may be too large for this cluster. It is %,d bytes and must fit in one storage entry, and Vault limits a storage entry to %s. If Vault can't write the table, either no node will become active or you won't be able to add mounts."
+          "The snapshot's mount table (%,d bytes) may be too large for this cluster, because Vault limits a storage entry to %s. After the restore, the cluster could fail to start, or refuse new mounts."
               .formatted(bytes, limit.map("%,d bytes"::formatted).orElse("1 MiB by default"));
       case TargetWarning.OldKeyVersion(String keyId, String _) ->
           ("This snapshot needs an old version of the seal's key (%s). If that version is"
@@ -55,9 +55,7 @@ public final class WarningTexts {
       case TargetWarning.NewerSnapshot _ ->
           "Upgrade the cluster first. To roll back an upgrade, use a snapshot taken before that upgrade.";
       case TargetWarning.UntestedServer _, TargetWarning.UntestedSnapshot _ ->
-          "Check for a newer release of vault-snapshot, or test first: copy this cluster"
-              + " into a test cluster with 'restore --copy', and run this command there"
-              + " (docs/reference/versions.md).";
+          "Check for a newer release of vault-snapshot. If there is none, try this command on a test cluster first, which you can fill with 'restore --copy' (docs/reference/versions.md).";
       case TargetWarning.LargeMountTable table ->
           "Before you confirm, set max_entry_size = %d in the storage block of each node, and restart the nodes."
               .formatted(2L * table.bytes());

@@ -58,9 +58,9 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
     return switch (notice) {
       case UnsealNotice.UsesServiceKey(String name) -> "Decrypting with " + Printable.line(name);
       case UnsealNotice.HasTwoKeys _ ->
-          "Parts of this snapshot are sealed with different keys, which can happen after a seal key change. Check that your cluster has used both keys. If it hasn't, the snapshot has been tampered with, so don't use it.";
+          "This snapshot was sealed with two different keys. That is normal if you changed the cluster's seal key before it was taken. If you didn't, the snapshot has been tampered with, so don't use it.";
       case UnsealNotice.NotChecked(Seal seal) ->
-          "The snapshot can't be checked for tampering, because its seal key isn't available (seal type '%s'%s). Don't trust the snapshot unless you recognize this as a seal key that your cluster has used."
+          "The snapshot can't be checked for tampering, because its seal key isn't available (seal type '%s'%s). Use the snapshot only if your cluster once had this seal."
               .formatted(
                   Printable.line(seal.type()),
                   seal.keyId().isEmpty() ? "" : ", key '" + Printable.line(seal.keyId()) + "'");
@@ -74,13 +74,13 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
               .formatted(takenAt, Printable.line(id));
       case UnsealNotice.KmsFailed(String reason) -> reason;
       case UnsealNotice.UsesSpareKey(SealedSnapshot.Source source) ->
-          "Using a spare key for the snapshot %s. A spare key is a root key copy that recovery keys unlock. Without KMS, the snapshot can't be checked for tampering.%s"
+          "Decrypting %s without KMS, using the spare key saved by 'vault-snapshot spare-key'. This requires your recovery keys. Without KMS, the snapshot can't be checked for tampering.%s"
               .formatted(Printable.line(source.location()), describeStoring(source));
       case UnsealNotice.UsedSpareKeyAgain(SealedSnapshot.Source source) ->
-          "Decrypted this snapshot with a spare key (your fallback for KMS), unlocked by the recovery keys that you already entered. Without KMS, the snapshot can't be checked for tampering."
+          "Decrypted this snapshot with the spare key and the recovery keys that you already entered. Without KMS, the snapshot can't be checked for tampering."
               + describeStoring(source);
       case UnsealNotice.RecoveryKeysReplaced(String times) ->
-          "Enter the recovery keys that were valid when a spare key was created (%s). They may differ from the current ones, because the cluster appears to have been rekeyed. To use the current keys in future, run 'vault-snapshot spare-key' again, which requires a working KMS key."
+          "The cluster's recovery keys appear to have changed. Enter the ones that were valid when you ran 'vault-snapshot spare-key' (%s). When KMS is available, run that command again to switch to the current keys."
               .formatted(times);
     };
   }

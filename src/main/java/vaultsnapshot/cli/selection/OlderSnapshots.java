@@ -56,8 +56,7 @@ public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newest
       } else if (snapshot.name().beforeRestore()) {
         // Its values may be the wrong ones that made the restore necessary.
         context.note(
-            ("Not searched: %s is a pre-restore backup, so it may contain the bad data that"
-                    + " the restore replaced. To use it anyway, add --snapshot %s")
+            "Skipped %s, which was taken just before a restore and may contain bad data. To use it anyway, add --snapshot %s"
                 .formatted(key, key));
       } else if (reader.read(key)) {
         return;

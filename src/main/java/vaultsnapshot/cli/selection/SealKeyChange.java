@@ -22,7 +22,7 @@ public final class SealKeyChange {
       case EarlierKeys.SameKey _ -> Optional.empty();
       case EarlierKeys.NoEarlierSnapshot _ -> {
         context.note(
-            "Check that the snapshot's seal key (%s) belongs to the cluster that you backed up. If it doesn't, don't use the snapshot: it may be forged. The CLI has no earlier snapshot to compare the key with."
+            "This snapshot is sealed with the key %s, and there is no earlier snapshot to compare it with. Check that this is your cluster's seal key. If it isn't, the snapshot may be forged, so don't use it."
                 .formatted(Printable.line(seal.keyId().isEmpty() ? seal.type() : seal.keyId())));
         yield Optional.empty();
       }

@@ -51,7 +51,7 @@ record AccountDialog(CommandContext context, DeployTarget target) {
 
   private void warnAboutProfile(String saved) {
     context.warn(
-        "Warning: The SAM environment [%1$s] has the AWS profile %2$s, but you passed --profile %3$s. Later commands without --profile will still use %2$s, which may not be the account that holds the Secrets Manager secret. Run setup with --profile %2$s instead, or change the profile in %4$s."
+        "Warning: You passed --profile %3$s, but [%1$s] in %4$s has the AWS profile %2$s. Later commands will use %2$s, and won't find the Secrets Manager secret if that is a different account. Run setup with --profile %2$s, or change the profile in the file."
             .formatted(
                 target.config().environment(),
                 Printable.shellWord(saved),

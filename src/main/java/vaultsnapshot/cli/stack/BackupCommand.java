@@ -24,7 +24,7 @@ import vaultsnapshot.stack.StackBackup;
       "  vault-snapshot backup --cluster production --label before-upgrade"
     },
     description =
-        "Waits for the backup to finish. On a new stack, also runs the first backup audit (the daily check of stored snapshots), because some alarms fire until it has run.")
+        "Waits for the backup to finish. On a new stack, it also runs the daily backup audit right away, which clears the stack's initial alarms.")
 public final class BackupCommand implements Callable<Integer> {
   private final CommandContext context;
 
@@ -73,7 +73,7 @@ public final class BackupCommand implements Callable<Integer> {
       }
     } catch (ExplainedException failure) {
       context.note(
-          "Warning: The backup is stored, but the new stack's first check of its snapshots didn't finish, so alarms may keep firing until a backup audit succeeds. Cause: "
+          "Warning: The backup is stored, but the first backup audit (a daily check of the bucket) didn't finish. The new stack's alarms may keep firing until an audit succeeds. Cause: "
               + failure.getMessage());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

@@ -7,7 +7,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 public final class DamagedArchiveException extends ExplainedException {
   /** Such a cluster goes on working, so its snapshots can be the only sign. */
   private static final String SEAL_HINT =
-      "If you use auto-unseal, check that the cluster can use its seal (such as its KMS key, or its transit server and token), because Vault cuts snapshots short when the seal is unavailable";
+      "Vault cuts snapshots short when its auto-unseal service is unavailable. If you use auto-unseal, check that Vault can use its KMS key, or its transit server and token";
 
   private final String problem;
   private final boolean brokeOff;
@@ -72,7 +72,7 @@ public final class DamagedArchiveException extends ExplainedException {
   /** Returns this failure for a fresh snapshot of a cluster, which says nothing about a backup. */
   public ExplainedException ofRunningCluster() {
     return new ExplainedException(
-        "The running cluster couldn't send a snapshot of its current data, which this command needs: %s. Your existing backups aren't affected."
+        "This command needs a fresh snapshot of the running cluster, but the one that Vault sent is unusable: %s. Your existing backups aren't affected."
             .formatted(inDownload().problem),
         this);
   }

@@ -71,7 +71,7 @@ record ReceiptWriter(Run run) {
   private ExplainedException deleted() {
     run.record(Run.Result.UNUSABLE);
     return new ExplainedException(
-        "This run is a retry of an earlier backup, whose snapshot %s has just been deleted from S3 by something else. To take a new backup, invoke the function with {}."
+        "This backup already ran, but its snapshot %s has just been deleted from S3. To take a new backup, invoke the function with {}."
             .formatted(run.name().key()));
   }
 
@@ -86,7 +86,7 @@ record ReceiptWriter(Run run) {
     } catch (DamagedArchiveException damaged) {
       run.record(Run.Result.UNUSABLE);
       throw new ExplainedException(
-          "This run is a retry of an earlier backup, whose snapshot in S3 is unusable. %s: %s. New backups aren't blocked. Delete the damaged snapshot, then invoke the function with {} to take a new one"
+          "An earlier attempt at this backup left an unusable snapshot in S3. %s: %s. Delete that snapshot, then invoke the function with {} to take a new one. Later backups aren't affected"
               .formatted(run.name().key(), damaged.getMessage()),
           damaged);
     }

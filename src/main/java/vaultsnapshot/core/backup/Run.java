@@ -47,7 +47,7 @@ public final class Run {
     /** S3 may complete a commit although this run no longer waits for the answer. */
     UNCLEAR("The snapshot may still have reached S3. To find out, run 'vault-snapshot list'."),
     COMMITTED(
-        "The snapshot is stored and complete, but has no receipt (its .json metadata file). You can restore the snapshot without that file. The next daily backup audit will report how to create the file."),
+        "The snapshot is stored and complete, and you can restore it. Only its receipt (a .json metadata file) is missing. The next daily backup audit will tell you how to create that file."),
     WITH_RECEIPT(
         "The snapshot and its receipt (.json metadata file) were stored before this happened, so the backup is usable."),
     /** The existing snapshot was deleted or damaged, or comes from another cluster. */

@@ -60,7 +60,7 @@ public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> notes) {
     }
     if (newestByCluster.size() > 1) {
       notes.accept(
-          "There are snapshots from %s clusters under this cluster name, as happens after a rebuild. Using the newest snapshot, %s. If you need another cluster's data, specify its snapshot instead. The newest snapshot of each cluster:%s"
+          "This S3 prefix has snapshots from %s different cluster IDs, which is normal after a rebuild. Using the newest snapshot, %s. To use another cluster's data, specify its snapshot. The newest snapshot of each cluster:%s"
               .formatted(
                   newestByCluster.size(),
                   newest.orElseThrow().key(),

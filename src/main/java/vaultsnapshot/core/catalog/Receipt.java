@@ -232,7 +232,7 @@ public record Receipt(
   private static InvalidInputException invalid(String subject, String problem) {
     return new InvalidInputException(
         subject,
-        "the receipt %s. Delete only this .json metadata file. The next daily backup audit will report how to recreate it from the snapshot"
+        "the receipt %s. A receipt holds only metadata, so you can delete this .json file. The next daily backup audit will then tell you how to recreate it"
             .formatted(problem));
   }
 }

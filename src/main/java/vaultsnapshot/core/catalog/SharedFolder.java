@@ -38,7 +38,7 @@ public record SharedFolder(SnapshotCatalog catalog) {
     }
     return cameBack.size() > 1
         ? Optional.of(
-            "Several clusters store their snapshots in %s: %s. Give each its own CLUSTER_NAME (the stack parameter ClusterName), or you could restore the wrong cluster's data. This check looks at the newest %s snapshots, so it can keep failing for that many backups after the fix"
+            "Several clusters store their snapshots in %s: %s. You could restore the wrong cluster's data. Give each its own CLUSTER_NAME (the stack parameter ClusterName). After that, this warning clears within %s backups"
                 .formatted(catalog.keyPrefix(), String.join(", ", clusters.values()), MAX_CHECKED))
         : Optional.empty();
   }

@@ -23,24 +23,38 @@ import vaultsnapshot.core.s3.BucketObject;
 public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongConsumer onBytes) {
   private static final String MISSING_RECEIPT = "The receipt is missing";
 
-  /** Checks one version of a snapshot. */
-  public SnapshotResult check(SnapshotName name, BucketObject version)
-      throws IOException, InterruptedException {
-    return check(name, version, new SealEntries.Collector(), List.of(MISSING_RECEIPT));
+  /**
+   * Separates a snapshot's own problems from those of its receipt, which a restore doesn't need.
+   *
+   * @param receiptError why the receipt can't be read, although it exists
+   */
+  public record Defects(SnapshotResult snapshot, Optional<String> receiptError) {}
+
+  private record ReceiptLookup(Optional<Receipt> receipt, Optional<String> error) {
+    List<String> problems() {
+      return receipt.isPresent() ? List.of() : List.of(error.orElse(MISSING_RECEIPT));
+    }
   }
 
-  /**
-   * Returns the problems of the snapshot itself, which can be good without a receipt. Also collects
-   * what it shows of the seal.
-   */
-  public SnapshotResult findDefects(
-      SnapshotName name, BucketObject version, SealEntries.Collector seal)
+  /** Checks one version of a snapshot. A missing or unreadable receipt is a problem too. */
+  public SnapshotResult check(SnapshotName name, BucketObject version)
       throws IOException, InterruptedException {
-    return check(name, version, seal, List.of());
+    ReceiptLookup lookup = lookUpReceipt(name);
+    return check(version, new SealEntries.Collector(), lookup.receipt(), lookup.problems());
+  }
+
+  /** Checks one version of a snapshot, and collects its seal entries. */
+  public Defects findDefects(SnapshotName name, BucketObject version, SealEntries.Collector seal)
+      throws IOException, InterruptedException {
+    ReceiptLookup lookup = lookUpReceipt(name);
+    return new Defects(check(version, seal, lookup.receipt(), List.of()), lookup.error());
   }
 
   private SnapshotResult check(
-      SnapshotName name, BucketObject version, SealEntries.Collector seal, List<String> ifNoReceipt)
+      BucketObject version,
+      SealEntries.Collector seal,
+      Optional<Receipt> receipt,
+      List<String> receiptProblems)
       throws IOException, InterruptedException {
     List<String> problems = new ArrayList<>();
     Optional<VerifiedSnapshot> content = Optional.empty();
@@ -54,7 +68,8 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
     } else {
       problems.add("The snapshot can't be read. " + unreadable.get());
     }
-    Optional<Receipt> receipt = checkReceipt(name, version, problems, ifNoReceipt);
+    problems.addAll(receiptProblems);
+    receipt.ifPresent(expected -> problems.addAll(differences(version, expected)));
     content.ifPresent(found -> {
       problems.addAll(differences(version, found));
       receipt.ifPresent(expected -> problems.addAll(differences(expected, found)));
@@ -65,26 +80,23 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
   /** Reads the receipt, and adds a problem if it is missing or describes another object. */
   Optional<Receipt> checkReceipt(SnapshotName name, BucketObject stored, List<String> problems)
       throws IOException, InterruptedException {
-    return checkReceipt(name, stored, problems, List.of(MISSING_RECEIPT));
+    ReceiptLookup lookup = lookUpReceipt(name);
+    problems.addAll(lookup.problems());
+    lookup.receipt().ifPresent(receipt -> problems.addAll(differences(stored, receipt)));
+    return lookup.receipt();
   }
 
-  private Optional<Receipt> checkReceipt(
-      SnapshotName name, BucketObject stored, List<String> problems, List<String> ifMissing)
-      throws IOException, InterruptedException {
+  private ReceiptLookup lookUpReceipt(SnapshotName name) throws IOException, InterruptedException {
     try {
-      Optional<Receipt> receipt = catalog.findReceipt(name);
-      problems.addAll(receipt.map(found -> differences(stored, found)).orElse(ifMissing));
-      return receipt;
+      return new ReceiptLookup(catalog.findReceipt(name), Optional.empty());
     } catch (InvalidInputException unreadable) {
-      problems.add(String.valueOf(unreadable.getMessage()));
-      return Optional.empty();
+      return new ReceiptLookup(Optional.empty(), Optional.of(unreadable.getMessage()));
     } catch (BucketException failure) {
       // People restore an archived snapshot without its receipt.
       if (!(failure.getCause() instanceof InvalidObjectStateException)) {
         throw failure;
       }
-      problems.add("The receipt is archived");
-      return Optional.empty();
+      return new ReceiptLookup(Optional.empty(), Optional.of("The receipt is archived"));
     }
   }
 

@@ -6,7 +6,7 @@ public final class AlreadyCommittedException extends BucketException {
 
   AlreadyCommittedException(BucketObject existing, Throwable cause) {
     super(
-        "%s: run '%s' has already stored a snapshot of %s bytes under this key, so that snapshot was kept and this upload wasn't stored. This is expected when a backup is retried or triggered twice"
+        "%s: this upload was discarded, because run '%s' has already stored the snapshot (%s bytes). This is expected when a backup is retried or triggered twice"
             .formatted(
                 existing.location(), existing.runId().orElse("unknown"), existing.sizeBytes()),
         false,

@@ -83,7 +83,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
   /** S3 gives each answer a request ID. */
   private static String proxyHint(AwsServiceException error) {
     return error.requestId() == null
-        ? ". If the permissions are already correct, this response (which has no S3 request ID) may have come from a proxy. Check HTTPS_PROXY and NO_PROXY"
+        ? ". The response has no S3 request ID, so it may have come from a proxy. Check HTTPS_PROXY and NO_PROXY too"
         : "";
   }
 

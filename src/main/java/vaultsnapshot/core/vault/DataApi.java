@@ -210,7 +210,7 @@ public record DataApi(
       throw response.failure(
           response.body().contains("invalid token")
               ? VaultErrorHints.INVALID_TOKEN
-              : "Check that your token's policy allows this request. If your token has expired, run 'vault login'. To recover a secret, the token must be allowed to read and write the secret, and to read its metadata. A wrong path also returns 403: for a secret, check that 'vault secrets list' shows its engine");
+              : "If your token has expired, run 'vault login'. Otherwise, check that its policy allows this request. Recovering a secret requires read and write access to the secret, and read access to its metadata. Vault also returns 403 for a mount that doesn't exist, so check the path with 'vault secrets list'");
     }
     if (response.status() == 404) {
       throw response.failure("Check the path, and that 'vault secrets list' shows its engine");

@@ -169,7 +169,7 @@ public final class Audit {
     for (ListedSnapshot listed : folder.misdated()) {
       problems.add(
           listed.name().key(),
-          "The timestamp in the snapshot's name is later than its upload time, %s, so commands and alarms ignore this snapshot, and it never expires. Check the clock of the machine that uploaded it, and delete the snapshot."
+          "This snapshot is dated in the future: the time in its name is later than its upload at %s. Commands and alarms ignore this snapshot, and it never expires. Delete it, and check the clock of the machine that uploaded it."
               .formatted(listed.storedAt()));
     }
     snapshots.stream()
@@ -265,7 +265,7 @@ public final class Audit {
     if (!content.isEmpty()) {
       problems.add(
           catalog.keyPrefix(),
-          "The newest snapshot has content that this release doesn't recognize: %s. Backups continue, but this release may be unable to open the new snapshots. Upgrade the stack and the CLI (docs/reference/versions.md)."
+          "The newest snapshot has content that this release of vault-snapshot doesn't recognize: %s. Backups continue, but the CLI may be unable to open them. Upgrade the stack and the CLI (docs/reference/versions.md)."
               .formatted(String.join(", ", content)));
     }
   }

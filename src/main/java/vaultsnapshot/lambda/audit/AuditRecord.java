@@ -119,7 +119,7 @@ record AuditRecord(
     } catch (RuntimeException unreadable) { // Each type has its own exception.
       throw new InvalidInputException(
           key,
-          "this file, in which an earlier backup audit saved its results, is damaged (%s), so this audit may miss recent deletions from the bucket. You don't need to repair the file, because each daily audit saves a new one"
+          "the previous backup audit's result file is damaged (%s), so today's audit may not notice recently deleted snapshots. No action is needed, because each audit saves a new file"
               .formatted(unreadable.getMessage()));
     }
   }

@@ -152,11 +152,12 @@ final class ReadBack {
       return Optional.empty();
     }
     SealEntries.Collector seal = new SealEntries.Collector();
-    VerificationReport.SnapshotResult finding = reader.findDefects(name, version.get(), seal);
+    StoredSnapshotCheck.Defects found = reader.findDefects(name, version.get(), seal);
+    VerificationReport.SnapshotResult finding = found.snapshot();
     List<String> defects = finding.problems();
     if (!defects.isEmpty()) {
       return Optional.of(
-          "%s or isn't the one that was stored: %s. Don't restore it. Take a new snapshot, and look for an earlier S3 version of this one: aws s3api list-object-versions --bucket %s --prefix %s"
+          "%s or has been replaced: %s. Don't restore it. Take a new snapshot, and look for an earlier S3 version of this one: aws s3api list-object-versions --bucket %s --prefix %s"
               .formatted(
                   LastAudit.DAMAGED,
                   String.join("; ", defects),
@@ -168,6 +169,10 @@ final class ReadBack {
     return version.get().replicationStatus().equals(Optional.of("FAILED"))
         ? Optional.of(
             "S3 failed to copy the snapshot to the replica bucket and won't try again. Check the replica bucket's policy, versioning and KMS key, then copy the object with S3 Batch Replication (docs/setup/replica.md).")
-        : Optional.empty();
+        : found
+            .receiptError()
+            .map(
+                "The snapshot passed its checksums, but its receipt (the .json metadata file next to it) can't be read. You can restore the snapshot without the receipt. Details: %s."
+                    ::formatted);
   }
 }

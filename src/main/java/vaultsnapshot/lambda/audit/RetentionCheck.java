@@ -135,7 +135,7 @@ record RetentionCheck(
             if (tag.isPresent() && newest(catalog.listFolder()).contains(name)) {
               problems.add(
                   name.key(),
-                  "The snapshot is one of the newest and must be kept, but its tag %s=%s lets S3's lifecycle rules delete it. Find out who added the tag (PutObjectTagging in CloudTrail, if your trail logs S3 data events). Remove the tag with: aws s3api delete-object-tagging --bucket %s --key %s"
+                  "This snapshot is one of the newest and must be kept, but someone tagged it %s=%s, so an S3 lifecycle rule will delete it. If CloudTrail logs your S3 data events, look for PutObjectTagging to see who did. Remove the tag with: aws s3api delete-object-tagging --bucket %s --key %s"
                       .formatted(
                           Tier.TAG, tag.get(), catalog.bucket().settings().bucket(), name.key()));
             }
@@ -182,7 +182,7 @@ record RetentionCheck(
         && DueSnapshots.days(catalog, folder, limit).orElse(days).equals(days)) {
       problems.add(
           stay.name().key(),
-          "The snapshot should have expired, but S3 keeps it because it has no tag 'retention'. No action is needed yet: the next backup should add the tag. If the next daily audit reports this again, look for the cause in the snapshot function's log.");
+          "This snapshot should have expired, but it lacks the tag 'retention', which S3's lifecycle rules need to delete it. The next backup should add the tag. If this warning repeats tomorrow, check the snapshot function's log.");
     }
     return end.isAfter(nextAudit()) ? "kept" : stay.expiryTag();
   }

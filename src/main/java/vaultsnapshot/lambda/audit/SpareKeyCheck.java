@@ -34,7 +34,7 @@ final class SpareKeyCheck {
   private static final Duration REPORT_LOSS = Duration.ofDays(30);
 
   private static final String PURPOSE =
-      "A spare key is the file that you need to decrypt snapshots if Vault's auto-unseal KMS key is ever lost.";
+      "Spare keys let you decrypt snapshots if Vault's auto-unseal KMS key is lost.";
 
   private static final String RUN = "Run 'vault-snapshot spare-key'";
 
@@ -110,12 +110,12 @@ final class SpareKeyCheck {
     known.put(spare.key(), new AuditedSpareKey(spare.key(), spare.sha256(), Optional.of(since)));
     problems.add(
         spare.key(),
-        "This spare key is gone from the bucket. %s If you deleted it on purpose, ignore this warning, which stops after %d days. Otherwise, take two steps. %s"
+        "This spare key is gone from the bucket. %s If you deleted it on purpose, ignore this warning, which stops after %d days. Otherwise, replace it. %s"
             .formatted(PURPOSE, REPORT_LOSS.toDays(), bringBack(spare.key())));
   }
 
   private String bringBack(String key) {
-    return "%s to create a new spare key. Then download and keep the original, which older snapshots may need. To find its earlier S3 version, run: aws s3api list-object-versions --bucket %s --prefix %s"
+    return "%s to create a new one. Older snapshots may still need the original, so also download that from the object's version history: aws s3api list-object-versions --bucket %s --prefix %s"
         .formatted(RUN, folder.bucket().settings().bucket(), shellKey(key));
   }
 
@@ -137,13 +137,13 @@ final class SpareKeyCheck {
     if (sameRootKey.isEmpty()) {
       problems.add(
           folder.prefix(),
-          "You need a new spare key. %s Your existing spare keys may no longer decrypt new snapshots, because the cluster's root key or KMS key has changed, for example in a rekey or a restore. %s now, and keep the older spare keys for older snapshots."
+          "You need a new spare key, because the cluster's root key or KMS key has changed. %s %s now to protect new snapshots. Keep the old spare keys for older snapshots."
               .formatted(PURPOSE, RUN));
     } else if (sameRootKey.stream()
         .noneMatch(spare -> spare.recoveryKeyEntrySha256().equals(newest.recoveryKeySha256()))) {
       problems.add(
           folder.prefix(),
-          "Create a new spare key, because the cluster's recovery keys may have changed. %s It works only with the recovery keys that it was created with. %s now, and enter the current recovery keys."
+          "Create a new spare key, because the cluster's recovery keys may have changed, and the existing spare key works only with the old ones. %s %s now, and enter the current recovery keys."
               .formatted(PURPOSE, RUN));
     }
   }

@@ -87,7 +87,7 @@ public record BucketCheck(Bucket bucket) {
     if (!dangerous.isEmpty()) {
       return new Assessment(
           FAILED,
-          "The lifecycle rules %s delete even the newest snapshots, or move them to Glacier, where a restore must wait for hours. Restrict these rules to objects with the tag '%s', or to a prefix that contains no snapshots."
+          "The lifecycle rules %s would delete or archive even your newest snapshots. Restrict these rules to objects with the tag '%s', which the function adds only to snapshots that may expire. Or limit them to a prefix without snapshots."
               .formatted(dangerous, Tier.TAG));
     }
     List<String> differences = differences(rules);

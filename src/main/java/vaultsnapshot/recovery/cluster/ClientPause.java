@@ -131,7 +131,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     }
     if (pause.isPresent()) {
       throw new ExplainedException(
-          "Vault is rejecting client requests, because they were paused by another 'recover' or 'undo', which %s started at %s. Nothing was changed by this run. If the other command is still running, wait for it to finish. Otherwise, resume client requests with: vault-snapshot end-pause"
+          "Another 'recover' or 'undo' is blocking client requests, so this command changed nothing. It was started by %s at %s. If it is still running, wait for it to finish. Otherwise, unblock clients with: vault-snapshot end-pause"
               .formatted(pause.get().by(), pause.get().since()));
     }
   }
@@ -154,7 +154,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
         || (status.expires()
             && Json.wholeNumber(token, "ttl").orElse(0L) < MIN_TOKEN_LIFE.toSeconds())) {
       throw new ExplainedException(
-          "Your token could expire while this command is blocking client requests, which would leave them blocked. Use a token with at least %d minutes of TTL left and no use limit."
+          "Your token expires too soon or has a use limit. This command blocks clients briefly, and needs a valid token to unblock them. Use a token with at least %d minutes of TTL left and no use limit."
               .formatted(MIN_TOKEN_LIFE.toMinutes()));
     }
     require(cluster, "update", "sys/storage/raft/snapshot");
@@ -247,7 +247,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     }
     if (!isIntact || !others.isEmpty()) {
       throw new ExplainedException(
-          "Someone changed a rate limit quota or ran 'end-pause' while this command was using quotas to block client requests. This command stopped so that it wouldn't overwrite their change. Run this command again.");
+          "The recovery stopped, because someone else changed the rate limit quotas that it uses to block clients (directly, or with 'end-pause'). Run this command again.");
     }
   }
 

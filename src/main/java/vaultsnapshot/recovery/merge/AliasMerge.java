@@ -136,7 +136,7 @@ final class AliasMerge {
         : !after.isSame(present)) {
       draft.leave(owner, Reason.EDITED_LATER, List.of("aliases"));
     } else if (present != null && !draft.reach.overwrites()) {
-      draft.leave(owner, Reason.ALIAS_TAKEN, List.of(draft.presentPathOf(present.owner().id())));
+      reportConflict(old, present);
     } else if (present != null && choice.excludes(draft.refOf(present.owner().id()))) {
       draft.leave(owner, Reason.LINK_LEFT_OUT, List.of(draft.presentPathOf(present.owner().id())));
     } else {
@@ -205,12 +205,19 @@ final class AliasMerge {
             rivalsOf(old, staying).filter(rival -> !givesWay(rival)).findFirst();
         if (blocker.isPresent()) {
           goingBack.remove(old.id());
-          String holder = draft.presentPathOf(blocker.get().owner().id());
-          draft.leave(old.owner().id(), Reason.ALIAS_TAKEN, List.of(holder));
+          reportConflict(old, blocker.get());
           hasChanged = true;
         }
       }
     }
+  }
+
+  /** Identifies the alias by its auth method, because its name can be a role ID. */
+  private void reportConflict(Owned old, Owned blocker) {
+    draft.leave(
+        old.owner().id(),
+        Reason.ALIAS_TAKEN,
+        List.of(draft.presentPathOf(blocker.owner().id()), methodPathOf(blocker)));
   }
 
   private void apply() {
@@ -290,9 +297,11 @@ final class AliasMerge {
   }
 
   private void leaveOut(Owned owned) {
-    String method =
-        methodOf(owned).map(found -> found.path().text()).orElse(owned.alias().accessor());
-    draft.leave(owned.owner().id(), Reason.LINK_LEFT_OUT, List.of(method));
+    draft.leave(owned.owner().id(), Reason.LINK_LEFT_OUT, List.of(methodPathOf(owned)));
+  }
+
+  private String methodPathOf(Owned owned) {
+    return methodOf(owned).map(found -> found.path().text()).orElse(owned.alias().accessor());
   }
 
   private boolean isMethodExcluded(Owned owned) {

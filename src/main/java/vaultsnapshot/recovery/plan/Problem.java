@@ -59,7 +59,7 @@ public enum Problem implements Note.Code {
   REVOKED_BY_PARENT,
   IDENTITY_RECREATED,
   ENTITY_MISSING,
-  /** Path: the entity that has it. */
+  /** Paths: the conflicting alias's owner and auth method. */
   ALIAS_IN_USE,
   /** Path: the group. */
   GROUP_CYCLE,

@@ -32,7 +32,7 @@ public enum Reason implements Note.Code {
   TRIMMED(Kind.CONFLICT),
   /** The detail is the path of what has its old name or path now. */
   NAME_TAKEN(Kind.CONFLICT),
-  /** The detail is the path of the entity or group that has an alias in its alias's place. */
+  /** The details are the paths of the conflicting alias's owner and auth method. */
   ALIAS_TAKEN(Kind.CONFLICT),
   /** The detail is the path of the group that it can't join without containing itself. */
   CYCLE(Kind.CONFLICT),

@@ -8,9 +8,11 @@ import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
  * What has happened to items since a snapshot, and what a restore therefore takes back.
  *
  * @param added an engine counts with its entries, as it does among the {@code deleted}
+ * @param insideMounts how many of the items are such entries, which {@code diff} doesn't count
  * @param unread the namespaces that have changed, but have their own unseal keys
  */
-public record ItemChanges(long added, long changed, long deleted, List<String> unread) {
+public record ItemChanges(
+    long added, long changed, long deleted, long insideMounts, List<String> unread) {
 
   /** Takes the differences from the snapshot to the present data. */
   static ItemChanges of(SnapshotDiff diff) {
@@ -18,6 +20,10 @@ public record ItemChanges(long added, long changed, long deleted, List<String> u
         count(diff, Change.Kind.ADDED),
         count(diff, Change.Kind.CHANGED),
         count(diff, Change.Kind.DELETED),
+        diff.changes().stream()
+            .filter(change -> !isLocked(change))
+            .mapToLong(change -> change.entries().orElse(0L))
+            .sum(),
         diff.changes().stream()
             .filter(ItemChanges::isLocked)
             .map(Change::path)

@@ -93,7 +93,7 @@ public record RestorePlan(
     return devices
         .filter(all -> !all.isEmpty())
         .map(all ->
-            "Each node must be able to write to the snapshot's audit devices, or Vault will reject all requests. Unless you have changed them since the snapshot, they are: "
+            "Each node must be able to write to the snapshot's audit devices, or Vault will reject all requests. They are probably the same as the current ones: "
                 + all.keySet().stream()
                     .map(path -> AuditDevices.describe(Json.objectOrEmpty(all, path)))
                     .collect(Collectors.joining(", ")));

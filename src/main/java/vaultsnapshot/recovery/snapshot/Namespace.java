@@ -63,7 +63,7 @@ public final class Namespace {
     }
     if (hasOwnKeys(snapshot, folder)) {
       throw new ExplainedException(
-          "The namespace '%s' has its own unseal keys, so the CLI can't read it from the snapshot. The CLI only uses the cluster's keys."
+          "The namespace '%s' has its own unseal keys. The CLI can't read such namespaces from a snapshot."
               .formatted(path));
     }
     return new Namespace(snapshot, path, folder);

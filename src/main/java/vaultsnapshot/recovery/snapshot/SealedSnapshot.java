@@ -39,7 +39,7 @@ public final class SealedSnapshot {
   public static final String NON_VOTERS = "autopilot/non-voters";
 
   public static final String OTHER_CLUSTER =
-      "The cluster's keys don't decrypt this snapshot. The snapshot comes from another cluster, or this cluster has since been restored to a point before the snapshot was taken. Use another snapshot, or restore this one in full with 'vault-snapshot restore'.";
+      "The cluster's keys don't decrypt this snapshot. Either it comes from another cluster, or this cluster lost the key when it was rolled back to an older snapshot. Use another snapshot, or restore this one in full with 'vault-snapshot restore'.";
 
   /**
    * These open the other entries, or describe the cluster. The list of locked users in {@code

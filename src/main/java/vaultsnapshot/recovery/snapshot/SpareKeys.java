@@ -101,12 +101,11 @@ public final class SpareKeys {
 
   private String advice(boolean openedAny) {
     if (!openedAny) {
-      return "These recovery keys don't decrypt any spare key (the fallback for KMS that 'vault-snapshot spare-key' creates). Check for typos, and use the recovery keys that were valid at %s. If the keys"
-          + " are correct, the spare key has been modified.";
+      return "These recovery keys don't unlock your spare key. Check for typos, and use the recovery keys that were valid when you ran 'vault-snapshot spare-key' (%s). If they are correct, the spare key file has been modified.";
     }
     return candidates.stream().anyMatch(this::hasRootKeyOfSnapshot)
         ? "These recovery keys belong to the cluster, but don't decrypt this snapshot, because the cluster was rekeyed. Enter the recovery keys that were valid at %s."
-        : "Your spare key (the fallback for KMS) can't decrypt this snapshot, because it was created when the cluster had a different root key. You entered the recovery keys correctly. If KMS still works, run 'vault-snapshot spare-key' to create a new spare key. Otherwise, use a snapshot taken close to %s.";
+        : "Your recovery keys are correct, but your spare key can't decrypt this snapshot, because it holds a different root key (for example, from before a rekey). If KMS still works, run 'vault-snapshot spare-key' again. Otherwise, use a snapshot taken close to %s.";
   }
 
   private boolean hasRootKeyOfSnapshot(SpareKey spare) {

@@ -282,7 +282,7 @@ final class DiffIT {
             "~ transit/keys/hmac archive",
             "- upgraded/*/salt record in the storage",
             "- upgraded/*/versions/*/ record in the storage");
-    assertThat(result.err()).contains("entries that Vault manages itself also differ: core/news\n");
+    assertThat(result.err()).contains("changed by Vault's own housekeeping: core/news\n");
   }
 
   @Test
@@ -295,7 +295,7 @@ final class DiffIT {
     assertThat(rotated.out()).isEmpty();
     assertThat(rotated.err())
         .contains("key was rotated")
-        .doesNotContain("rekeyed", "entries that Vault manages itself");
+        .doesNotContain("rekeyed", "Vault's own housekeeping");
   }
 
   @Test

@@ -157,6 +157,8 @@ final class KvCommandTest {
   void snapshotInThePlaceOfThePathIsNamed() {
     assertThat(cli.run(KEYS, "kv", "list", FILE)).isEqualTo(ExitCode.USAGE);
     assertThat(cli.err()).contains("use: --snapshot " + FILE);
+    assertThat(cli.run(KEYS, "recover", "secret/app", FILE)).isEqualTo(ExitCode.USAGE);
+    assertThat(cli.err()).contains("use: --snapshot " + FILE);
   }
 
   /** Each write takes time, so that a million secrets took more than a minute. */
@@ -214,7 +216,7 @@ final class KvCommandTest {
     assertThat(cli.run(KEYS, "verify", "--decrypt", "--snapshot", FILE)).isZero();
     assertThat(cli.out())
         .isEqualTo(
-            "97 entries decrypted\n4 entries skipped, as expected: startup data outside Vault's encryption barrier, such as the seal's settings\nPassed: The keys decrypt the whole snapshot.\n");
+            "97 entries decrypted\n4 entries needed no decryption, such as the seal's settings\nPassed: The keys decrypt the whole snapshot.\n");
   }
 
   @Test

@@ -177,7 +177,7 @@ final class OpenIT {
     assertThat(Files.readString(opened.err()))
         .contains(
             "Mounts that aren't loaded, because they could contact external systems: auth/jwt/ (jwt), rabbitmq/ (rabbitmq)",
-            "even one that you have since revoked")
+            "even if you have since revoked it")
         .contains("production (taken 2026-12-17T06:00:00Z) is open.");
     assertThat(leasesAtTheStart).isEmpty();
     assertThat(CONNECTIONS).hasValue(0);

@@ -28,6 +28,7 @@ import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.PlannedChange.Action;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
@@ -117,7 +118,10 @@ final class PlanRendererTest {
         Note note =
             new Note(
                 (Note.Code) code,
-                Collections.nCopies(code == Reason.LINK_TO_NAMESAKE ? 3 : 1, other),
+                code == Reason.ALIAS_TAKEN || code == Problem.ALIAS_IN_USE
+                    ? List.of(
+                        new FullPath("identity/entity/name/OTHER"), new FullPath("auth/userpass/"))
+                    : Collections.nCopies(code == Reason.LINK_TO_NAMESAKE ? 3 : 1, other),
                 List.of("1", "2", "3"));
         NoteText words = new NoteText(incident(0), new FullPath("ITEM"), note);
         text.append(PlanJson.label(note.code())).append(": ").append(words.text()).append('\n');

@@ -125,7 +125,7 @@ final class BusyPauseIT {
   void planRefusesIfTheTokenCantReadTheCounters() {
     assertThat(output(vault.recover(withoutMetrics(), snapshot, ROLE), ExitCode.FAILED))
         .contains(
-            "tokens or leases expire frequently", "'read'", "sys/metrics", "--allow-lost-writes")
+            "Tokens or leases expire constantly", "'read'", "sys/metrics", "--allow-lost-writes")
         .doesNotContain(PauseProgress.text(Stage.PAUSING));
   }
 
@@ -140,7 +140,7 @@ final class BusyPauseIT {
                   vault.recover(
                       withoutMetrics(), snapshot, ROLE, "--dry-run", "--allow-lost-writes"),
                   0))
-          .contains("the CLI won't retry", "a rotation may happen during the downtime");
+          .contains("the recovery will overwrite it", "a rotation may happen during the downtime");
     } finally {
       vault.delete("database/static-roles/fixed");
     }

@@ -73,7 +73,7 @@ final class ChangedAfterPlanIT {
 
     assertThat(api.get("ca/config/issuers").data().get("default")).isEqualTo(newer.getFirst());
     assertThat(cli.out())
-        .containsSubsequence("while they refer to the old ID: ca/roles/by-id", "[y/N]");
+        .containsSubsequence("until you recover them too: ca/roles/by-id", "[y/N]");
   }
 
   @Test

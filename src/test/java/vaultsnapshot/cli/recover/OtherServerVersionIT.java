@@ -142,7 +142,8 @@ final class OtherServerVersionIT {
     String newer = file(other.withVersion("9.1.0").archive());
 
     assertThat(restore(ExitCode.SUCCESS, keys, newer, "--move", "--dry-run"))
-        .contains("9.1.0, but this release of the CLI was tested only up to", "test first");
+        .contains(
+            "9.1.0, but this release of the CLI was tested only up to", "on a test cluster first");
   }
 
   private static String restore(int exitCode, List<String> input, String... arguments) {

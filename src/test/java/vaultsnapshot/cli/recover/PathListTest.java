@@ -67,7 +67,7 @@ final class PathListTest {
         "- \u2018kv/a b\u2019|straight quotes",
         "- 'kv/open|line 2 is neither",
         "- kv/m\uFFFDller|Save the file as UTF-8",
-        "+ kv/new|has no path"
+        "+ kv/new|lists no paths"
       })
   void otherLinesAreRefusedWithTheirNumber(String line, String message) {
     assertThatThrownBy(() -> PathList.parse("\n" + line)).hasMessageContaining(message);

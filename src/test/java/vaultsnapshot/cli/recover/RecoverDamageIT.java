@@ -415,7 +415,7 @@ final class RecoverDamageIT {
     assertRefused(
         snapshot,
         "auth/approle/role/lost",
-        "A different role now uses this role's original role ID");
+        "This role's original role_id now belongs to another role");
   }
 
   @Test

@@ -103,7 +103,7 @@ final class RecoverEnginesIT {
     String newest = encrypt("taken", "payments", "newest");
 
     recover("taken/keys/payments", file, "yes", "--overwrite");
-    assertThat(cli.err()).contains("a different key with this name", "with --to");
+    assertThat(cli.err()).contains("conflicts with the current key", "with --to");
     assertThat(decrypt("taken", "payments", newest)).isEqualTo("newest");
 
     recover("taken/keys/payments", file, "yes", "--to", "taken/keys/payments-old");
@@ -197,7 +197,7 @@ final class RecoverEnginesIT {
 
     assertThat(recover("pending/", file, "yes")).isEqualTo(ExitCode.FAILED);
 
-    assertThat(cli.err()).contains("pending/key/ca", "without its original name");
+    assertThat(cli.err()).contains("pending/key/ca", "couldn't be given its original name");
     assertThat(api.list("pending/keys"))
         .map(id -> api.get("pending/key/" + id).data().get("subject_key_id").getAsString())
         .hasSize(2)
@@ -867,7 +867,7 @@ final class RecoverEnginesIT {
 
     recover("named-ca/issuer/root", snapshot("named-ca"), "yes", "--to", "named-ca/issuer/old");
 
-    assertThat(cli.err()).contains("can't be renamed");
+    assertThat(cli.err()).contains("can't rename it");
   }
 
   @Test

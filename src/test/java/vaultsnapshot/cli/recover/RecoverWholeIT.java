@@ -162,7 +162,7 @@ final class RecoverWholeIT {
     assertThat(recover("--allow-lost-writes")).as(cli::err).isZero();
     assertThat(cli.out())
         .contains(
-            "Any writes that couldn't be blocked during the downtime may be lost",
+            "Vault may have accepted writes during the recovery",
             "lost:\n  cubbyhole/ (1 request)\n");
   }
 
@@ -331,7 +331,7 @@ final class RecoverWholeIT {
     void restoreEndsThePauseInTheBackup() {
       output(run(List.of(), restore()), 0);
 
-      assertThat(colleague.out()).contains("left in the snapshot. They no longer block clients");
+      assertThat(colleague.out()).contains("The CLI has reset those quotas");
     }
 
     @Test
@@ -406,7 +406,8 @@ final class RecoverWholeIT {
 
     assertThat(recover("--dry-run")).as(cli::err).isZero();
     assertThat(cli.out())
-        .containsSubsequence("Warning: A write that is still in flight", "sys/in-flight-req");
+        .containsSubsequence(
+            "Warning: The recovery could overwrite a client write", "sys/in-flight-req");
   }
 
   /** Today's keys decrypt the other entries, and anybody can compute the plain checksums. */

@@ -203,6 +203,18 @@ final class UndoIT {
     }
 
     @Test
+    void aliasConflictIdentifiesTheAuthMethod() {
+      String entity = "identity/entity/name/locked-out";
+
+      for (Result result : List.of(ofTheRest, vault.recover(from, entity, "--json"))) {
+        assertThat(JsonPlan.of(result, 3).notes(entity))
+            .filteredOn(note -> note.is(Reason.ALIAS_TAKEN) || note.is(Problem.ALIAS_IN_USE))
+            .extracting(note -> note.paths().getLast().text())
+            .containsOnly("auth/userpass/");
+      }
+    }
+
+    @Test
     void userWhoWasLockedOutLaterStaysLockedOut() {
       String entity = "identity/entity/name/locked-out";
 

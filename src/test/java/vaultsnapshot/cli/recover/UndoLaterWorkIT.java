@@ -370,7 +370,7 @@ final class UndoLaterWorkIT {
         .contains(new FieldDiff.Members("token_policies", List.of("admin"), List.of("dev")));
     assertThat(plan.codes(user)).contains(Reason.KEPT_CREDENTIALS);
     assertThat(result.err())
-        .containsSubsequence("Undone.", "keeps the current credentials of 1 item");
+        .containsSubsequence("Undone.", "passwords or keys of 1 item weren't reverted");
     output(vault.undo(with(accident, "--old-credentials", user)), 0);
 
     assertThat(Json.texts(vault.logIn("auth/userpass/login/cy", "{'password':'old'}"), "policies"))

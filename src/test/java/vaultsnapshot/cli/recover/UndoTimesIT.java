@@ -76,7 +76,7 @@ final class UndoTimesIT {
         .contains("cover a longer period: 2025-12-24T13:23:00Z to 2025-12-24T14:23:00Z")
         .doesNotContain("before-restore");
     assertThat(output(run(output.replaceFirst("(?s).*run:\n  vault-snapshot ([^\n]*).*", "$1")), 0))
-        .contains("span a longer period", "only between the snapshots", "Undone.");
+        .contains("covers more time", "that no snapshot captured", "Undone.");
     assertThat(vault.has("kv/db")).isTrue();
   }
 
@@ -110,7 +110,7 @@ final class UndoTimesIT {
         .containsSubsequence(
             "13:23:00 UTC to 2025-12-24 14:23:00 UTC",
             "+ kv/db",
-            "span a longer period",
+            "covers more time",
             "Undone. Reverted 1 item");
     assertThat(vault.has("kv/db")).isTrue();
   }
@@ -140,7 +140,7 @@ final class UndoTimesIT {
     String output = output(run("diff 13:40 13:45"), 0);
 
     assertThat(output)
-        .contains("doesn't cover the time from 2025-12-24T13:23:00Z to 2025-12-24T13:45:00Z");
+        .contains("between 2025-12-24T13:23:00Z and 2025-12-24T13:45:00Z aren't shown");
     assertThat(run(output.replaceFirst("(?s).*run:\n  vault-snapshot ([^\n]*).*", "$1")).out())
         .isEqualTo("- kv/db\n");
   }

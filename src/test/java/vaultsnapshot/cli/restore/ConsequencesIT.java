@@ -93,6 +93,7 @@ final class ConsequencesIT {
     assertThat(screen)
         .containsSubsequence(
             "3 added, 2 changed, 0 deleted",
+            "includes 1 item inside added or deleted mounts",
             "Keys ",
             "later/keys/added\n",
             "transit/keys/added\n",
@@ -187,7 +188,7 @@ final class ConsequencesIT {
             ". Wait until these static roles",
             ". Issue new secret IDs",
             "auth/approle/role/web",
-            ". Create new tokens",
+            ". Replace the manually created tokens",
             "auth/token/create",
             ". Restart Vault's clients")
         .doesNotContain("Repair")
@@ -202,7 +203,7 @@ final class ConsequencesIT {
         .containsSubsequence(
             "are due",
             "database/static-roles/often",
-            "restored as expired, even if clients renewed them",
+            "discards any renewals since the snapshot",
             "auth/token/create: 1 token",
             "database/creds/user: 1 lease",
             "Unchecked")

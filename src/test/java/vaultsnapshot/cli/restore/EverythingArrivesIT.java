@@ -192,7 +192,7 @@ final class EverythingArrivesIT {
   @ParameterizedTest
   @MethodSource("directions")
   void recoverRefusesTheNameOfAnotherKey(Product from, Product to) {
-    assertThat(arrival(from, to).occupiedName().err()).contains("a different key with this name");
+    assertThat(arrival(from, to).occupiedName().err()).contains("conflicts with the current key");
   }
 
   @ParameterizedTest
@@ -228,7 +228,7 @@ final class EverythingArrivesIT {
     assertThat(copy.output())
         .contains(
             "All its other tokens and credentials will stop working",
-            "such as its databases: database/",
+            "before you use them: database/",
             "The secrets engines and auth methods weren't checked",
             "No node needs a restart");
     assertDifferences(from, to, copy.differences(), copy.output(), NOT_IN_COPY);
@@ -495,7 +495,7 @@ final class EverythingArrivesIT {
     String report =
         output
             .replaceFirst("(?s).*?(?=Security|Skipped|To do|$)", "")
-            .replaceAll("(Change the connection settings of these|Each node).*", "");
+            .replaceAll("(These secrets engines still connect|Each node).*", "");
     assertNamed(differences, report, from == to ? allowed : allowed + "|" + ONLY_IN.get(from));
   }
 

@@ -24,6 +24,6 @@ final class NextStepsTest {
   @Test
   void clientsGetCredentialsBeforeTheyRestart() {
     assertThat(NextSteps.numbered(ClientTexts.steps(Optional.empty(), Folding.NONE)))
-        .containsSubsequence("\n1. Issue new credentials", "\n2. Restart Vault's clients");
+        .containsSubsequence("\n1. Give new credentials", "\n2. Restart Vault's clients");
   }
 }

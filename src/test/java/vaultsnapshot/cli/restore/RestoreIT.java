@@ -145,7 +145,7 @@ final class RestoreIT {
     assertThat(dry.exitCode()).as(dry.err()).isZero();
     assertThat(dry.out())
         .contains("Contents", CommandContext.DRY_RUN)
-        .doesNotContain("Without --copy, this restore can break");
+        .doesNotContain("both clusters will manage the same");
     assertUnchanged(stored);
   }
 
@@ -173,7 +173,7 @@ final class RestoreIT {
               .out();
       assertThat(plan)
           .contains("replace this cluster's own, including any root tokens", "Unchecked");
-      assertThat(plan.contains("standbys will connect to those nodes"))
+      assertThat(plan.contains("standbys will connect to them"))
           .isEqualTo(Product.chosen() == Product.VAULT);
     }
   }
@@ -188,7 +188,7 @@ final class RestoreIT {
     assertThat(done.exitCode()).as(done.err()).isEqualTo(ExitCode.SUCCESS);
     assertThat(done.out())
         .as("a script's restore is a move")
-        .containsSubsequence("Without --copy, this restore can break", "add --copy", "add --move");
+        .containsSubsequence("both clusters will manage the same", "add --copy", "add --move");
     assertThat(done.err().split("Decrypting with KMS key", -1)).hasSizeLessThanOrEqualTo(2);
     restartNodes(done.out(), staging.keys().rootToken());
     checkEveryNode(staging.keys().rootToken(), "test/large/25", 200);

@@ -57,7 +57,7 @@ final class OlderSnapshotsTest {
             "prod/20261207T000000Z.snap",
             "prod/20261206T000000Z.snap");
     assertThat(err.toString(StandardCharsets.UTF_8))
-        .contains("before-restore.snap is a pre-restore backup", "snapshot 4 of 5");
+        .contains("before-restore.snap, which was taken just before a restore", "snapshot 4 of 5");
   }
 
   private static ListedSnapshot snapshot(String day) {

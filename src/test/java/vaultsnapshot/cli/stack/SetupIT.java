@@ -532,7 +532,7 @@ final class SetupIT {
             .contains(
                 action,
                 "111122223333, but your current account is 000000000000",
-                "delete the misplaced secret");
+                "If the secret is in the wrong account");
       }
     } finally {
       System.setProperty(ENDPOINT, LocalAws.shared().endpoint().toString());

@@ -331,7 +331,8 @@ final class BackupTest {
     assertThat(failure.stage()).isEqualTo("receipt");
     assertThat(failure)
         .hasMessageStartingWith("Backup failed in stage 'receipt': ")
-        .hasMessageContaining("The snapshot is stored and complete, but has no receipt");
+        .hasMessageContaining(
+            "The snapshot is stored and complete, and you can restore it. Only its receipt");
     assertThat(backup.revocations()).isEqualTo(1);
     assertThat(bucket.keys()).containsExactly(SNAPSHOT);
   }

@@ -22,7 +22,7 @@ final class SealHintTest {
               backup
                   .with("STAGING", staging)
                   .failure(BackupFixture.scheduled("2026-11-22T02:00:00Z")))
-          .hasMessageContaining("check that the cluster can use its seal");
+          .hasMessageContaining("check that Vault can use its KMS key");
     }
   }
 }

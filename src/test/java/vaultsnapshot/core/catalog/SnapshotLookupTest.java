@@ -123,7 +123,7 @@ final class SnapshotLookupTest {
     assertThat(new SharedFolder(catalog).findProblem().orElseThrow())
         .startsWith(
             "Several clusters store their snapshots in prod/: the cluster at https://a (ID a), the"
-                + " cluster at https://b (ID b). Give each its own CLUSTER_NAME");
+                + " cluster at https://b (ID b). You could restore the wrong cluster's data. Give each its own CLUSTER_NAME");
   }
 
   @Test

@@ -118,6 +118,30 @@ final class AuditTest {
   }
 
   @Test
+  void unreadableReceiptDoesNotMarkItsSnapshotAsDamaged() throws Exception {
+    bucket.put(receipt(MONTHLY), "{".getBytes(UTF_8), Map.of());
+
+    assertThat(audit(NOW).problems())
+        .singleElement()
+        .extracting(Problem::message)
+        .asString()
+        .contains("passed its checksums", receipt(MONTHLY))
+        .doesNotContain("Don't restore");
+  }
+
+  @Test
+  void unreadableReceiptDoesNotHideDamage() throws Exception {
+    bucket.put(receipt(MONTHLY), "{".getBytes(UTF_8), Map.of());
+    damage(MONTHLY);
+
+    assertThat(audit(NOW).problems())
+        .singleElement()
+        .extracting(Problem::message)
+        .asString()
+        .contains("Don't restore");
+  }
+
+  @Test
   void defectStaysReportedUntilItIsGone() throws Exception {
     byte[] good = bucket.content(snapshot(MONTHLY));
     damage(MONTHLY);
@@ -230,7 +254,7 @@ final class AuditTest {
     bucket.put(record, "{}".getBytes(UTF_8), Map.of());
     assertThat(audit(NOW.plus(Duration.ofDays(1))).problems())
         .singleElement()
-        .satisfies(problem -> assertThat(problem.message()).contains("results, is damaged"));
+        .satisfies(problem -> assertThat(problem.message()).contains("result file is damaged"));
     assertThat(audit(NOW.plus(Duration.ofDays(2))).problems()).isEmpty();
   }
 
@@ -253,7 +277,7 @@ final class AuditTest {
         .singleElement()
         .satisfies(problem -> {
           assertThat(problem.subject()).isEqualTo(snapshot(HOURLY));
-          assertThat(problem.message()).contains("has no tag 'retention'");
+          assertThat(problem.message()).contains("lacks the tag 'retention'");
         });
   }
 

@@ -70,7 +70,7 @@ final class SpareKeyCheckTest {
   void misfitStaysReportedWhileTheNewestSnapshotCantBeRead() throws Exception {
     bucket.put(
         "prod/20261102T000000Z.snap", OpenableSnapshots.read("vault-1.15.3-awskms.snap"), Map.of());
-    assertThat(audit()).singleElement().asString().contains("may no longer decrypt");
+    assertThat(audit()).singleElement().asString().contains("root key or KMS key has changed");
     bucket.put("prod/20261103T000000Z.snap", new byte[] {1}, Map.of());
     assertThat(audit()).hasSize(1);
     // The cluster has moved to unseal keys.
@@ -84,7 +84,7 @@ final class SpareKeyCheckTest {
     bucket.put(
         "prod/20261102T000000Z.snap", OpenableSnapshots.withOtherKmsKey(false, true), Map.of());
 
-    assertThat(audit()).singleElement().asString().contains("may no longer decrypt");
+    assertThat(audit()).singleElement().asString().contains("root key or KMS key has changed");
   }
 
   /** Runs the next day's audit, and returns its problems with spare keys. */

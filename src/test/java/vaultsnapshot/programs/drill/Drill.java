@@ -297,7 +297,7 @@ public final class Drill implements AutoCloseable {
         .doesNotContainPattern("(?s)(y/n|type its host name).*\\(hidden\\)");
     assertThat(output)
         .doesNotContain("Warning")
-        .contains("Don't use 'newest'")
+        .contains("Avoid 'newest'")
         .containsAnyOf("No node needs a restart", "Restart these nodes in this order");
   }
 

@@ -130,7 +130,7 @@ final class ClientPauseTest {
     cluster.data().get(CONFIG).getAsJsonArray("rate_limit_exempt_paths").add("other/path");
 
     assertThatThrownBy(() -> pause.requireIntact(api))
-        .hasMessageContaining("wouldn't overwrite their change");
+        .hasMessageContaining("someone else changed the rate limit quotas");
     pause.end(api);
 
     assertThat(rates()).containsExactly(11.0);

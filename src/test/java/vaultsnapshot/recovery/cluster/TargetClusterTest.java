@@ -40,8 +40,8 @@ final class TargetClusterTest {
 
       assertThatThrownBy(() -> TargetCluster.read(cluster))
           .isNotInstanceOf(DamagedArchiveException.class)
-          .hasMessageContaining("The running cluster couldn't send")
-          .hasMessageContaining("can use its seal");
+          .hasMessageContaining("This command needs a fresh snapshot")
+          .hasMessageContaining("can use its KMS key");
     }
   }
 

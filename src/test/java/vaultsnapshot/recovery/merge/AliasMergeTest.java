@@ -86,12 +86,12 @@ final class AliasMergeTest {
           """
           # from             | to                                      | now                                          | options   | result
           entity A ann x=ann | ''                                      | entity L entity_0123abcd y=ann               | ''        | A ann x=ann; remove L for entity/ann
-          entity A ann x=ann | ''                                      | entity L entity_0123abcd y=ann               | refused:L | A ann; ALIAS_TAKEN entity/ann (entity/entity_0123abcd)
-          entity A ann x=ann | ''                                      | entity L entity_0123abcd y=ann +dev          | ''        | A ann; ALIAS_TAKEN entity/ann (entity/entity_0123abcd)
-          entity A ann x=ann | ''                                      | entity L entity_0123abcd y=ann mfa:m:1       | ''        | A ann; ALIAS_TAKEN entity/ann (entity/entity_0123abcd)
-          entity A ann x=ann | ''                                      | entity L entity_0123abcd y=ann z=M/ann       | ''        | A ann; ALIAS_TAKEN entity/ann (entity/entity_0123abcd)
-          entity A ann x=ann | ''                                      | entity L entity_0123abcd y=ann; group G g @L | ''        | A ann; ALIAS_TAKEN entity/ann (entity/entity_0123abcd)
-          entity A ann x=ann | entity L entity_0123abcd y=ann disabled | =                                            | ''        | A ann; ALIAS_TAKEN entity/ann (entity/entity_0123abcd)
+          entity A ann x=ann | ''                                      | entity L entity_0123abcd y=ann               | refused:L | A ann; ALIAS_TAKEN entity/ann (entity/entity_0123abcd auth/approle/)
+          entity A ann x=ann | ''                                      | entity L entity_0123abcd y=ann +dev          | ''        | A ann; ALIAS_TAKEN entity/ann (entity/entity_0123abcd auth/approle/)
+          entity A ann x=ann | ''                                      | entity L entity_0123abcd y=ann mfa:m:1       | ''        | A ann; ALIAS_TAKEN entity/ann (entity/entity_0123abcd auth/approle/)
+          entity A ann x=ann | ''                                      | entity L entity_0123abcd y=ann z=M/ann       | ''        | A ann; ALIAS_TAKEN entity/ann (entity/entity_0123abcd auth/approle/)
+          entity A ann x=ann | ''                                      | entity L entity_0123abcd y=ann; group G g @L | ''        | A ann; ALIAS_TAKEN entity/ann (entity/entity_0123abcd auth/approle/)
+          entity A ann x=ann | entity L entity_0123abcd y=ann disabled | =                                            | ''        | A ann; ALIAS_TAKEN entity/ann (entity/entity_0123abcd auth/approle/)
           """)
   void onlyAnUntouchedEntityFromALoginGivesWay(
       String from, String to, String now, String options, String result) {
@@ -105,13 +105,13 @@ final class AliasMergeTest {
           """
           # from                                 | to                                     | now                                                 | result
           entity A ann x=ann                     | entity B bob y=ann                     | =                                                   | A ann x=ann; B bob
-          entity A ann x=ann                     | entity B bob y=ann                     | entity B bob +b y=ann                               | A ann; ALIAS_TAKEN entity/ann (entity/bob)
-          entity A ann x=ann                     | ''                                     | entity B bob y=ANN                                  | A ann; ALIAS_TAKEN entity/ann (entity/bob)
+          entity A ann x=ann                     | entity B bob y=ann                     | entity B bob +b y=ann                               | A ann; ALIAS_TAKEN entity/ann (entity/bob auth/approle/)
+          entity A ann x=ann                     | ''                                     | entity B bob y=ANN                                  | A ann; ALIAS_TAKEN entity/ann (entity/bob auth/approle/)
           entity A ann x=ann                     | entity B ann y=ann                     | =                                                   | A ann x=ann; remove B for entity/ann
-          entity A ann x=ann                     | entity A ann                           | entity A ann y=other                                | ALIAS_TAKEN entity/ann (entity/ann)
+          entity A ann x=ann                     | entity A ann                           | entity A ann y=other                                | ALIAS_TAKEN entity/ann (entity/ann auth/approle/)
           entity A ann x=ann; entity B bob y=bob | entity A ann x=bob; entity B bob y=ann | =                                                   | A ann x=ann; B bob y=bob
           # An alias that can't go back blocks the next one.
-          entity A ann x=ann; entity B bob y=bob | entity A ann; entity B bob y=ann       | entity A ann; entity B bob y=ann; entity C cy z=bob | ALIAS_TAKEN entity/ann (entity/bob); ALIAS_TAKEN entity/bob (entity/cy)
+          entity A ann x=ann; entity B bob y=bob | entity A ann; entity B bob y=ann       | entity A ann; entity B bob y=ann; entity C cy z=bob | ALIAS_TAKEN entity/ann (entity/bob auth/approle/); ALIAS_TAKEN entity/bob (entity/cy auth/approle/)
           """)
   void noLoginGetsTwoOwners(String from, String to, String now, String result) {
     assertThat(undo(states(from, to, now))).isEqualTo(result);
@@ -150,8 +150,8 @@ final class AliasMergeTest {
           entity A ann x=ann       | entity A ann y=bob             | overwrite               | A ann =ann
           entity A ann x=ann       | entity B ann y=ann             | overwrite               | ''
           entity A ann x=ann       | entity B ann +b                | old-ids                 | CREATED_AGAIN entity/ann
-          entity A ann x=ann       | entity B bob y=ann             | ''                      | A ann; ALIAS_TAKEN entity/ann (entity/bob)
-          entity A ann x=ann       | entity B bob x=ann             | old-ids                 | A ann; ALIAS_TAKEN entity/ann (entity/bob)
+          entity A ann x=ann       | entity B bob y=ann             | ''                      | A ann; ALIAS_TAKEN entity/ann (entity/bob auth/approle/)
+          entity A ann x=ann       | entity B bob x=ann             | old-ids                 | A ann; ALIAS_TAKEN entity/ann (entity/bob auth/approle/)
           entity A ann x=ann       | entity B bob x=ann             | overwrite old-ids       | A ann x=ann; B bob
           entity A ann x=ann       | entity L entity_0123abcd y=ann | ''                      | A ann =ann; remove L for entity/ann
           # A local alias is an item of its own.

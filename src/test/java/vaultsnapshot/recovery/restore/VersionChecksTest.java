@@ -41,7 +41,7 @@ final class VersionChecksTest {
     assertThat(check(openBao("2.7.2"), "2.7.2", vault("2.1.0")))
         .singleElement()
         .asString()
-        .contains("The snapshot comes from Vault 2.1.0", "test first");
+        .contains("The snapshot comes from Vault 2.1.0", "on a test cluster first");
   }
 
   @Test

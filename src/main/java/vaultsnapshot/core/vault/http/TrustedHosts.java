@@ -52,7 +52,7 @@ public record TrustedHosts(VaultSettings settings) {
     List<URI> located = locate(leader);
     if (!contains(located.getFirst())) {
       throw new VaultException(
-          "%sthe leader %s isn't a trusted host, so nothing was sent there. If it belongs to the cluster, add %s to VAULT_ADDR (a comma-separated list) so that vault-snapshot trusts it"
+          "%sthe request wasn't sent to the leader %s, because the CLI and the function only trust hosts that you have configured. If this node belongs to your cluster, add %s to VAULT_ADDR (a comma-separated list)"
               .formatted(prefix, leader, leader));
     }
     return located;

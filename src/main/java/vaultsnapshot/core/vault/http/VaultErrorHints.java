@@ -14,7 +14,7 @@ public final class VaultErrorHints {
 
   /** What to change if another server answers in Vault's place. */
   static final String GATEWAY =
-      "If a gateway in front of Vault requires authentication, put valid authentication headers in VAULT_HEADERS (for the Lambda function, 'headers' in the Secrets Manager secret). Otherwise, check the host, port and path in VAULT_ADDR, and that the gateway forwards this request";
+      "Check the host, port and path in VAULT_ADDR, and that any gateway in front of Vault forwards this request. If the gateway requires authentication, set its headers in VAULT_HEADERS (for the Lambda function, 'headers' in the Secrets Manager secret)";
 
   /** What to change if Vault doesn't know the token. OpenBao doesn't say so. */
   public static final String INVALID_TOKEN =
@@ -36,8 +36,6 @@ public final class VaultErrorHints {
       List.of(
           new Hint("HTTP request to an HTTPS server", "Use https:// in VAULT_ADDR"),
           new Hint("invalid token", INVALID_TOKEN),
-          new Hint("raft storage is not in use", NOT_RAFT),
-          new Hint("not supported", NOT_RAFT),
           new Hint(
               "unavailable in namespaces",
               "A proxy adds an X-Vault-Namespace header. Remove the header in the proxy's configuration, because snapshots exist only in the root namespace"),
@@ -53,7 +51,7 @@ public final class VaultErrorHints {
           new Hint("failed to read request body", READ_TIMEOUT),
           new Hint(
               "different autoseal key",
-              "The cluster's seal couldn't decrypt the snapshot. Check that the cluster can use its seal, such as its KMS key, including the key's older versions. If the snapshot was taken with a different seal key, or that key is lost, follow docs/outage/cluster-lost.md. For a static seal only: if the cluster has a new key, it also needs a new current_key_id"),
+              "The cluster's seal couldn't decrypt the snapshot. Check that the cluster can use its seal key, including older versions of that key. If the key was replaced or lost, follow docs/outage/cluster-lost.md. With OpenBao's static seal, also check that you didn't reuse current_key_id for a new key"),
           new Hint(
               "snapshot-force",
               "The cluster rejected the snapshot because it was taken with different unseal keys. Follow docs/outage/cluster-lost.md to restore it into a new cluster. You will need the unseal keys that were valid when the snapshot was taken"),
@@ -70,6 +68,9 @@ public final class VaultErrorHints {
 
   /** Returns the hint, or an empty text if Vault's message is clear enough. */
   public static String of(VaultOperation operation, int status, String errors) {
+    if (operation.path().contains("/raft/") && isUnsupported(errors)) {
+      return NOT_RAFT;
+    }
     for (Hint hint : BY_ERROR) {
       if (errors.contains(hint.errorPart())) {
         return hint.text();
@@ -106,8 +107,8 @@ public final class VaultErrorHints {
     };
   }
 
-  /** Returns whether the cluster doesn't use Raft storage. */
-  static boolean isNotRaft(String errors) {
+  /** Returns whether the server doesn't support the request, so that a retry can't help. */
+  static boolean isUnsupported(String errors) {
     return errors.contains("raft storage is not in use") || errors.contains("not supported");
   }
 }

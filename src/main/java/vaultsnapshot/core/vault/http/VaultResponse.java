@@ -63,7 +63,7 @@ public record VaultResponse(
     String answer =
         "%sreturned %s: %s".formatted(request.operation().at(address), status, errors());
     String message = hint.isEmpty() ? answer : answer + ". " + hint;
-    return TEMPORARY.contains(status) && !VaultErrorHints.isNotRaft(errors())
+    return TEMPORARY.contains(status) && !VaultErrorHints.isUnsupported(errors())
         ? VaultException.temporary(message, retryAfter)
         : new VaultException(message);
   }

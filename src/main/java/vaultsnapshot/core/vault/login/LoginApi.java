@@ -113,7 +113,8 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   private Attempt attempt(Login login) throws VaultException {
     return switch (login) {
       case Login.Token _ ->
-          throw new IllegalArgumentException("A token from the secret needs no login");
+          throw new IllegalArgumentException(
+              "Internal error: vault-snapshot tried to log in to Vault although it already has a token");
       case Login.AppRole(String mount, String roleId, Optional<Secret> secretId) ->
           new Attempt(
               request(mount, "")
@@ -148,7 +149,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   private static String checkRegion(Login.Aws aws) {
     return aws.stsRegion()
         .map(region ->
-            "The secret sets sts_region, so the auth mount must use that region's STS endpoint. If it doesn't yet, run this command, which affects every client of the auth mount: vault write auth/%s/config/client sts_region=%s sts_endpoint=%s"
+            "The function signs its login for the sts_region in the Secrets Manager secret, so Vault must use the same STS Region. To set it for all clients of the auth mount, run: vault write auth/%s/config/client sts_region=%s sts_endpoint=%s"
                 .formatted(
                     encodePath(aws.mount()), region, AwsIamLoginRequest.regionalEndpoint(region)))
         .orElse(

@@ -81,7 +81,7 @@ public final class OnlinePlanner {
     LiveEngine live = destination(engine, typed.getFirst());
     if (!live.accepts(engine.mount())) {
       throw new ExplainedException(
-          "The mount type differs: %s was in %s, but %s is %s now. Nothing was changed. Set --to to a path in a mount of the original type. Or, if you can afford to lose all data in the current mount, disable that mount first."
+          "Can't recover into a different type of mount: %s was in %s, but %s is %s now. Nothing was changed. Use --to to recover into a mount of the original type. Or disable the current mount, which deletes all its data, and retry."
               .formatted(
                   request.show(typed.getFirst().path()),
                   engine.mount().kind(),

@@ -113,7 +113,7 @@ record DataFilter(
             && mount.hasUserData()
             && !mount.isSelfContained()) {
           report.addTask(
-              "Change the connection settings of these secrets engines before you use them, or they will modify the source cluster's external systems, such as its databases",
+              "These secrets engines still connect to the source cluster's databases or other external systems. Change their connection settings before you use them",
               namespace + mount.path());
         }
         if (mount.hasUserData() && !mount.isBuiltIn()) {

@@ -42,15 +42,20 @@ public record MountConflicts(List<Engine> remains, List<String> obstacles) {
       } else if (other.uuid().equals(added.uuid()) || other.accessor().equals(added.accessor())) {
         obstacles.add(
             Printable.line(
-                "The mount %s wasn't deleted. It was moved to %s. To get the old path back, use 'vault secrets move' or 'vault auth move'."
-                    .formatted(added.mount().path(), other.fullPath())));
+                "The mount %s wasn't deleted. It was moved to %s. To get the old path back, use '%s move'."
+                    .formatted(added.mount().path(), other.fullPath(), commandFor(other.mount()))));
       } else if (overlap(other.fullPath(), path)) {
-        obstacles.add(beside(other.fullPath(), path));
+        obstacles.add(
+            overlapping(other.fullPath(), path)
+                + " Move the existing mount with '%s move', then retry."
+                    .formatted(commandFor(other.mount())));
       }
     }
     for (String namespace : present.snapshot().namespaces()) {
       if (!added.namespacePrefix().startsWith(namespace) && overlap(namespace, path)) {
-        obstacles.add(beside(namespace, path));
+        obstacles.add(
+            overlapping("the namespace " + namespace, path)
+                + " To read the mount's data without deleting that namespace, run 'vault-snapshot open'.");
       }
     }
     return new MountConflicts(remains, obstacles);
@@ -71,7 +76,7 @@ public record MountConflicts(List<Engine> remains, List<String> obstacles) {
   /** An engine that is in use has newer data, and newer passwords for other systems. */
   private static String inUse(Engine engine, long leases) {
     Mount mount = engine.mount();
-    String command = mount.isLogin() ? "vault auth" : "vault secrets";
+    String command = commandFor(mount);
     String namespace =
         engine.namespace().isEmpty()
             ? ""
@@ -95,9 +100,12 @@ public record MountConflicts(List<Engine> remains, List<String> obstacles) {
             Printable.shellWord(mount.path().replaceFirst("^auth/", "")));
   }
 
-  private static String beside(String other, String path) {
-    return ("Vault now has %1$s, which overlaps the path of the mount to recover, %2$s. Move %1$s to another path first, for"
-            + " example with 'vault secrets move'.")
-        .formatted(Printable.line(other), Printable.line(path));
+  private static String commandFor(Mount mount) {
+    return mount.isLogin() ? "vault auth" : "vault secrets";
+  }
+
+  private static String overlapping(String other, String path) {
+    return Printable.line(
+        "Can't recover the mount %s, because its path overlaps %s.".formatted(path, other));
   }
 }

@@ -200,7 +200,7 @@ final class ProductConversion {
     JsonObject policy = entry.json();
     for (String word : PolicyText.of(policy).unknownTo(target.openBao())) {
       report.addRefusedPolicy(
-          "%2$s can't read policies that contain '%1$s', and rejects tokens that use them. To see their text, run 'vault-snapshot open' with %3$s on your PATH. Then rewrite these policies without '%1$s'"
+          "These policies contain '%1$s', which %2$s can't parse, so it will reject tokens that use them. Rewrite them without '%1$s'. To read their text, run 'vault-snapshot open' with %3$s on your PATH"
               .formatted(word, target, target.openBao() ? "Vault" : "OpenBao"),
           entry.pathIn("policies/acl/"));
     }

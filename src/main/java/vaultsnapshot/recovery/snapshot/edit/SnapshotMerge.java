@@ -140,7 +140,7 @@ public final class SnapshotMerge {
     ServerVersion now = ServerVersion.of(present);
     if (then.openBao() != now.openBao() || now.isOlderThan(then)) {
       throw new ExplainedException(
-          "The snapshot comes from %s, but the cluster runs %s, so not everything that you requested can be recovered. Use a snapshot from the same product as the cluster, at the same or an older version. Or recover only KV secrets, transit keys, CAs and policies, which don't have this restriction."
+          "The snapshot comes from %s, but the cluster runs %s. Between these versions, you can recover only KV secrets, transit keys, CAs and policies. For other items, use a snapshot from the same product as the cluster, at the same or an older version."
               .formatted(then, now));
     }
   }
@@ -277,8 +277,7 @@ public final class SnapshotMerge {
       }
       if (!correct) {
         throw new ExplainedException(
-            "The merged snapshot doesn't contain the expected data, so it wasn't sent to"
-                + " Vault. Please report this bug.");
+            "Internal error: the data prepared for this recovery failed verification, so it wasn't sent to Vault. Please report this bug.");
       }
     }
   }

@@ -56,7 +56,8 @@ public final class RecordNames {
   public RecordName of(String key) {
     Matcher folders = FOLDERS.matcher(key);
     if (!folders.lookingAt()) {
-      throw new IllegalStateException("The pattern also matches an empty text");
+      throw new IllegalStateException(
+          "Internal error: a storage path pattern must not match the empty string");
     }
     String home = folders.group("namespace");
     String namespace = namespaces.getOrDefault(home, "sys/raw/" + home);

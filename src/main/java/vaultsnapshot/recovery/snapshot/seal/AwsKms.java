@@ -95,8 +95,7 @@ final class AwsKms implements KeyService {
 
   private static String describeReplica(SdkException failure, String replicaArn) {
     if (failure instanceof NotFoundException) {
-      return (" Your Region has no replica of the key to use instead (%s doesn't exist). If another Region has one, set"
-              + " AWS_REGION to a replica's Region.")
+      return " Your Region has no replica of the key (%s doesn't exist). If the key is replicated elsewhere, set AWS_REGION to a replica's Region."
           .formatted(replicaArn);
     }
     return " Decryption with the replica key in your Region also failed: "

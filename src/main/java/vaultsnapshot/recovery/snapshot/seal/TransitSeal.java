@@ -53,7 +53,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
 
   @Override
   public String wrongKeyAdvice() {
-    return "This transit key doesn't decrypt the snapshot. Set %sKEY_NAME to the key_name in the seal block of the cluster's configuration. If the snapshot was sealed with a different key than the cluster uses now, list both names in any order: KEY1,KEY2."
+    return "This transit key doesn't decrypt the snapshot. Set %sKEY_NAME to the key_name in the cluster's seal stanza. If you have switched keys since the snapshot, list both names: OLD_KEY,NEW_KEY."
         .formatted(PREFIX);
   }
 

@@ -78,8 +78,8 @@ public final class SnapshotUnsealer implements AutoCloseable {
       // The first failure can have been a short outage.
       return unsealWithSeal(snapshot, owner);
     } catch (UnavailableKeyException onlyForThisSnapshot) {
-      throw DamagedArchiveException.unusable(
-          "%s was tampered with or comes from another cluster. The cluster's KMS key is available, but doesn't decrypt it"
+      throw DamagedArchiveException.ofOtherFile(
+          "The cluster's KMS key works, but it doesn't decrypt %s. That snapshot comes from another cluster or was tampered with. Use another snapshot."
               .formatted(Printable.line(snapshot.location())));
     }
   }

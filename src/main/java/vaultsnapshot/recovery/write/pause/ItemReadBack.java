@@ -27,7 +27,7 @@ import vaultsnapshot.core.vault.http.VaultResponse;
 public final class ItemReadBack {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
   private static final String OTHER_PLACE =
-      "Recover the item manually: read it from the snapshot with 'vault-snapshot open', then write it with 'vault write'. The likely cause is that this Vault version stores such items at a different path (see docs/reference/versions.md)";
+      "This Vault version may have a different storage layout (docs/reference/versions.md). Recover the item manually: read it from the snapshot with 'vault-snapshot open', then write it with 'vault write'";
 
   private final List<ExpectedItem> items;
 
@@ -83,7 +83,7 @@ public final class ItemReadBack {
   private Optional<String> findProblem(String path, VaultResponse answer) {
     if (answer.isNotFound()) {
       return Optional.of(
-          "%s was written to Vault's storage, but reading it through the API returns 404. %s, or that a client just deleted the item."
+          "%s was written to Vault's storage, but reading it through the API returns 404. Unless a client just deleted it, the recovery failed. %s."
               .formatted(path, OTHER_PLACE));
     }
     if (answer.status() == 400 || answer.status() == 500) {

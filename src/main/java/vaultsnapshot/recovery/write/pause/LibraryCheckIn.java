@@ -35,7 +35,7 @@ public final class LibraryCheckIn {
       return Optional.empty();
     } catch (VaultException failure) {
       return Optional.of(
-          "The LDAP library %slibrary/%s was recovered, but its accounts can't be checked out yet, because their passwords couldn't be rotated: %s. Fix that error, then check the accounts in, which rotates their passwords: vault write %s service_account_names=%s"
+          "The LDAP library %slibrary/%s was recovered, but rotating its passwords failed: %s. Its accounts can't be checked out until you fix that error and check them in: vault write %s service_account_names=%s"
               .formatted(
                   engine,
                   library,

@@ -229,7 +229,7 @@ public final class PausedRestore {
       }
     }
     throw new ExplainedException(
-        "The recovery was canceled to avoid losing data that Vault wrote during the downtime. Blocking clients doesn't stop every write: for example, static roles still rotate. Try again when Vault is less busy, or add --allow-lost-writes to recover anyway and lose such writes.");
+        "The recovery was canceled, because it would have overwritten data that Vault wrote in the meantime, such as a rotated password. Try again when Vault is less busy, or add --allow-lost-writes to recover anyway and lose that data.");
   }
 
   /** Writes the backup and the merged snapshot. */

@@ -21,6 +21,7 @@ final class VaultErrorHintsTest {
         "RESTORE|400|a different autoseal key; use the snapshot-force API|can use its seal",
         "RAFT_CONFIGURATION|400|raft storage is not in use|storage is not Raft",
         "WRITE_SECRET|500|JSON object exceeds allowed entry count|max_json_object_entry_count",
+        "WRITE_SECRET|500|key type not supported|Check the node",
         "JOIN|500|no|must be able to reach the leader",
         "BOOTSTRAP|500|cannot write to readonly storage|disable_standby_reads = true",
         "SNAPSHOT|500|no|Check the node",

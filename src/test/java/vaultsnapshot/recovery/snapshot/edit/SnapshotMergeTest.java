@@ -108,7 +108,9 @@ final class SnapshotMergeTest {
   @Test
   void engineInTheSamePathIsRefused() throws Exception {
     assertThatPathIsRefused(
-        "gone/sub/", "new", "gone/sub/, which overlaps the path of the mount to recover, gone/");
+        "gone/sub/",
+        "new",
+        "overlaps gone/sub/. Move the existing mount with 'vault secrets move'");
   }
 
   @Test
@@ -163,7 +165,7 @@ final class SnapshotMergeTest {
               merge(present, "gone/")
                   .writeMerged(present, new ByteArrayOutputStream(), wrong.archive()))
           .as(key)
-          .hasMessageContaining("doesn't contain the expected data");
+          .hasMessageContaining("failed verification");
     }
   }
 
@@ -179,7 +181,7 @@ final class SnapshotMergeTest {
               merge(present, "gone/")
                   .writeMerged(present, new ByteArrayOutputStream(), wrong.archive()))
           .as(key)
-          .hasMessageContaining("doesn't contain the expected data");
+          .hasMessageContaining("failed verification");
     }
   }
 
@@ -198,7 +200,7 @@ final class SnapshotMergeTest {
             () -> merge.writeMerged(withEntry(present, key, "rotated"), out, planned.archive()))
         .hasMessage("item has changed since the plan was made. Run the command again.");
     assertThatThrownBy(() -> merge.writeMerged(planned, out, planned.archive()))
-        .hasMessageContaining("doesn't contain the expected data");
+        .hasMessageContaining("failed verification");
     assertThatThrownBy(() ->
             newMerge(planned, older(present), List.of(), List.of(change(key, "gone/", "planned")))
                 .writeMerged(planned, out, planned.archive()))

@@ -276,7 +276,7 @@ final class PausedRestoreTest {
   void pauseThatAnotherCommandEndsIsNoticed() throws Exception {
     cluster.onDownload(() -> cluster.data().put("sys/quotas/config", Json.of()));
     PauseResult result = run(false);
-    assertThatThrownBy(result::requireSuccess).hasMessageContaining("ran 'end-pause'");
+    assertThatThrownBy(result::requireSuccess).hasMessageContaining("or with 'end-pause'");
     assertEnded(result, Effect.UNCHANGED);
   }
 

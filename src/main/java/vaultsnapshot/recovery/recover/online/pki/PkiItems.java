@@ -63,7 +63,7 @@ public final class PkiItems implements ApiItems {
     String typed = source.typedNames().getFirst();
     if (typed.matches("(?s)(issuer|key)/.*") && !source.targetOf(typed).equals(typed)) {
       throw new ExplainedException(
-          "An issuer or key can't be renamed during recovery. In --to, change only the mount, and keep the same issuer/NAME or key/NAME at the end.");
+          "--to can copy an issuer or key to another mount, but can't rename it. Keep the same issuer/NAME or key/NAME at the end of the path.");
     }
     return new PkiItems(
         source.home().entries(source.engine.mount(), RECORDS),

@@ -92,7 +92,7 @@ final class PkiKeys {
           && !other.equals(liveId)
           && Json.text(key, "key_name").equals(Optional.of(name))) {
         throw new ExplainedException(
-            "The key was recovered, but without its original name, which another key now has. Refer to the recovered key by its ID, %s, or give it an unused name."
+            "The key was recovered, but couldn't be given its original name, because another key now has that name. Use the recovered key's ID, %s, or give it a new name."
                 .formatted(liveId));
       }
     }
