@@ -133,7 +133,7 @@ final class CommandLineIT {
             .metadataDirective(MetadataDirective.REPLACE));
     Result newest = cli.run("verify", "newest");
     assertThat(newest.out()).startsWith("good  " + key);
-    assertThat(newest.err()).contains("2 clusters", key, otherCluster);
+    assertThat(newest.err()).contains("2 different cluster IDs", key, otherCluster);
   }
 
   @Test

@@ -27,7 +27,7 @@ final class ForcedSpareKeyIT {
     "NotFoundException, true, 0, was deleted",
     "InvalidCiphertextException, true, 1, wasn't encrypted with that key",
     // So KMS answers for sealed checksums that a stranger's key encrypted.
-    "AccessDeniedException, false, 1, KMS key is available",
+    "AccessDeniedException, false, 1, KMS key works",
   })
   void onlyAKeyThatIsReallyUnavailableCounts(
       String error, boolean always, int exitCode, String text) throws IOException {

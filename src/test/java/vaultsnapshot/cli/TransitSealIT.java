@@ -94,7 +94,7 @@ final class TransitSealIT {
 
       assertThat(down.exitCode()).as(down.err()).isEqualTo(ExitCode.FAILED);
       assertThat(down.err())
-          .contains("This command needs a fresh snapshot", "can use its seal")
+          .contains("This command needs a fresh snapshot", "can use its KMS key")
           .doesNotContain("damaged");
       assertThat(cli(target, TRANSIT, "old").run("verify", snapshot, "--decrypt").err())
           .contains("can't be decrypted with its 'transit' seal", "(transit seal): no connection");

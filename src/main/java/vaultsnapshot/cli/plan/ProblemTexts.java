@@ -117,7 +117,7 @@ final class ProblemTexts {
           "Adding this group back to its former parent %s would create a membership cycle. Remove the former parent from this group's subgroups, then retry."
               .formatted(note.paths());
       case BREAKS_REFERENCE ->
-          "This item won't work if you recover it alone, because it refers to %1$s by an ID that no longer exists. Add %1$s to the command, and recover both %2$s."
+          "This item won't work if you recover it alone, because it refers to %1$s by an ID that no longer exists. In the same command, also recover %1$s %2$s."
               .formatted(note.paths(), withOldId(note));
       case DEAD_REFERENCE ->
           "This item refers to %s by an ID that no longer exists, so the reference won't work. Recover the referenced item %s."

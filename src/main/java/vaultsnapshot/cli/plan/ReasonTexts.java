@@ -112,7 +112,9 @@ final class ReasonTexts {
       if (note.note().code() instanceof Reason reason && reason.kind() == Reason.Kind.CONFLICT) {
         FullPath path = reason == Reason.LINK_TO_NAMESAKE ? note.other() : note.item();
         String caveat =
-            note.suggest().hasChangesBelow(path) ? ", along with every path under it" : "";
+            note.suggest().hasChangesBelow(path)
+                ? ", along with every path under it (revert those first if you need them)"
+                : "";
         String goal = reason == Reason.LINK_TO_NAMESAKE ? "skip the membership" : "keep it as is";
         reverts.add(revert(reason, note));
         accepts.add(

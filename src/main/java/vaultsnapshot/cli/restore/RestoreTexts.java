@@ -379,6 +379,6 @@ public final class RestoreTexts {
                   : "The snapshot's encryption keys or format may differ from the cluster's, for example after a rekey, a seal change or an earlier restore.";
         };
     return why
-        + " The CLI will re-encrypt the data, so that this cluster keeps its current seal and any root tokens. To do that, it must unseal both the snapshot and the cluster's current data.";
+        + " The CLI will re-encrypt the data, so that this cluster keeps its current seal and any root tokens. For that, it must unseal both the snapshot and the cluster's current data.";
   }
 }

@@ -74,7 +74,7 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
               .formatted(takenAt, Printable.line(id));
       case UnsealNotice.KmsFailed(String reason) -> reason;
       case UnsealNotice.UsesSpareKey(SealedSnapshot.Source source) ->
-          "Decrypting %s without KMS, using the spare key saved by 'vault-snapshot spare-key'. This requires your recovery keys. Without KMS, the snapshot can't be checked for tampering.%s"
+          "Decrypting %s without KMS, using the spare key that you saved earlier and your recovery keys. Without KMS, the snapshot can't be checked for tampering.%s"
               .formatted(Printable.line(source.location()), describeStoring(source));
       case UnsealNotice.UsedSpareKeyAgain(SealedSnapshot.Source source) ->
           "Decrypted this snapshot with the spare key and the recovery keys that you already entered. Without KMS, the snapshot can't be checked for tampering."

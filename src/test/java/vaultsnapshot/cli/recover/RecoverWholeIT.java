@@ -163,7 +163,7 @@ final class RecoverWholeIT {
     assertThat(cli.out())
         .contains(
             "Vault may have accepted writes during the recovery",
-            "lost:\n  cubbyhole/ (1 request)\n");
+            "concurrent writes:\n  cubbyhole/ (1 request)\n");
   }
 
   @Test
@@ -303,8 +303,7 @@ final class RecoverWholeIT {
     void recoverAndRestoreNameThePause() {
       for (Result refusal : refusals) {
         output(refusal, ExitCode.FAILED);
-        assertThat(refusal.err())
-            .contains("(token 'root') started at 20", "vault-snapshot end-pause");
+        assertThat(refusal.err()).contains("(token 'root') at 20", "vault-snapshot end-pause");
       }
     }
 
@@ -469,7 +468,7 @@ final class RecoverWholeIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"1h, lacks the capability 'delete'", "5m, could expire"})
+  @CsvSource({"1h, lacks the capability 'delete'", "5m, expires too soon"})
   void tokenThatCouldNotEndThePauseIsRefused(String life, String message) {
     JsonObject policy = new JsonObject();
     policy.addProperty(
@@ -488,7 +487,7 @@ final class RecoverWholeIT {
     assertThat(recover()).isEqualTo(ExitCode.FAILED);
 
     assertThat(cli.err()).contains(message);
-    // Otherwise, it could expire in the pause of another test.
+    // Otherwise, it expires too soon in the pause of another test.
     api.post("auth/token/revoke", Json.of("token", token.get("client_token")));
   }
 

@@ -466,7 +466,7 @@ final class UndoLaterWorkIT {
     List.of("odd/app", "odd/app/db").forEach(path -> vault.write(path, "{'a':'later'}"));
 
     String output = output(vault.undo(with(accident, "--path", "odd/")), 3);
-    assertThat(output).contains("do that first), add: --exclude odd/app\n");
+    assertThat(output).contains("if you need them), add: --exclude odd/app\n");
     output(takeBackAnyway(output), 0);
     assertThat(Stream.of("odd/app", "odd/app/db").map(path -> vault.read(path, "a")))
         .containsExactly("old", "later");

@@ -188,7 +188,7 @@ final class RestoreIT {
     assertThat(done.exitCode()).as(done.err()).isEqualTo(ExitCode.SUCCESS);
     assertThat(done.out())
         .as("a script's restore is a move")
-        .containsSubsequence("both clusters will manage the same", "add --copy", "add --move");
+        .containsSubsequence("add --copy", "both clusters will manage the same", "add --move");
     assertThat(done.err().split("Decrypting with KMS key", -1)).hasSizeLessThanOrEqualTo(2);
     restartNodes(done.out(), staging.keys().rootToken());
     checkEveryNode(staging.keys().rootToken(), "test/large/25", 200);

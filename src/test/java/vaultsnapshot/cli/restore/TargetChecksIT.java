@@ -250,7 +250,7 @@ final class TargetChecksIT {
         new BaoSetup(openBao.admin()).policy("seal", sealPolicy("update"));
         yield new Applies(() -> {
           succeed(allowed);
-          assertRefused(denied, "can use its seal");
+          assertRefused(denied, "can use its KMS key");
         });
       }
       case OPEN -> new CannotFail("The server has an unseal key.");
