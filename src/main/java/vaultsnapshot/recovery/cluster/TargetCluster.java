@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.RaftPeer;
 import vaultsnapshot.core.vault.SnapshotDownload;
 import vaultsnapshot.core.vault.VaultSession;
@@ -51,11 +53,15 @@ public record TargetCluster(
     ServerVersion newestVersion,
     Set<String> nonVoters,
     PluginCatalog plugins) {
+  /** Standbys send the active node a heartbeat every 5 seconds. */
+  private static final Duration HEARTBEAT_WAIT = Duration.ofSeconds(10);
+
   /** Reads what a restore would replace. */
   public static TargetCluster read(VaultSession cluster) throws IOException, InterruptedException {
     ActiveNode node = cluster.node();
     List<RaftPeer> peers = cluster.raft().peers();
     URI address = ownAddress(cluster);
+    awaitHeartbeats(cluster, peers);
     Map<String, URI> standbys = standbys(cluster, peers, address);
     SnapshotOrigin origin = readOrigin(cluster);
     return new TargetCluster(
@@ -130,7 +136,7 @@ public record TargetCluster(
     }
     if (!contents.complete()) {
       throw notNew(
-          "may be in use: your token can't list its policies to confirm that the cluster is new. Use the root token that 'vault operator init' printed");
+          "may be in use: your token can't list the cluster's policies to confirm that it is new. Use the root token that 'vault operator init' printed");
     }
     if (!contents.isEmpty()) {
       throw notNew(
@@ -184,7 +190,24 @@ public record TargetCluster(
         .orElse(reached);
   }
 
-  private static Map<String, URI> standbys(VaultSession cluster, List<RaftPeer> peers, URI active)
+  /**
+   * Just after an election, the active node doesn't know the standbys' API addresses yet. A wrong
+   * guess would leave them sealed after a restore. A node that is down never reports, so the wait
+   * is limited.
+   */
+  private static void awaitHeartbeats(VaultSession cluster, List<RaftPeer> peers)
+      throws IOException, InterruptedException {
+    Polling.REAL_TIME.until(
+        HEARTBEAT_WAIT,
+        () -> {
+          int reported = reportedAddresses(cluster).size();
+          // If even the active node is missing, the token or the server can't list nodes.
+          return reported == 0 || reported >= peers.size();
+        });
+  }
+
+  /** Returns the nodes' API addresses by their Raft addresses. */
+  private static Map<String, URI> reportedAddresses(VaultSession cluster)
       throws VaultException, InterruptedException {
     Map<String, URI> known = new HashMap<>();
     JsonObject nodes = cluster.read(VaultOperation.NODES).orElseGet(JsonObject::new);
@@ -192,6 +215,12 @@ public record TargetCluster(
       Optional<String> raft = address(node, "cluster_address").map(URI::getRawAuthority);
       address(node, "api_address").ifPresent(api -> raft.ifPresent(own -> known.put(own, api)));
     }
+    return known;
+  }
+
+  private static Map<String, URI> standbys(VaultSession cluster, List<RaftPeer> peers, URI active)
+      throws VaultException, InterruptedException {
+    Map<String, URI> known = reportedAddresses(cluster);
     Map<String, URI> standbys = new LinkedHashMap<>();
     for (RaftPeer peer : peers) {
       if (!peer.leader()) {
