@@ -216,7 +216,7 @@ public record Commands(CommandContext context) implements Callable<Integer> {
     if (cluster.isPresent() && !StorageSettings.isValidClusterName(cluster.get())) {
       throw new ParameterException(
           command,
-          "--cluster requires a cluster name. 'vault-snapshot status' lists all" + " clusters.");
+          "--cluster requires a cluster name, made of letters, digits, dots, dashes and underscores. 'vault-snapshot status' lists all clusters.");
     }
     try {
       aws.apply();

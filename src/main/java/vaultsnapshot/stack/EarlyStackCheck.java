@@ -32,7 +32,7 @@ record EarlyStackCheck(BackupStack stack, boolean pathStyle) {
           : Optional.empty();
     } catch (BucketException unreadable) {
       return note(
-          "Couldn't check for outdated lifecycle rules (s3:GetLifecycleConfiguration failed). An upgrade changes how such rules expire snapshots. If the bucket has a rule with 'monthly' in its name, "
+          "Couldn't check for legacy lifecycle rules (s3:GetLifecycleConfiguration failed). They matter only when you upgrade this stack. If the bucket has a rule with 'monthly' in its name, "
               + STEPS);
     }
   }

@@ -86,7 +86,7 @@ public record StackFinder(List<SamConfig> clusters) {
                   account.region(),
                   cluster.map(name -> "the cluster '" + name + "'").orElse("a cluster"),
                   all.isEmpty()
-                      ? " Without a stack, 'vault-snapshot snapshot' takes a backup from this machine."
+                      ? " To back up from this machine instead of Lambda, run 'vault-snapshot snapshot'."
                       : " Clusters with a stack in this Region: " + others));
     }
     if (matching.size() > 1) {

@@ -104,7 +104,8 @@ final class Toml {
       return next;
     }
     if (!PAIR.matcher(kinds).matches() || MISSING_COMMA.matcher(kinds).find()) {
-      throw invalid(start, "isn't KEY = VALUE, or its list lacks a comma");
+      throw invalid(
+          start, "has a syntax error (expected KEY = VALUE, with commas between list items)");
     }
     int sign = kinds.indexOf('=');
     List<String> path = Stream.concat(table.stream(), names(statement.subList(0, sign))).toList();

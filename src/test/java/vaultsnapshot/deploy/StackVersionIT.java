@@ -75,7 +75,7 @@ final class StackVersionIT {
     try (GuardedCommands limited =
         StatusIT.commands(Policies.allBut("s3:GetLifecycleConfiguration"))) {
       assertThat(output(limited.run("check --cluster " + FIRST_VERSION.name), 0))
-          .containsPattern("note .*Couldn't check for outdated lifecycle rules");
+          .containsPattern("note .*Couldn't check for legacy lifecycle rules");
     }
   }
 

@@ -53,6 +53,6 @@ record DecryptionReport(String location, OpenSnapshot.EntryCounts entries, boole
             : "everything except the namespaces that have their own unseal keys.")
         + (authentic
             ? ""
-            : " The CLI couldn't verify that your cluster created this snapshot, so use it only if you trust its source.");
+            : " Without the seal key that signed it, the snapshot can't be checked for tampering, so use it only if you trust its source.");
   }
 }

@@ -120,7 +120,8 @@ public final class VerifyCommand implements Callable<Integer> {
     } else {
       long bad = report.snapshots().stream().filter(one -> !one.problems().isEmpty()).count();
       context.fail(
-          "Failed: %d of %s. Don't restore a snapshot that is marked BAD.".formatted(bad, all));
+          "Failed: %d of %s. Don't restore a snapshot that is marked BAD, unless its only problem is a missing or unreadable receipt (.json metadata file)."
+              .formatted(bad, all));
     }
   }
 

@@ -172,7 +172,9 @@ public final class OpenCommand implements Callable<Integer> {
               "Warning: Old credentials work on the temporary server. Other users of this machine can log in with any password, secret ID or root token from the snapshot, even if you have since revoked it.");
           String time = selected.takenAt().map(" (taken %s)"::formatted).orElse("");
           context.note(
-              selected.title() + time + " is open. Nothing that you do here changes your cluster.");
+              selected.title()
+                  + time
+                  + " is open on a temporary server. Nothing that you do here changes your cluster.");
           return server;
         } catch (IOException | InterruptedException | RuntimeException failure) {
           server.close();

@@ -17,7 +17,7 @@ public class SpareKeyOption {
       paramLabel = "FILE",
       order = 1,
       description =
-          "Decrypt without KMS, using a file saved by 'spare-key'. Only used if KMS fails (default: search the bucket).")
+          "If KMS fails, decrypt with this file from the 'spare-key' command (default: a spare key stored in the bucket).")
   private Optional<Path> file = Optional.empty();
 
   public Optional<Path> file() {

@@ -48,7 +48,7 @@ public final class AccessTexts {
       case PERMISSION_DENIED ->
           partial + " (your token can't read all roles, users, entities and groups)";
       case NEEDS_SNAPSHOT ->
-          partial + " (this count may be incomplete; --exact gives the full count)";
+          partial + " (there may be more; add --exact --dry-run to count them all)";
     };
   }
 

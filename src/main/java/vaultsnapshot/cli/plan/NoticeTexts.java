@@ -13,7 +13,7 @@ final class NoticeTexts {
   static String of(Notice code, NoteText note) {
     return switch (code) {
       case WIDER_THAN_REQUESTED ->
-          "This plan covers more time than you asked for, because 'undo' can only work between snapshots. It may revert intended changes too. Review every path, and use --exclude for changes that you want to keep.\nOnly KV v2 secrets are flagged when they changed outside your time range. A value that no snapshot captured can't be recovered.";
+          "This plan covers more time than you asked for, because 'undo' can only work between snapshots. It may revert intended changes too. Review every path, and use --exclude for changes that you want to keep.\nThe plan marks KV v2 changes made outside your time range, but can't tell when other items changed. A value that no snapshot captured can't be recovered.";
       case SERVER_UPGRADED ->
           "The server was upgraded from %s to %s in this period, so the plan may list changes that the upgrade itself made. Use --exclude to keep those changes."
               .formatted(note.note().values().getFirst(), note.note().values().getLast());
@@ -25,14 +25,14 @@ final class NoticeTexts {
               .formatted(note.paths(), note.values());
       case OVERWRITE_ASSUMED -> "This plan overwrites current values with those from the snapshot.";
       case VERSION_CHOSEN_BY_DATE ->
-          "This plan rolls back to version %s (written %s), which Vault still has in the secret's history. That version was chosen by its date, and hasn't been compared with the snapshot."
+          "This plan uses version %s (written %s) from the secret's history in Vault. That version already existed when the snapshot was taken, but its value hasn't been compared with the snapshot."
               .formatted(note.value(0), note.value(1));
       case NEW_IDS ->
           "The entities, groups and CAs that this plan recreates get new IDs. Policies, MFA enforcements and OIDC assignments that use the old IDs won't apply to them.";
       case EXACT_KEEPS_IDS ->
           "To keep the original IDs, add --exact. That needs brief downtime and an administrator's token.";
       case ENABLES_ENGINE ->
-          "No secrets engine was found at %s, so this plan enables one, as this command would:%s"
+          "No secrets engine was found at %s, so this plan enables one. That is equivalent to:%s"
               .formatted(note.paths(), "\n  " + note.unquoted());
       case DIFFERENT_ENGINE ->
           "The original secrets engine at %s has been replaced by a new one (or moved where your token can't see it). This plan writes the items to the new engine."
@@ -45,11 +45,11 @@ final class NoticeTexts {
       case WITHOUT_WRAPPING_KEY ->
           recoveredWithout("its wrapping key for key imports (BYOK)", note);
       case WHOLE_MOUNTS ->
-          "Entire mounts return to their state in the snapshot. Users, secret IDs and certificates that were revoked after the snapshot become valid again, so revoke them again afterwards. Key versions created after the snapshot aren't recovered, and neither are leases or tokens.";
+          "Each mount that is recovered whole gets exactly the contents that it had in the snapshot. Any users, secret IDs and certificates that you revoked since then become valid again, so revoke them again. Leases, tokens and any newer encryption key versions aren't recovered.";
       case DATABASE_PASSWORDS ->
           "If a database's root password has changed since the snapshot, Vault will have the old one: afterwards, write the current password to MOUNT/config/NAME. Static role passwords will be rotated.";
       case ADDED_SINCE ->
-          "Kept %s created since the snapshot that you reverted to. To list all remaining differences, run:%s"
+          "Kept %s that didn't exist in the older snapshot. To list all remaining differences, run:%s"
               .formatted(Amounts.count(note.note().paths().size(), "item"), note.suggest().diff());
       case CREDENTIALS_CHANGED_SINCE ->
           "These items keep their current passwords or keys, which differ from those in the snapshot that you reverted to: "
@@ -72,7 +72,7 @@ final class NoticeTexts {
   }
 
   private static String recoveredWithout(String lost, NoteText note) {
-    return "%s will be recovered without %s.\nFor a complete recovery, cancel and rerun with --whole, which needs brief downtime. Decide now: --whole requires a disabled or empty mount, in the cluster that took the snapshot."
+    return "%s will be recovered without %s.\nFor a complete recovery, cancel and rerun with --whole (brief downtime; only in the cluster that took the snapshot). You can't use --whole after this plan, because the mount will no longer be empty."
         .formatted(note.paths(), lost);
   }
 }

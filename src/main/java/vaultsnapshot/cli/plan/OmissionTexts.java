@@ -11,7 +11,7 @@ final class OmissionTexts {
       case ADDED -> "created after the snapshot that you are reverting to";
       case DIFFERS -> "differs from the snapshot; add --overwrite to revert it";
       case UNCOMPARED ->
-          "skipped, because the API can't compare it with the snapshot; to recover it, pass its full path to 'recover' (needs brief downtime)";
+          "skipped, because it can't be recovered through Vault's API; to recover it with brief downtime, run 'recover' with this exact path";
       case SCHEDULED_DELETION ->
           "matches the snapshot, but Vault will delete it at %s (delete_version_after)"
               .formatted(note.values());
@@ -22,7 +22,8 @@ final class OmissionTexts {
               .formatted(note.values());
       case UNREADABLE_TUNING ->
           "the mount's tune settings may still differ from the snapshot, because your token can't read them all";
-      case NEWER_KEY_VERSIONS -> "recovered without any key versions created after the snapshot";
+      case NEWER_KEY_VERSIONS ->
+          "gets only the key versions that are in the snapshot, not any created later";
       case UNCHECKED_REFERENCE ->
           "refers to %s by ID, but your token can't check whether that ID still exists"
               .formatted(note.paths());
@@ -40,7 +41,7 @@ final class OmissionTexts {
           "this role's certificates will be signed by a different CA, which has taken over the name %s. To use the original CA, rename the new one, then recover the original"
               .formatted(note.values());
       case ISSUER_NOT_RECOVERED ->
-          "refers to a CA that the cluster no longer has, so also recover %s. Until then, certificate requests fail or use the current default CA"
+          "its CA no longer exists, so certificate requests will fail or use the current default CA. To fix that, also recover %s"
               .formatted(note.paths());
     };
   }

@@ -37,9 +37,9 @@ final class ProblemTexts {
       case NAMESPACE_UNAVAILABLE ->
           "This path's namespace doesn't exist, or your token can't use it. Check the namespace and your token's policies.";
       case OUTSIDE_MOUNTS ->
-          "This storage entry belongs to no mount, so only 'restore' can recover it.";
+          "This storage entry belongs to no mount, so only a full cluster 'restore' can recover it.";
       case NO_SINGLE_ITEMS ->
-          "Nothing under this path can be recovered on its own. Recover the entire mount, or use 'restore'.";
+          "Nothing under this path can be recovered on its own. Use 'recover --whole' for the entire mount, or 'restore' for the entire cluster.";
       case NEEDS_OVERWRITE ->
           "The current value differs from the snapshot. To replace it, add --overwrite.";
       case VERSION_STILL_HELD -> kvCommands(note);
@@ -66,7 +66,7 @@ final class ProblemTexts {
       case QUOTA_MOUNT_MOVED ->
           """
           This quota can't be recovered automatically, because its mount is no longer at %s. To recover it:
-          1. Create a quota with the same name, the mount's current path, and any high rate.
+          1. Create a quota with the same name, the mount's current path, and a temporary high rate.
           2. Retry with --overwrite, which recovers the original rate and settings.\
           """
               .formatted(note.paths());
@@ -86,7 +86,7 @@ final class ProblemTexts {
           "This key's versions before %s were trimmed after the snapshot, so their ciphertexts can't be decrypted. To recover those versions under another name, use 'recover' with --to."
               .formatted(note.values());
       case ACCOUNT_KEPT ->
-          "These settings aren't reverted, because their old values may not work with the current password or key: %s. To revert them together with the password or key, run:%s"
+          "The change to %s isn't reverted, because the old settings may not work with the current password or key. To revert both the settings and the password or key, run:%s"
               .formatted(
                   note.values(),
                   note.suggest().recover(note.item(), "--overwrite --old-credentials"));
@@ -96,7 +96,7 @@ final class ProblemTexts {
           "One of this LDAP library's service accounts is now managed by %s. Remove the account there and retry, or skip this library with --exclude."
               .formatted(note.paths());
       case NAME_IN_USE ->
-          "Another item now has this name. Rename that item, then retry. If it was renamed by mistake, you can instead pass both items to 'recover', which gives each its old name back.";
+          "This item's original name is taken. Rename the item that has the name now, then retry. If both items were renamed by mistake, recover both in one command instead.";
       case ISSUER_NAME_IN_USE ->
           "A different CA in the cluster now has this name. Rename that CA with this command, then retry:"
               + note.suggest().vault("patch", note.ownPath() + " issuer_name=NEW_NAME");
@@ -123,7 +123,7 @@ final class ProblemTexts {
           "This item refers to %s by an ID that no longer exists, so the reference won't work. Recover the referenced item %s."
               .formatted(note.paths(), withOldId(note));
       case ID_IN_USE ->
-          "Recovery would give this item its old ID back, but its current ID is used by %s. Recover those items in the same command, or remove their references to this item first."
+          "Recovery would change this item's ID back to the original, and break the references to it in %s. Recover them together in one command, or remove those references first."
               .formatted(note.paths());
       case TOKEN_LOSES_ENTITY ->
           "This run would delete or disable your own token's entity, %s.".formatted(note.values());
@@ -140,7 +140,7 @@ final class ProblemTexts {
           "Your own token would gain the policy %s, which has a deny rule."
               .formatted(note.values());
       case NEEDS_OTHER_TOKEN ->
-          "Your token could lose access before the command finishes. Use a root token, or create an independent token with an admin policy that isn't in this plan:\n  vault token create -orphan -no-default-policy -policy=POLICY -ttl=1h";
+          "Your token could lose access before the command finishes. Use a root token, or create an orphan token with an admin policy that this plan doesn't change:\n  vault token create -orphan -no-default-policy -policy=POLICY -ttl=1h";
       case STILL_DIFFERS ->
           "This item still differs from the snapshot after the write. Run the command again.";
       case CHANGED_SINCE_SAVED -> "no longer matches the saved plan";

@@ -14,27 +14,27 @@ final class ReasonTexts {
   static String of(Reason code, NoteText note) {
     return switch (code) {
       case EDITED_LATER ->
-          "edited again after the incident, so it keeps its current " + note.values();
+          "edited again after the period being undone, so it keeps its current " + note.values();
       case EDITED_BESIDE ->
-          "someone changed %s after the incident, and that change could be unsafe in combination with the old settings"
+          "someone changed %s after the period being undone; keeping that change while reverting the other settings could be unsafe"
               .formatted(note.values());
-      case DELETED_LATER -> "someone deleted it after the incident";
-      case CREATED_AGAIN -> "a new item with this name was created after the incident";
+      case DELETED_LATER -> "someone deleted it after the period being undone";
+      case CREATED_AGAIN -> "a new item with this name was created after the period being undone";
       case SUCCESSOR_EDITED ->
-          "it was deleted and recreated during the incident, and edited since; reverting it would lose that edit";
-      case ENGINE_DISABLED -> "its mount was disabled after the incident";
+          "it was deleted and recreated in the period being undone, and edited since; reverting it would lose that edit";
+      case ENGINE_DISABLED -> "its mount was disabled after the period being undone";
       case ENGINE_ELSEWHERE -> "its mount %s is now in another namespace".formatted(note.paths());
       case NOT_COMPARED ->
           "its mount was moved between namespaces, so the CLI can't check whether reverting it would overwrite later edits";
       case BOUND_TO_PASSWORD ->
-          "its password or key has changed and may not work with the old settings, so these aren't reverted: %s"
+          "the change to %s isn't reverted, because the old settings may not work with its new password or key"
               .formatted(note.values());
       case BOUND_TO_SETTINGS ->
-          "its policies aren't reverted, because other settings have also changed (%s), and the old policies could now grant unintended access"
+          "its policies aren't reverted, because a change to %s stays in place; together with that change, the old policies could grant unintended access"
               .formatted(note.values());
       case LIFTS_REVOCATION -> "reverting this CRL would let revoked certificates log in again";
       case DESTROYED_LATER ->
-          "someone destroyed version %s after the incident, and reverting would bring that destroyed value back"
+          "someone destroyed version %s after the period being undone, and reverting would bring that destroyed value back"
               .formatted(note.values());
       case TRIMMED ->
           "key versions below %s were trimmed, so Vault can't decrypt their ciphertexts"
@@ -65,7 +65,7 @@ final class ReasonTexts {
               + SafeText.word(note.other().text().replaceFirst("/$", ""));
       case OWN_KEYS -> "The namespace has its own unseal keys, so only 'restore' can recover it.";
       case FIXED_RECORD ->
-          "Reverting this storage entry alone could make newer data unreadable, because it may hold a salt or an engine's internal key. Recover the entire mount, or use 'restore'.";
+          "Reverting this storage entry alone could make newer data unreadable, because it may hold a salt or an engine's internal key. Use 'recover --whole' for the entire mount, or 'restore' for the entire cluster.";
       case INCOMPLETE_ENGINE ->
           "The FROM snapshot was taken while this mount was being disabled, so its data may be incomplete. Choose an earlier snapshot as FROM.";
       case KV_UPGRADED -> "The mount was upgraded from KV v1 to v2, which Vault can't revert.";
@@ -89,14 +89,14 @@ final class ReasonTexts {
           "its link to %s (an alias or group membership) isn't recovered, because that path no longer exists or you excluded it"
               .formatted(note.paths());
       case LINKED_TO_COPY ->
-          "the group membership is recovered for %s, which appears to be a recreated copy of the original (same name, settings and aliases); if it isn't, skip it with --exclude"
+          "recovers the group membership for %s, which has a new ID but the original's name, settings and aliases; if that is really a different user or group, pass its path to --exclude"
               .formatted(note.paths());
       case ALREADY_DELETED ->
           "was already soft-deleted in the snapshot; to get it anyway, pass its exact path to 'recover'";
       case EXPIRED ->
-          "not recovered, because it expired on a schedule that was set before the incident";
+          "not recovered, because it expired as scheduled (for example, through delete_version_after)";
       case DESTROYED_VERSIONS ->
-          "its older versions (%s) stay destroyed in Vault. To read one from the snapshot, run:%s"
+          "its history isn't recovered (destroyed: version %s). To read an old version from the snapshot, run:%s"
               .formatted(note.values(), readVersion(note));
       case REMOVED_VERSIONS ->
           "lowering max_versions removed older versions (%s). To read one from the snapshot, run:%s"
@@ -138,7 +138,7 @@ final class ReasonTexts {
       case BOUND_TO_PASSWORD ->
           "To revert both the settings and the password or key, run:" + withOldCredentials(note);
       case LIFTS_REVOCATION ->
-          "To let those certificates log in again, run:"
+          "To revert it anyway, and let those certificates log in again, run:"
               + suggest.recover(note.item(), "--overwrite");
       case TRIMMED ->
           "To recover those versions as a separate key, run:"

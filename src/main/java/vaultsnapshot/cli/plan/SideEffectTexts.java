@@ -34,7 +34,7 @@ final class SideEffectTexts {
       case RESETS_TO_DEFAULTS -> "resets the settings to their defaults";
       case REPLACES_DEFAULTS -> "replaces Vault's defaults with the snapshot's settings";
       case UNRECOGNIZED_RECORD ->
-          "unrecognized storage entry; if it holds a one-time credential, that credential could work again";
+          "unrecognized storage entry; if it is a single-use credential that has been used, recovering it makes it valid again";
       case WITH_SECRET_IDS ->
           "with %s, which will work again even if destroyed or used up after the snapshot"
               .formatted(note.count(0, "secret ID"));
@@ -54,7 +54,8 @@ final class SideEffectTexts {
       case ORIGINAL_ID -> "with its original ID";
       case NEW_ID -> "gets a new ID";
       case TAKES_ALIAS ->
-          "moves its alias back from the entity that Vault auto-created at login: " + note.values();
+          "reassigns its alias to it, from the duplicate entity that Vault created at login: "
+              + note.values();
       case DELETES_LOGIN_ENTITY ->
           "deletes %s, a duplicate entity that Vault auto-created at login; tokens issued to the duplicate stop working"
               .formatted(note.values());
@@ -66,7 +67,7 @@ final class SideEffectTexts {
       case REGAINS_SUBGROUPS -> "regains subgroups: " + note.values();
       case REVERTS_MFA_SECRETS -> "reverts its MFA secrets";
       case MATCHED_BY_NAME ->
-          "recovers the group membership for %s, matched by name only, because IDs differ between clusters"
+          "recovers the group membership for %s; it was matched by name only, so check that it is the same user or group as in the source cluster"
               .formatted(note.paths());
       case WHOLE_MOUNT -> "entire %s mount".formatted(note.values());
       case WITH_ITEMS -> "includes " + note.values();
@@ -83,7 +84,7 @@ final class SideEffectTexts {
       case ROTATES_PASSWORD -> "rotates its password";
       case REBUILDS_CRL -> "rebuilds its missing CRL";
       case CHECKS_IN_ACCOUNTS ->
-          "checks in its recovered service accounts, which rotates their passwords";
+          "returns the recovered service accounts to the library (check-in), which rotates their passwords";
     };
   }
 }

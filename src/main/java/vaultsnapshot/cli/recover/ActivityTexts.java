@@ -12,7 +12,7 @@ final class ActivityTexts {
 
   /** Says why an attempt has failed. */
   static String disturbance(Activity activity) {
-    return "Vault had activity while clients were blocked:" + list(activity);
+    return "Vault may have changed data although clients were blocked:" + list(activity);
   }
 
   /** Says what the restore has taken back. */

@@ -31,9 +31,10 @@ public final class EndPauseCommand implements Callable<Integer> {
       """
       Can't unblock clients, because the rate limit quota rejects this command too (HTTP 429). The quota allows only one request per IP address. To remove it:
       1. Go to a machine that hasn't contacted Vault since the downtime began. If there is none, restart the Vault node.
-      2. Make this your first request. If you had your own global rate limit quota, use its name instead.
+      2. Delete the quota before you send any other request:
          vault delete %s
-      3. Run 'vault-snapshot end-pause' again.\
+      3. Run 'vault-snapshot end-pause' again.
+      If you already had a global rate limit quota, the CLI lowered it instead of adding one. In that case, delete your quota in step 2, and recreate it afterwards.\
       """
           .formatted(ClientPause.ADDED_LIMIT);
 
@@ -71,12 +72,12 @@ public final class EndPauseCommand implements Callable<Integer> {
     Optional<ClientPause> pause = ClientPause.find(api);
     if (pause.isEmpty()) {
       context.print(
-          "The cluster at %s is not paused: no 'recover' or 'undo' is blocking client requests. If only one node returns HTTP 429, restart that node."
+          "The cluster at %s is not paused: no 'recover' or 'undo' is blocking client requests. If one node still returns HTTP 429 and the others don't, restart that node."
               .formatted(api.node()));
       return ExitCode.SUCCESS;
     }
     context.print(
-        "Clients of %s are blocked by temporary rate limit quotas. A 'recover' or 'undo' run by %s set them at %s. If that command is still running, let it finish. Otherwise, these changes will unblock the clients:"
+        "Clients of %s are blocked by temporary rate limit quotas from 'recover' or 'undo' (started by %s at %s). If that command is still running, let it finish. Otherwise, these changes will unblock the clients:"
             .formatted(api.node(), pause.get().by(), pause.get().since()));
     pause.get().planEnd(api).steps().stream()
         .filter(PauseEnd.Step::changes)

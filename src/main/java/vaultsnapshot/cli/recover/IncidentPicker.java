@@ -37,7 +37,7 @@ final class IncidentPicker {
     while (true) {
       String answer =
           context.askForLine(
-              "Review a row (e.g. 2) or a range (2-4), %sor [q]uit: "
+              "Plan an undo for a row (e.g. 2) or a range (2-4), %sor [q]uit: "
                   .formatted(changes.hasMore() ? "list [m]ore, " : ""),
               "a row number");
       Optional<Range> range =
@@ -89,7 +89,7 @@ final class IncidentPicker {
           interval.example().map(Printable::shellWord).orElse(""));
     }
     context.print(
-        "Each row shows what changed after that time, until the next snapshot (or until now, for row 1).");
+        "Each row counts the changes from its snapshot to the next newer one (row 1: until now).");
     context.printData(table.text());
   }
 

@@ -77,8 +77,7 @@ final class LaterSnapshots {
     access
         .context()
         .note(
-            "Searching %s for a more recent copy of the deleted mounts and transit keys."
-                .formatted(key));
+            "Searching %s for the last copy of each deleted mount and transit key.".formatted(key));
     try (TemporarySnapshot file =
             TemporarySnapshot.copy(access.context(), SnapshotInBucket.select(store, key));
         OpenSnapshot snapshot = access.unsealer().unsealWith(file.read(), keys)) {

@@ -20,7 +20,7 @@ final class PauseOptions {
   @Option(
       names = "--allow-lost-writes",
       description =
-          "Accept losing any writes that Vault makes during the downtime. By default, such writes cancel the recovery.")
+          "If the recovery needs downtime, go ahead even if it would overwrite concurrent writes (default: retry, then stop).")
   private boolean mayLoseWrites;
 
   Optional<String> confirmed() {

@@ -64,7 +64,8 @@ public final class PauseProgress implements PauseListener {
   public synchronized void pausedFor(Duration time) {
     if (time.minus(shown).compareTo(INTERVAL) >= 0) {
       shown = time;
-      context.print("Client requests have been paused for %d s.".formatted(time.toSeconds()));
+      context.print(
+          "Client requests have been paused for %d s so far.".formatted(time.toSeconds()));
     }
   }
 

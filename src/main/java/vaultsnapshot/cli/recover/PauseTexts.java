@@ -65,7 +65,7 @@ final class PauseTexts {
         .filter(items -> !items.isEmpty())
         .map(items ->
             Printable.line(
-                "The standbys use the recovered %s only after a restart. When the recovery has finished, restart and unseal these nodes, one at a time: %s"
+                "Until they restart, the standbys keep an outdated copy of %s. When the recovery has finished, restart and unseal these nodes, one at a time: %s"
                     .formatted(
                         Problems.firstOf(items, ", "),
                         String.join(", ", plan.target().standbys().keySet()))));
@@ -76,7 +76,7 @@ final class PauseTexts {
     List<String> lines = new ArrayList<>();
     if (plan.items().stream().anyMatch(MergedItem::needsActivation)) {
       lines.add(
-          "After the recovery, check sys/locked-users, and unlock any recovered users and roles. Also rotate any recovered static roles, because their passwords may be outdated.");
+          "Failed logins may have locked out the recovered users and roles, so check sys/locked-users after the recovery. Also rotate any recovered static roles, because their passwords may be outdated.");
     }
     if (plan.hasReadingStandbys()) {
       lines.add(
@@ -107,7 +107,7 @@ final class PauseTexts {
       return "The node %s still rejects client requests or doesn't serve the recovered data. Restart and unseal it."
           .formatted(problem.node());
     }
-    return "The node %s can't be checked, because it is down, sealed or unreachable. %s"
+    return "The node %s is down, sealed or unreachable, so it can't be checked for the recovered data. %s"
         .formatted(
             problem.node(),
             target.openBao()

@@ -120,7 +120,7 @@ record RecoverDialog(PlanDialog review, PlanReport.Cluster target) {
             .toList();
     return context()
         .confirms(
-            "Vault's API would recreate these items with new IDs, which breaks references to them: %s\nThe CLI can keep the original IDs by writing to Vault's storage instead. That requires an administrator's token and a brief pause, during which all client requests fail. Plan with a pause?"
+            "Vault's API would recreate these items with new IDs, which breaks references to them: %s\nThe CLI can keep the original IDs by writing to Vault's storage instead. That requires an administrator's token and a pause (brief downtime for all clients). Answer yes to keep the IDs; you will see the plan first. Plan with a pause?"
                 .formatted(Problems.firstOf(paths, ", ")));
   }
 

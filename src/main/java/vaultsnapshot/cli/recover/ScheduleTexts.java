@@ -21,7 +21,7 @@ final class ScheduleTexts {
       lines.add(
           schedule.attempts() == 1
               ? "You passed --allow-lost-writes: if Vault writes anything during the downtime, the recovery will overwrite it."
-              : "If Vault writes anything during the downtime, the recovery starts over to preserve that write. It makes up to %d attempts, for about %s of downtime in total. Because of --allow-lost-writes, the last attempt goes ahead even if it overwrites such a write."
+              : "You passed --allow-lost-writes, so writes during the downtime may be lost. The CLI first tries to avoid that, with up to %d attempts and about %s of downtime in total."
                   .formatted(schedule.attempts(), PlanRenderer.duration(schedule.longestLength())));
     }
     Map<String, Long> expiring = schedule.expiries().renewableWithin(schedule.expectedLength());
@@ -37,7 +37,7 @@ final class ScheduleTexts {
     }
     if (schedule.meetsRotation()) {
       lines.add(
-          "Warning: Static roles rotate so often that a rotation may happen during the downtime. "
+          "Warning: This cluster's static roles rotate so often that a rotation may happen during the downtime. "
               + (schedule.mayLoseWrites()
                   ? "If one does, the recovery may overwrite the new password in Vault. Vault then returns the old, invalid password until you rotate that role."
                   : "If one does, the CLI retries the recovery. If all attempts fail, temporarily increase the roles' rotation_period."));
@@ -49,22 +49,22 @@ final class ScheduleTexts {
     String effect;
     if (!schedule.isHopeless()) {
       effect =
-          ", which may make the downtime longer. You can continue anyway. To avoid the delay, ";
+          ". The CLI would mistake that for a client write and start over, which may make the downtime longer. You can continue anyway.\nTo avoid the delay, ";
     } else if (schedule.mayLoseWrites()) {
       effect =
-          ". The CLI can't tell these expirations from client writes, so it may falsely report lost writes. You can continue anyway. For an accurate report, ";
+          ". The CLI may mistake those expirations for client writes, and report them as lost. You can continue anyway.\nFor an accurate report, ";
     } else {
       effect =
-          ". The CLI can't tell these expirations from client writes, which it must not overwrite, so it won't apply this plan. To fix this, ";
+          ". This plan can't be applied yet: the CLI must confirm that clients have stopped writing, and it can't tell their writes from those expirations.\nTo fix this, ";
     }
-    return "Warning: Tokens or leases expire soon" + effect + remedy(schedule);
+    return "Warning: Tokens or leases may expire during the downtime" + effect + remedy(schedule);
   }
 
   static String refusal(PauseSchedule schedule) {
     return """
-    The recovery didn't start, because it could overwrite a concurrent client write. Nothing was changed. Tokens or leases expire constantly on this cluster, and the CLI can't tell those expirations from client writes.
-    - To fix this, %s
-    - To accept the risk instead, add --allow-lost-writes.\
+    The recovery didn't start. Nothing was changed. The CLI must first confirm that clients have stopped writing. Tokens or leases expire constantly on this cluster, so it needs more information from Vault to tell client writes from expirations.
+    - To provide that, %s
+    - To skip the check and risk losing a write, add --allow-lost-writes.\
     """
         .formatted(remedy(schedule));
   }

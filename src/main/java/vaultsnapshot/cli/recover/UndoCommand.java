@@ -50,7 +50,7 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
       "  vault-snapshot undo 2026-11-22T13:40Z --path identity/"
     },
     description =
-        "Reverts the changes that 'diff FROM TO' shows. Deleted items are recreated with their original IDs. Added items are kept. Shows a plan and asks before writing. Requires VAULT_ADDR, an administrator's token, and the current unseal keys. See docs/recover/undo.md.")
+        "Reverts the edits and deletions that 'diff FROM TO' shows. Deleted items are recreated with their original IDs. Added items are kept. Shows a plan and asks before writing. Requires VAULT_ADDR, an administrator's token, and the current unseal keys. See docs/recover/undo.md.")
 public final class UndoCommand implements Callable<Integer> {
   private static final List<String> SELECTING =
       List.of("--path", "--paths", "--exclude", "--old-credentials", "--exact");
@@ -101,7 +101,7 @@ public final class UndoCommand implements Callable<Integer> {
       paramLabel = "PATH",
       converter = SecretPath.class,
       description =
-          "Also replace this item's current passwords and keys with the old ones. Repeatable.")
+          "Also revert the passwords and keys at this path, which are kept by default. Repeatable.")
   private List<String> oldCredentials = List.of();
 
   @Option(

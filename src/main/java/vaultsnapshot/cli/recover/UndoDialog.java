@@ -136,7 +136,7 @@ record UndoDialog(
     if (times.uncovered().isPresent() && !isReviewed && !isSameAsSelected(end, from, keys)) {
       context().note(times.offer(start) + "\n" + times.commands());
       throw HostConfirmation.refused(
-          "there is no snapshot at the end time that you specified. To continue, run one of the commands above");
+          "No snapshot matches your end time. To use the nearest one, run a command suggested above");
     }
   }
 

@@ -78,7 +78,7 @@ record UndoTimes(
             "%s 'undo' can only compare snapshots, and the nearest ones cover a longer period: %s to %s. Every change between them would be reverted, including intended ones."
                 .formatted(asked, firstTime, next.time()))
         .orElse(
-            "%s No snapshot has been taken since then, so 'undo' can't stop at that time. Every change from %s until now would be reverted, including work done after the incident."
+            "%s There is no snapshot at or after that end time, so 'undo' can't stop there. Every change from %s until now would be reverted, including work done after the incident."
                 .formatted(asked, firstTime));
   }
 

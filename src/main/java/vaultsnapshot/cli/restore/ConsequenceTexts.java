@@ -36,7 +36,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
                     Amounts.count(all, "item"), items.added(), items.changed(), items.deleted());
     if (items.insideMounts() > 0) {
       count +=
-          "\nThis total includes %s inside added or deleted mounts. 'diff' counts only the mounts themselves."
+          "\nThis total includes %s inside added or deleted mounts, so 'diff' will show a lower total."
               .formatted(Amounts.count(items.insideMounts(), "item"));
     }
     return items.unread().isEmpty()

@@ -152,8 +152,7 @@ final class NextSteps {
             + " later revoked or deleted.";
     return kept.isEmpty()
         ? "Log in with a token or user that existed when the snapshot was taken. " + old
-        : "The cluster's own %s from before the restore still work. %s"
-            .formatted(String.join(" and ", kept), old);
+        : "This cluster kept its %s. %s".formatted(String.join(" and ", kept), old);
   }
 
   private static String checks(RestoreResult result, Folding folding) {

@@ -98,8 +98,7 @@ final class OptionalDecryption implements AutoCloseable {
     }
     return asking == Asking.NEVER
         ? Optional.of(
-            ("These checks require decrypting the snapshot. Add --decrypt, and pass the %s"
-                    + " on standard input.")
+            "To see exactly what is affected, the CLI must decrypt the snapshot. Add --decrypt, and pass the %s on standard input."
                 .formatted(seal.isShamir() ? "unseal keys" : "seal key"))
         : Optional.empty();
   }
@@ -143,7 +142,8 @@ final class OptionalDecryption implements AutoCloseable {
         throws IOException, InterruptedException {
       return askOrSkip(request, opener)
           .orElseThrow(() ->
-              new ExplainedException("You skipped entering the keys, so these checks didn't run."));
+              new ExplainedException(
+                  "You skipped entering the keys, so the plan can't list exactly what is affected."));
     }
 
     @Override

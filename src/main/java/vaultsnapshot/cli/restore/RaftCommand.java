@@ -124,8 +124,7 @@ public record RaftCommand(CommandContext context) {
     // Vault reports success if the node is a member. A new node with Raft storage is still sealed.
     return !status.sealed() && status.storageType().equals(Optional.of("raft"))
         ? node
-            + " already belongs to a cluster, so nothing was changed. To join a different node,"
-            + " set VAULT_ADDR to its address."
+            + " already belongs to a cluster, so nothing was changed. Set VAULT_ADDR to the new node that you want to add."
         : "To complete the join, unseal " + node + " with the cluster's unseal keys.";
   }
 

@@ -34,7 +34,7 @@ record RepairTexts(Rotations rotations, URI cluster, String backup, boolean inNa
     }
     return "The restore reverted keys and passwords that your encrypted data and external systems still need. Once all nodes are running, recover the newer ones from the pre-restore backup:\n"
         + recover(rotations.pathsToRecover(), REPLACE)
-        + "If you restored because of an attack, review this command's plan carefully. It also brings back these items' newer settings, which the attacker may have changed.\n";
+        + "If you restored because of an attack, review the plan of the 'recover' command above before you confirm. It also brings back these items' newer settings, which the attacker may have changed.\n";
   }
 
   /** Only OpenBao has namespaces. Each needs its parent. */
@@ -70,7 +70,7 @@ record RepairTexts(Rotations rotations, URI cluster, String backup, boolean inNa
         + paths.stream()
             .map(path -> recover(List.of(path), " --to " + shellWord(path + "-newer")))
             .collect(Collectors.joining())
-        + "To replace the restored key instead, use --overwrite --old-credentials in place of --to. Older data may then become unreadable.\n";
+        + "To overwrite the restored key with the newer key instead, use --overwrite --old-credentials in place of --to. Data encrypted with the overwritten key may become unreadable.\n";
   }
 
   private String recover(List<String> paths, String options) {

@@ -108,7 +108,7 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--confirm",
       paramLabel = "HOST",
       description =
-          "Confirm without a prompt. HOST is the cluster's host name. (CLUSTER_NAME is also accepted, unless you are overwriting a different cluster.)")
+          "Confirm without a prompt. HOST is the cluster's host name. If the cluster took the snapshot or is empty, its CLUSTER_NAME works too.")
   private Optional<String> confirmed = Optional.empty();
 
   @Option(names = "--dry-run", description = "Show the plan without changing anything.")
@@ -281,8 +281,7 @@ public final class RestoreCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     if (comparison.requiresDecision(known) && !context.terminal()) {
       throw HostConfirmation.refused(
-          ("--copy or --move is missing. The snapshot comes from %s. Add --copy if that cluster is still"
-                  + " running, or --move if it isn't")
+          "--copy or --move is missing. The snapshot comes from %s. If that source cluster is still running, add --copy, which leaves its leases and static roles alone. If it is gone, add --move to take them over"
               .formatted(RestoreTexts.origin(snapshot, comparison)));
     }
     context.print(RestoreTexts.whyRewritten(comparison, known == OldCluster.RUNS));

@@ -152,8 +152,7 @@ public final class RestoreTexts {
       case IS_GONE ->
           plan.comparison().source() == ClusterComparison.Source.TARGET
               ? ""
-              : "A move: this cluster takes over from the source cluster, which is no longer"
-                  + " running.";
+              : "A move: this cluster takes over from the source cluster, which must already be stopped.";
       case UNKNOWN -> "";
     };
   }
@@ -180,8 +179,7 @@ public final class RestoreTexts {
 
   private static String lostLogins(RestorePlan plan) {
     if (!plan.isRewritten()) {
-      return "The snapshot's keys, tokens and autopilot settings will replace this cluster's"
-          + " own, including any root tokens.";
+      return "This cluster's unseal or recovery keys will stop working, and so will its tokens, including root tokens. It gets the snapshot's keys, tokens and autopilot settings instead.";
     }
     return plan.review().access().filter(Access::keepsRootTokens).isPresent()
         ? "This cluster's root tokens stay valid. All its other tokens and credentials will"
@@ -208,7 +206,7 @@ public final class RestoreTexts {
     return (hasPresentData
             ? "This plan can't show who regains access. Anyone whose access was revoked, deleted or restricted since the snapshot will get it back.\n"
             : "")
-        + "If keys or passwords were rotated since the snapshot, the restore reverts them. Vault then can't decrypt newer ciphertexts or log in to its databases. This plan can't show which ones are affected."
+        + "This plan can't show which keys and passwords were rotated since the snapshot. The restore reverts any such rotation, so Vault may be unable to decrypt newer ciphertexts or log in to its databases."
         + (hasPresentData && !hasBackup
             ? " With --no-backup, the newer keys and passwords will be permanently lost."
             : "")
@@ -281,7 +279,7 @@ public final class RestoreTexts {
           .formatted(nodes);
     }
     if (!Collections.disjoint(comparison.meta().nodes(), comparison.target().raftAddresses())) {
-      return "The snapshot has this cluster's node addresses, but comes from another cluster: %s.\nThis is normal if you have rebuilt or restored the cluster since then. Otherwise, check VAULT_ADDR."
+      return "The snapshot comes from another cluster with the same node addresses (%s).\nThis is normal if you rebuilt or restored the cluster after the snapshot was taken. Otherwise, check VAULT_ADDR."
           .formatted(nodes);
     }
     return "The snapshot comes from another cluster: %s.\nCheck VAULT_ADDR%s if you didn't expect this."
@@ -363,7 +361,7 @@ public final class RestoreTexts {
         ? ("Make sure that the snapshot's seal key %s still exists and that each node has permission to use"
                 + " it.")
             .formatted(seal.keyName())
-        : "Set the seal '%s' with the key %s in each node's configuration, because only that key can unseal the restored data."
+        : "Configure each node with the '%s' seal and the key %s, because only that key can unseal the restored data."
             .formatted(seal.type(), seal.keyName());
   }
 
@@ -379,6 +377,6 @@ public final class RestoreTexts {
                   : "The snapshot's encryption keys or format may differ from the cluster's, for example after a rekey, a seal change or an earlier restore.";
         };
     return why
-        + " The CLI will re-encrypt the data, so that this cluster keeps its current seal and any root tokens. For that, it must unseal both the snapshot and the cluster's current data.";
+        + " The CLI will re-encrypt the data, so that this cluster keeps its current seal and any root tokens. It needs the unseal keys (or auto-unseal access) for both the snapshot and this cluster.";
   }
 }

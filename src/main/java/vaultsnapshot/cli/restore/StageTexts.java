@@ -53,14 +53,14 @@ public final class StageTexts {
   /** Says whether the clients are paused, and how to end that. */
   public static String state(PauseState state, String program) {
     if (!state.stuckLimits().isEmpty()) {
-      return "Clients are still blocked, because the CLI couldn't reset the rate limit quotas that it used to pause them. Delete those quotas with the commands below. Then recreate any that were your own, and reset rate_limit_exempt_paths in sys/quotas/config to its earlier value."
+      return "Clients are still blocked. The CLI blocks them by adding rate limit quotas and lowering your existing ones, and it couldn't undo that. To unblock clients, delete the quotas with the commands below. Then reapply your own quota configuration, including rate_limit_exempt_paths in sys/quotas/config."
           + state.stuckLimits().stream()
               .map(Printable::shellWord)
               .map(path -> "\n  %s read %s\n  %s delete %s".formatted(program, path, program, path))
               .collect(Collectors.joining());
     }
     if (!state.openedLimits().isEmpty()) {
-      return "Clients are no longer blocked. However, the CLI couldn't find the original rates of the quotas that it had lowered to block them. These quotas are now unlimited, so set their rates again:"
+      return "The pause of client requests has ended. However, the CLI couldn't find the original rates of the quotas that it had lowered to block clients. These quotas are now unlimited, so set their rates again:"
           + state.openedLimits().stream()
               .map(path -> "\n  " + Printable.shellWord(path))
               .collect(Collectors.joining());

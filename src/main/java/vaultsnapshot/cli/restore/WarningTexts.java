@@ -55,7 +55,7 @@ public final class WarningTexts {
       case TargetWarning.NewerSnapshot _ ->
           "Upgrade the cluster first. To roll back an upgrade, use a snapshot taken before that upgrade.";
       case TargetWarning.UntestedServer _, TargetWarning.UntestedSnapshot _ ->
-          "Check for a newer release of vault-snapshot. If there is none, try this command on a test cluster first, which you can fill with 'restore --copy' (docs/reference/versions.md).";
+          "Check for a newer release of vault-snapshot. If there is none, try this command on a test cluster first. To copy your data to one, use 'restore --copy' (docs/reference/versions.md).";
       case TargetWarning.LargeMountTable table ->
           "Before you confirm, set max_entry_size = %d in the storage block of each node, and restart the nodes."
               .formatted(2L * table.bytes());

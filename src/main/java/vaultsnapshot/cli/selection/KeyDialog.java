@@ -65,7 +65,7 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
                   Printable.line(seal.type()),
                   seal.keyId().isEmpty() ? "" : ", key '" + Printable.line(seal.keyId()) + "'");
       case UnsealNotice.NeedsOtherKeys(Instant takenAt) ->
-          "The snapshot from %s can't be decrypted with the keys used so far, so the CLI also needs that snapshot's own unseal keys or seal key."
+          "The snapshot from %s was sealed with different keys, so the CLI needs those keys too."
               .formatted(takenAt);
       case UnsealNotice.NeedsFormerKey(Instant takenAt, String id) ->
           ("The snapshot from %s was sealed with the earlier static seal key '%s'. Enter"

@@ -22,7 +22,7 @@ public final class SealKeyChange {
       case EarlierKeys.SameKey _ -> Optional.empty();
       case EarlierKeys.NoEarlierSnapshot _ -> {
         context.note(
-            "This snapshot is sealed with the key %s, and there is no earlier snapshot to compare it with. Check that this is your cluster's seal key. If it isn't, the snapshot may be forged, so don't use it."
+            "This snapshot is sealed with the key %s. Check that the cluster you backed up used this seal key; the CLI has no earlier snapshot to confirm it. If the key is unfamiliar, the snapshot may be forged, so don't use it."
                 .formatted(Printable.line(seal.keyId().isEmpty() ? seal.type() : seal.keyId())));
         yield Optional.empty();
       }

@@ -57,7 +57,7 @@ public final class ClusterChoice {
         .flatMap(SamConfig::findYaml)
         .ifPresent(yaml ->
             context.warn(
-                "Warning: %s is ignored, because this CLI reads only samconfig.toml. If that file sets an AWS profile or Region, pass them with --profile and --region."
+                "Warning: %s is ignored, because this CLI reads only samconfig.toml. If the ignored file sets an AWS profile or Region, pass them with --profile and --region."
                     .formatted(yaml)));
     return samConfig.isPresent() ? StackFinder.of(samConfig.get()) : new StackFinder(List.of());
   }

@@ -5,6 +5,8 @@ import vaultsnapshot.core.errors.ExplainedException;
 
 /** The snapshot archive is incomplete or damaged. The message never quotes its content. */
 public final class DamagedArchiveException extends ExplainedException {
+  public static final String PREFIX = "Snapshot is damaged: ";
+
   /** Such a cluster goes on working, so its snapshots can be the only sign. */
   private static final String SEAL_HINT =
       "Vault cuts snapshots short when its auto-unseal service is unavailable. If you use auto-unseal, check that Vault can use its KMS key, or its transit server and token";
@@ -19,7 +21,7 @@ public final class DamagedArchiveException extends ExplainedException {
   }
 
   private DamagedArchiveException(String problem, String advice, boolean brokeOff) {
-    super("Snapshot is damaged: " + problem + advice, true, null);
+    super(PREFIX + problem + advice, true, null);
     this.problem = problem;
     this.brokeOff = brokeOff;
   }

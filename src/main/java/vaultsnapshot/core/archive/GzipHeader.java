@@ -50,7 +50,7 @@ final class GzipHeader {
     int second = bytes.readRequired();
     if (first != 0x1f || second != 0x8b) {
       throw new DamagedArchiveException(
-          "it isn't a gzip archive, as a snapshot must be (it begins with the bytes %02x %02x instead of 1f 8b)%s"
+          "it isn't a gzip archive (it begins with the bytes %02x %02x instead of 1f 8b)%s"
               .formatted(first, second, describe(first)));
     }
   }

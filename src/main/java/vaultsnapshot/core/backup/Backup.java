@@ -1,5 +1,6 @@
 package vaultsnapshot.core.backup;
 
+import static vaultsnapshot.core.telemetry.LogField.explanation;
 import static vaultsnapshot.core.telemetry.LogField.field;
 
 import java.io.IOException;
@@ -141,7 +142,9 @@ public final class Backup {
     } catch (IOException | RuntimeException failure) {
       log.warn(
           "The previous snapshot can't be read, so a change of the cluster isn't noticed.",
-          failure);
+          failure,
+          explanation(
+              "Skipped the check that this backup comes from the same cluster as the last one, because the last snapshot can't be read."));
       return Optional.empty();
     }
   }
@@ -154,7 +157,9 @@ public final class Backup {
     }
     if (run.catalog().bucket().settings().retentionDays().isEmpty()) {
       log.info(
-          "This run lets no scheduled snapshots expire, because RETENTION_DAYS isn't set. Only the function needs it, and gets it from the current template.");
+          "This run lets no scheduled snapshots expire, because RETENTION_DAYS isn't set. Only the function needs it, and gets it from the current template.",
+          explanation(
+              "Skipped tagging old snapshots for expiration. This is normal for the CLI. In Lambda, deploy the current template, which sets RETENTION_DAYS."));
     }
     try {
       int tagged = run.time("retention", () -> new RetentionTagger(run.catalog()).tagDue());
@@ -164,7 +169,9 @@ public final class Backup {
     } catch (IOException | RuntimeException failure) {
       log.warn(
           "Not all old snapshots could be tagged. They are kept until a later backup tags them.",
-          failure);
+          failure,
+          explanation(
+              "The backup is stored, but some old snapshots couldn't be tagged for expiration. S3 keeps them until a later backup succeeds in tagging them."));
     }
   }
 
@@ -173,11 +180,15 @@ public final class Backup {
     if (!unknownContent.isEmpty()) {
       log.warn(
           "The snapshot has content that this program doesn't know. Update the program after a Vault upgrade.",
+          explanation(
+              "The backup is stored, but you should upgrade the stack and the CLI, because this release doesn't recognize part of the snapshot."),
           field("unknownContent", String.join(", ", unknownContent)));
     }
     if (receipt.clusterChange().isPresent()) {
       log.warn(
           "The cluster has changed. The last snapshot before the change is kept longer. If you didn't rebuild or restore the cluster, check VAULT_ADDR.",
+          explanation(
+              "The cluster appears to have been rebuilt, restored or replaced since the previous snapshot, so that snapshot's retention is extended. If this is unexpected, check VAULT_ADDR."),
           field("reason", receipt.clusterChange().get()),
           field("previousKey", receipt.previousKey().orElse("")));
     }

@@ -71,7 +71,7 @@ record ReceiptWriter(Run run) {
   private ExplainedException deleted() {
     run.record(Run.Result.UNUSABLE);
     return new ExplainedException(
-        "This backup already ran, but its snapshot %s has just been deleted from S3. To take a new backup, invoke the function with {}."
+        "This event repeats an earlier backup, whose snapshot %s has just been deleted from S3. To take a new backup, run 'vault-snapshot backup'."
             .formatted(run.name().key()));
   }
 

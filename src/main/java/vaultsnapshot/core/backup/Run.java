@@ -1,5 +1,6 @@
 package vaultsnapshot.core.backup;
 
+import static vaultsnapshot.core.telemetry.LogField.explanation;
 import static vaultsnapshot.core.telemetry.LogField.field;
 
 import java.io.IOException;
@@ -147,11 +148,15 @@ public final class Run {
         tokenRevoked = Optional.of(false);
         log.warn(
             "The token couldn't be revoked and stays valid until its lease ends",
+            explanation(
+                "The backup couldn't revoke its own Vault token, which stays valid until its TTL expires."),
             field("reason", failed.reason()));
       }
       case RevocationResult.NotRenewed notRenewed ->
           log.warn(
               "The Vault token couldn't be renewed. Backups with it stop when it expires",
+              explanation(
+                  "Backups will fail once the Vault token in the Secrets Manager secret expires, because renewing it failed."),
               field("reason", notRenewed.reason()));
     }
   }

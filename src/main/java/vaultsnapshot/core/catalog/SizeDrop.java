@@ -1,5 +1,6 @@
 package vaultsnapshot.core.catalog;
 
+import static vaultsnapshot.core.telemetry.LogField.explanation;
 import static vaultsnapshot.core.telemetry.LogField.field;
 
 import java.io.IOException;
@@ -33,6 +34,8 @@ public final class SizeDrop {
       log.warn(
           "No size drop reported: the previous receipt can't be read",
           failure,
+          explanation(
+              "Skipped the check for a sudden drop in snapshot size, because the previous backup's receipt (.json metadata file) can't be read."),
           field("receipt", key));
       return Optional.empty();
     }

@@ -82,7 +82,7 @@ public final class EventReader {
     if (action == Action.CHECK && detail.size() > 1) {
       problems.add(
           "detail.action",
-          "is \"check\", which allows no other fields in detail. Remove the other fields");
+          "is \"check\", so the event's \"detail\" object can't have other fields. Remove the other fields");
     }
     Optional<Instant> time = time(now);
     Optional<String> label = label();

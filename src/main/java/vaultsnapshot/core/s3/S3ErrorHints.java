@@ -107,7 +107,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
             : "Allow " + permission + " in " + policy(denial.group("lacking"));
     if (explicit && action.equals("s3:PutObject")) {
       return hint
-          + ". If the policy requires an encryption header, set EncryptionKey (a stack parameter) to the ARN of the required KMS key instead of changing the policy";
+          + ". Exception: if the statement only requires an encryption header, leave it, and set EncryptionKey (a stack parameter) to the ARN of the required KMS key";
     }
     return action.equals(S3Operation.LIST.action()) && operation != S3Operation.LIST
         ? "%s%s. If the policy has a condition on s3:prefix, change its operator to StringLikeIfExists"

@@ -119,7 +119,7 @@ public final class StagedFile extends OutputStream {
     long usable = freeSpace.getAsLong();
     if (usable < needed) {
       throw new ExplainedException(
-          "%s is too small for the snapshot: it has %s free, and needs at least %s more. Set TMPDIR to another directory. If this is a backup, you can set STAGING=stream instead (stack parameter Staging), which needs no disk space"
+          "%s is too small for the snapshot: it has %s free, and needs at least %s more. Set TMPDIR to another directory. When taking a backup, you can set STAGING=stream instead (stack parameter Staging), which needs no disk space"
               .formatted(directory, Amounts.size(usable), Amounts.size(needed - usable)));
     }
     allowedBytes = Math.min(usable - RESERVE_BYTES, MAX_UNCHECKED_BYTES);

@@ -2,8 +2,6 @@ package vaultsnapshot.core.telemetry;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.util.Objects;
-import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.errors.Failures;
 
@@ -18,21 +16,18 @@ final class FailureText {
   private FailureText() {}
 
   /**
-   * Returns types and messages of the failure and its causes on one line, each with its suppressed
-   * failures in brackets.
+   * Returns a failure, its causes and their suppressed failures on one line. Omits those whose
+   * message has already been quoted.
    */
   static String chain(Throwable failure) {
-    StringJoiner text = new StringJoiner("; caused by ");
-    String outer = "";
+    StringBuilder text = new StringBuilder();
     for (Throwable link : Failures.chain(failure)) {
-      String message = Objects.requireNonNullElse(link.getMessage(), "");
-      // A failure often quotes its cause, and one copy of a long message is enough.
-      String description =
-          outer.contains(message) ? link.getClass().getSimpleName() : typeAndMessage(link);
-      text.add(withSuppressed(description, link));
-      outer = message;
+      appendIfNew(text, text.isEmpty() ? "%s" : "; caused by %s", link);
+      for (Throwable suppressed : link.getSuppressed()) {
+        appendIfNew(text, " (also %s)", suppressed);
+      }
     }
-    return text.toString();
+    return LINE_BREAKS.matcher(text).replaceAll(" ");
   }
 
   /** Returns the stack trace, shortened if it is too long for a log event. */
@@ -44,12 +39,10 @@ final class FailureText {
         : text.getBuffer().substring(0, MAX_STACK_CHARACTERS) + "... (shortened)";
   }
 
-  private static String withSuppressed(String description, Throwable failure) {
-    StringBuilder text = new StringBuilder(description);
-    for (Throwable suppressed : failure.getSuppressed()) {
-      text.append(" (also ").append(typeAndMessage(suppressed)).append(')');
+  private static void appendIfNew(StringBuilder text, String format, Throwable failure) {
+    if (text.indexOf(Failures.message(failure)) < 0) {
+      text.append(format.formatted(typeAndMessage(failure)));
     }
-    return LINE_BREAKS.matcher(text).replaceAll(" ");
   }
 
   private static String typeAndMessage(Throwable failure) {

@@ -114,7 +114,11 @@ public record Log(PrintStream out, InstantSource clock, List<LogField> context, 
   }
 
   private static String sentence(JsonObject line) {
-    return Stream.of("message", "error", "reason", "unknownContent")
+    return Stream.of(
+            line.has(LogField.EXPLANATION) ? LogField.EXPLANATION : "message",
+            "error",
+            "reason",
+            "unknownContent")
         .flatMap(name -> Json.text(line, name).stream())
         .map(text -> text.replaceFirst("\\.$", ""))
         .collect(Collectors.joining(": ", "Warning: ", "."));

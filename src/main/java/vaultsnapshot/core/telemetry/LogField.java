@@ -4,6 +4,13 @@ import com.google.gson.JsonPrimitive;
 
 /** A named value in a log line. */
 public record LogField(String name, JsonPrimitive value) {
+  static final String EXPLANATION = "explanation";
+
+  /** Explains an event to people. Its message can't be reworded, because log filters match it. */
+  public static LogField explanation(String text) {
+    return field(EXPLANATION, text);
+  }
+
   /** Returns a text field. */
   public static LogField field(String name, String value) {
     return new LogField(name, new JsonPrimitive(value));

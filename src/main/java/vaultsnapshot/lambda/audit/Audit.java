@@ -163,7 +163,7 @@ public final class Audit {
     if (snapshots.isEmpty()) {
       problems.add(
           catalog.keyPrefix(),
-          "The bucket contains no snapshot of this cluster. Invoke the snapshot function with {\"detail\":{\"action\":\"check\"}} and fix the problems that it reports.");
+          "The bucket contains no snapshot of this cluster. Run 'vault-snapshot check' and fix the problems that it reports.");
     }
     snapshots.forEach(this::checkReceipt);
     for (ListedSnapshot listed : folder.misdated()) {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.archive.Cores;
+import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.catalog.LastAudit;
 import vaultsnapshot.core.catalog.ListedSnapshot;
@@ -160,7 +161,7 @@ final class ReadBack {
           "%s or has been replaced: %s. Don't restore it. Take a new snapshot, and look for an earlier S3 version of this one: aws s3api list-object-versions --bucket %s --prefix %s"
               .formatted(
                   LastAudit.DAMAGED,
-                  String.join("; ", defects),
+                  String.join("; ", defects).replace(DamagedArchiveException.PREFIX, ""),
                   version.get().bucket(),
                   name.key()));
     }

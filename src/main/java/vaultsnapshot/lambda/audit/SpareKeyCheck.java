@@ -115,7 +115,7 @@ final class SpareKeyCheck {
   }
 
   private String bringBack(String key) {
-    return "%s to create a new one. Older snapshots may still need the original, so also download that from the object's version history: aws s3api list-object-versions --bucket %s --prefix %s"
+    return "%s to create a new one. Older snapshots may still need the original, so also download it from the S3 version history. To find it, run: aws s3api list-object-versions --bucket %s --prefix %s"
         .formatted(RUN, folder.bucket().settings().bucket(), shellKey(key));
   }
 

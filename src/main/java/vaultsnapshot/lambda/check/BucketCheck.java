@@ -95,7 +95,7 @@ public record BucketCheck(Bucket bucket) {
         ? new Assessment(PASSED, "Lifecycle rules delete old snapshots and keep the newest.")
         : new Assessment(
             WARNING,
-            "Lifecycle rules are missing or differ from what the stack expects: %s.%s"
+            "The bucket's lifecycle rules need fixing: %s.%s"
                 .formatted(String.join("; ", differences), APPLY));
   }
 
@@ -112,7 +112,7 @@ public record BucketCheck(Bucket bucket) {
       if (found.isEmpty()) {
         // Only earlier versions used the other tags.
         if (tier == Tier.HOURLY || tier == Tier.MANUAL) {
-          differences.add("no expiration of " + tier.tagValue() + " snapshots");
+          differences.add("no rule expires " + tier.tagValue() + " snapshots");
         }
       } else if (!found.equals(expected)) {
         differences.add(

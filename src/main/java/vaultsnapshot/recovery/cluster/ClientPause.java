@@ -190,7 +190,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     // Vault 1.5 ignores the exempt paths. A lowered limit would then lock out this command too.
     if (storedIn(readConfig(api)).filter(this::isSame).isEmpty()) {
       throw new ExplainedException(
-          "This command must pause client requests, but the server doesn't support a setting that the pause requires: rate_limit_exempt_paths in %s. Upgrade Vault to a version later than 1.5."
+          "This command must pause client requests, but the server doesn't support a setting that the pause requires: rate_limit_exempt_paths in %s. Upgrade to Vault 1.6 or later."
               .formatted(RateLimits.CONFIG));
     }
     for (Map.Entry<String, JsonObject> limit : PauseLimits.raised(own.orElseThrow()).entrySet()) {

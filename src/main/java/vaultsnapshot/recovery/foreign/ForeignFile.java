@@ -54,8 +54,9 @@ public final class ForeignFile {
 
   private String explain(Diagnosis found) {
     String steps = found.filters().map(filters -> steps(found, filters)).orElse(found.advice());
-    return "%s isn't a plain snapshot. It is %s. %s"
-        .formatted(Printable.line(location), String.join(". Inside is ", found.layers()), steps)
+    return "%s can't be used as a Raft snapshot. It is %s. %s"
+        .formatted(
+            Printable.line(location), String.join(", which contains ", found.layers()), steps)
         .strip();
   }
 

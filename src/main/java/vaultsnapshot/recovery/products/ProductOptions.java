@@ -75,10 +75,7 @@ public final class ProductOptions {
               POLICY,
               "denied_parameters checks on the individual values in a list",
               policy(PolicyText::deniesValues)),
-          widens(
-              POLICY,
-              "Vault's rules for which wildcard path applies to a LIST request",
-              listsMoreIn(true)),
+          widens(POLICY, "Vault's wildcard matching for LIST requests", listsMoreIn(true)),
           breaks(
               POLICY,
               "allowed_parameters checks on the individual values in a list",
@@ -149,10 +146,7 @@ public final class ProductOptions {
               POLICY,
               "OpenBao's stricter allowed_parameters check for list values",
               policy(PolicyText::allowsValues)),
-          widens(
-              POLICY,
-              "OpenBao's rules for which wildcard path applies to a LIST request",
-              listsMoreIn(false)),
+          widens(POLICY, "OpenBao's wildcard matching for LIST requests", listsMoreIn(false)),
           widens(TRANSIT, "soft-delete", isSet("soft_deleted")));
 
   private ProductOptions() {}

@@ -287,9 +287,7 @@ public final class Restore {
           return activeNodeHasNewData(true);
         })) {
       throw new ExplainedException(
-          ("%s accepted the snapshot, but no node is active yet. Restart the nodes, and"
-                  + " unseal them with the unseal keys that this cluster had before the restore. If that doesn't help, check their"
-                  + " logs for the cause, such as an audit device that can't write its file.")
+          "%s accepted the snapshot, but no node is active yet. Once its log shows that the snapshot is applied, restart the nodes, and unseal them with the unseal keys that this cluster had before the restore. If that doesn't help, check their logs for the cause, such as an audit device that can't write its file."
               .formatted(target.address()));
     }
   }

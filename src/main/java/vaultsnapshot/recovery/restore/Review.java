@@ -85,7 +85,7 @@ public record Review(
     // New checksums would make a forged snapshot look like one of the cluster.
     if (!snapshot.get().isAuthentic()) {
       checks.add(
-          "The snapshot can't be checked for tampering, so the CLI will restore it unmodified. It won't remove audit devices or plugins that conflict with the server's configuration file.");
+          "The CLI normally removes audit devices and plugins that conflict with the server's configuration file. It won't do so here, because the snapshot can't be checked for tampering.");
       return Optional.empty();
     }
     return checks.attempt(() -> plain.fittedTo(declared.get(), snapshot.get()));

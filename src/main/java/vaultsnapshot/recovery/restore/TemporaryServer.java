@@ -96,7 +96,7 @@ public final class TemporaryServer implements AutoCloseable {
       // Another user's program can take the port before the server does.
       if (!vault.system().sealStatus(address).clusterName().equals(name)) {
         throw new ExplainedException(
-            "Another server is listening at %s, so the snapshot wasn't sent to the temporary server. Run the command again to use another port."
+            "The temporary server's port is taken: another server is listening at %s. No data was sent to it. Run the command again to use another port."
                 .formatted(address));
       }
       VaultSession session = vault.login(vault.findActiveNode(), new Login.Token(keys.rootToken()));

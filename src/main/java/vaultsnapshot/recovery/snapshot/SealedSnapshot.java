@@ -39,7 +39,7 @@ public final class SealedSnapshot {
   public static final String NON_VOTERS = "autopilot/non-voters";
 
   public static final String OTHER_CLUSTER =
-      "The cluster's keys don't decrypt this snapshot. Either it comes from another cluster, or this cluster lost the key when it was rolled back to an older snapshot. Use another snapshot, or restore this one in full with 'vault-snapshot restore'.";
+      "The cluster's keys don't decrypt this snapshot. Either it comes from another cluster, or this cluster lost the key when it was rolled back to an older snapshot. Use another snapshot, or run 'vault-snapshot restore' with this snapshot's own unseal keys to replace all data.";
 
   /**
    * These open the other entries, or describe the cluster. The list of locked users in {@code
@@ -342,6 +342,7 @@ public final class SealedSnapshot {
     return Optional.ofNullable(entries.get(key))
         .orElseThrow(() ->
             new ExplainedException(
-                "The snapshot has no entry %s, so it can't be read.".formatted(key)));
+                "The snapshot can't be read, because it has no entry %s in its storage data. Use another snapshot."
+                    .formatted(key)));
   }
 }

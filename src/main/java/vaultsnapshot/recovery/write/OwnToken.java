@@ -113,7 +113,8 @@ public final class OwnToken {
         .scan(
             List.of("sys/token/id/"),
             (key, content) -> {
-              StoredToken stored = StoredJson.read("A token", content.read(), StoredToken.class);
+              StoredToken stored =
+                  StoredJson.read("sys/token/id/...", content.read(), StoredToken.class);
               byId.put(stored.id(), stored);
             });
     Optional<StoredToken> ancestor =

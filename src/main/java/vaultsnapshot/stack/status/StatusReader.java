@@ -67,7 +67,7 @@ public record StatusReader(BackupStack stack, boolean pathStyle, Instant now) {
       return Health.bad(
               "failed",
               Severity.WARNING,
-              "The last restore test failed. Read the output of the job that ran the test, fix the cause, and run the test again.")
+              "The last restore test failed. Read the output of your last 'vault-snapshot open --record' run, fix the cause, and run the test again.")
           .at(time);
     }
     if (maxAge.isPresent() && time.plus(maxAge.get()).isBefore(now)) {

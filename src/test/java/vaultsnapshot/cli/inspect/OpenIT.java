@@ -261,7 +261,7 @@ final class OpenIT {
                 "--",
                 "true");
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(refused.err()).contains("Another server is listening", "the snapshot wasn't sent");
+    assertThat(refused.err()).contains("another server is listening", "No data was sent");
   }
 
   @Test

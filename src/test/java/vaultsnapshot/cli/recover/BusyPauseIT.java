@@ -194,7 +194,8 @@ final class BusyPauseIT {
           .as(other::err)
           .isZero();
 
-      assertThat(other.out()).contains("Warning: Tokens or leases expire soon", "prefix_filter");
+      assertThat(other.out())
+          .contains("Warning: Tokens or leases may expire during the downtime", "prefix_filter");
     }
   }
 

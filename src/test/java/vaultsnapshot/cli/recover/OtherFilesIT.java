@@ -62,7 +62,7 @@ final class OtherFilesIT {
     Result result = run(command, file);
 
     assertThat(result.out() + result.err())
-        .contains(file + " isn't a plain snapshot. It is data encrypted with gpg.")
+        .contains(file + " can't be used as a Raft snapshot. It is data encrypted with gpg.")
         .contains("\n  gpg --pinentry-mode loopback --decrypt < " + file + " > repaired.snap\n")
         .doesNotContain("damaged", "Don't restore");
     assertThat(result.exitCode()).isEqualTo(ExitCode.DAMAGED);
@@ -74,7 +74,7 @@ final class OtherFilesIT {
 
     Result result = run("verify FILE", Files.write(folder.resolve("raft.snap"), encoded));
 
-    assertThat(result.err()).contains("Inside is a complete snapshot");
+    assertThat(result.err()).contains("which contains a complete snapshot");
     assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
   }
 

@@ -32,7 +32,7 @@ final class PauseProgressTest {
 
     assertThat(out.toString(UTF_8).lines())
         .containsExactly(
-            "Client requests have been paused for 10 s.",
-            "Client requests have been paused for 20 s.");
+            "Client requests have been paused for 10 s so far.",
+            "Client requests have been paused for 20 s so far.");
   }
 }

@@ -100,7 +100,7 @@ final class PauseWayOutIT {
     assertThat(output(endPause(), 3))
         .containsSubsequence(
             "vault-snapshot-pause-leader",
-            "Clients are no longer blocked",
+            "The pause of client requests has ended",
             LIMITS + "/all",
             LIMITS + "/probes",
             "recover sys/quotas/");
@@ -123,7 +123,7 @@ final class PauseWayOutIT {
         .containsSubsequence(
             "logins: reset it to 500 requests per 1 s",
             "vault-snapshot-pause: delete it",
-            "Clients are no longer blocked.");
+            "The pause of client requests has ended.");
 
     assertThat(
             vault.admin().list(LIMITS).stream()
@@ -171,7 +171,7 @@ final class PauseWayOutIT {
         });
 
     assertThat(output(vault.recover(cli, snapshot, USER), 3))
-        .contains("The cluster was not changed", "Clients are no longer blocked");
+        .contains("The cluster was not changed", "The pause of client requests has ended");
 
     assertThat(vault.read(path, field)).isEqualTo(value);
     assertThat(admin.list(LIMITS)).noneMatch(name -> name.startsWith("vault-snapshot"));
@@ -196,7 +196,8 @@ final class PauseWayOutIT {
     vault.write(LIMITS + "/moved", "{'rate':500,'path':'before/'}");
     vault.move("before/", "after/");
 
-    assertThat(output(vault.recover(snapshot, USER), 0)).contains("Clients are no longer blocked.");
+    assertThat(output(vault.recover(snapshot, USER), 0))
+        .contains("The pause of client requests has ended.");
 
     assertThat(vault.read(LIMITS + "/moved", "path")).isEqualTo("after/");
   }

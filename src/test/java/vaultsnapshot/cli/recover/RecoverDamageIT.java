@@ -211,7 +211,10 @@ final class RecoverDamageIT {
 
   @Test
   void standbysThatNeedARestartAreNamed() {
-    assertThat(recovered.err().matches("(?s).*standbys use the recovered [^\n]*auth/jwt/config.*"))
+    assertThat(
+            recovered
+                .err()
+                .matches("(?s).*standbys keep an outdated copy of [^\n]*auth/jwt/config.*"))
         .isEqualTo(Product.chosen() == Product.OPENBAO);
   }
 

@@ -238,7 +238,7 @@ final class UndoOnThreeNodesIT {
             result
                 .err()
                 .matches(
-                    "(?s).*standbys use the recovered [^\n]*identity/group/name/dev.*node\\d.*"))
+                    "(?s).*standbys keep an outdated copy of [^\n]*identity/group/name/dev.*node\\d.*"))
         .isEqualTo(Product.chosen() == Product.OPENBAO);
   }
 

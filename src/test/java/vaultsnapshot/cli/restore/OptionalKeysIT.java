@@ -39,7 +39,7 @@ final class OptionalKeysIT {
         .containsSubsequence(
             "press Enter",
             "Unchecked",
-            "You skipped entering the keys, so these checks didn't run.",
+            "You skipped entering the keys, so the plan can't list",
             "dry run");
   }
 

@@ -171,8 +171,7 @@ final class RestoreIT {
           new CommandLineProcess(folder, variables)
               .run("restore", stagingSnapshot.toString())
               .out();
-      assertThat(plan)
-          .contains("replace this cluster's own, including any root tokens", "Unchecked");
+      assertThat(plan).contains("so will its tokens, including root tokens", "Unchecked");
       assertThat(plan.contains("standbys will connect to them"))
           .isEqualTo(Product.chosen() == Product.VAULT);
     }
@@ -313,7 +312,9 @@ final class RestoreIT {
               ? "'awskms' with the key " + LocalAws.shared().kmsKey("staging-key")
               : "'static' with the key staging-key";
       assertThat(done.out())
-          .contains("Required  Set the seal " + seal, "1. Set the seal " + seal)
+          .contains(
+              "Required  Configure each node with the " + seal,
+              "1. Configure each node with the " + seal)
           .doesNotContain("Restored");
       node.kill();
       node.configure(List.of(), "staging-key");

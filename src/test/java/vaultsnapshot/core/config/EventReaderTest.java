@@ -117,7 +117,7 @@ final class EventReaderTest {
         "{'detail':{'label':7}}|detail.label is '7'. Use 1 to 63",
         "{'detail':{'label':'Not A Label'}}|detail.label is 'Not A Label'",
         "{'detail':{'action':'audit'}}|detail.action is 'audit'. Use \"backup\" or \"check\"",
-        "{'detail':{'action':'check','label':'a'}}|detail.action is \"check\", which allows no other fields",
+        "{'detail':{'action':'check','label':'a'}}|detail.action is \"check\", so the event",
         "{'source':'aws.s3','detail-type':'Object Created'}|source is 'aws.s3', which isn't allowed",
         "{'source':'aws.s3','Comment':'a','tf':{}}|source is 'aws.s3', which isn't allowed",
         "{'source':'lambda'}|source is 'lambda', which isn't allowed",

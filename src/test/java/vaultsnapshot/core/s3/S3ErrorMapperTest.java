@@ -41,7 +41,8 @@ final class S3ErrorMapperTest {
             + " s3:PutObject on resource: \"arn:aws:s3:::kms-backups/prod/a.snap\" with an explicit"
             + " deny in a service control policy";
     assertThat(explain(S3Operation.CREATE_UPLOAD, 403, "AccessDenied", denial))
-        .hasMessageContaining("If the policy requires an encryption header, set EncryptionKey");
+        .hasMessageContaining(
+            "only requires an encryption header, leave it, and set EncryptionKey");
   }
 
   @ParameterizedTest

@@ -66,7 +66,7 @@ final class StagedFileTest {
       assertThatThrownBy(() -> stage(file))
           .is(PERMANENT)
           .hasMessage(
-              "%s is too small for the snapshot: it has 16.8 MB free, and needs at least 200 B more. Set TMPDIR to another directory. If this is a backup, you can set STAGING=stream instead (stack parameter Staging), which needs no disk space"
+              "%s is too small for the snapshot: it has 16.8 MB free, and needs at least 200 B more. Set TMPDIR to another directory. When taking a backup, you can set STAGING=stream instead (stack parameter Staging), which needs no disk space"
                   .formatted(directory));
     }
   }

@@ -90,7 +90,14 @@ final class LogTest {
         "Run failed",
         new IllegalStateException("upload failed: disk full", new IOException("disk full")));
     assertThat(parsed().get("error").getAsString())
-        .isEqualTo("IllegalStateException: upload failed: disk full; caused by IOException");
+        .isEqualTo("IllegalStateException: upload failed: disk full");
+  }
+
+  @Test
+  void peopleSeeTheExplanationInsteadOfTheMessage() {
+    new Log(log.out(), log.clock(), List.of(), true)
+        .warn("Terse", LogField.explanation("In full."));
+    assertThat(writes.writes).containsExactly("Warning: In full.\n");
   }
 
   @Test
@@ -126,7 +133,7 @@ final class LogTest {
     first.initCause(second);
     log.error("Run failed", first);
     assertThat(parsed().get("error").getAsString())
-        .startsWith("IllegalStateException: first; caused by IllegalStateException: second;")
+        .startsWith("IllegalStateException: first; caused by IllegalStateException: second")
         .hasSizeLessThan(1_000);
   }
 

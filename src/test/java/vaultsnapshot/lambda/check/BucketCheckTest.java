@@ -93,7 +93,7 @@ final class BucketCheckTest {
     rules.removeIf(rule -> rule.contains("hourly") || rule.contains("Abort"));
     assertThat(check("bucket: lifecycle").result()).isEqualTo(WARNING);
     assertThat(check("bucket: lifecycle").finding())
-        .contains("no expiration of hourly snapshots", "no AbortIncompleteMultipartUpload");
+        .contains("no rule expires hourly snapshots", "no AbortIncompleteMultipartUpload");
   }
 
   @Test

@@ -51,16 +51,16 @@ final class ForeignFileTest {
       quoteCharacter = '~',
       textBlock =
           """
-          gzip < raft.snap > "$F" # a gzip file. Inside is a complete snapshot
-          tar -czf "$F" raft.snap # a tar archive. Inside is a complete snapshot (raft.snap)
+          gzip < raft.snap > "$F" # a gzip file, which contains a complete snapshot
+          tar -czf "$F" raft.snap # a tar archive, which contains a complete snapshot (raft.snap)
           tar -cf "$F" ./b # (./b/raft.snap)
           tar -cPf "$F" "$PWD/raft.snap" # a tar archive
           echo x | xz > log.xz; echo hi > README; tar -czf "$F" README log.xz b # (b/raft.snap)
           n=$(printf %0120d 1); mv b $n; tar -czf "$F" $n # 0001/raft.snap
           n=$(printf %0200d 1); mv b $n; tar --format=pax -czf "$F" $n # 0001/raft.snap
           mv raft.snap "it's 06:00"; tar -czf "$F" ./it* # it's 06:00
-          gzip raft.snap; tar -czf - raft.snap.gz | base64 > "$F" # base64 text. Inside is a gzip
-          zip -qr - b > "$F" # a zip archive. Inside is a complete snapshot (b/raft.snap)
+          gzip raft.snap; tar -czf - raft.snap.gz | base64 > "$F" # base64 text, which contains a gzip
+          zip -qr - b > "$F" # a zip archive, which contains a complete snapshot (b/raft.snap)
           echo > README; mv raft.snap 'raft 1'; zip -q0 x README raft*; mv x.zip "$F" # (raft 1)
           base64 < raft.snap > "$F" # base64 text
           base64 < raft.snap | sed 's/.*/  & /' > "$F" # base64 text
@@ -143,15 +143,15 @@ final class ForeignFileTest {
       textBlock =
 """
           openssl enc -aes-256-cbc -pbkdf2 -k p < raft.snap # encrypted with 'openssl enc'
-          openssl enc -aes-256-cbc -pbkdf2 -k p -a < raft.snap # base64 text. Inside is data encrypted with 'openssl enc'
+          openssl enc -aes-256-cbc -pbkdf2 -k p -a < raft.snap # base64 text, which contains data encrypted with 'openssl enc'
           openssl enc -aes-256-cbc -pbkdf2 -k p -nosalt < raft.snap # an unknown format
-          openssl enc -aes-256-cbc -pbkdf2 -k p -nosalt < raft.snap | gzip # Inside is data in an unknown format
+          openssl enc -aes-256-cbc -pbkdf2 -k p -nosalt < raft.snap | gzip # which contains data in an unknown format
           openssl req -x509 -newkey rsa:1024 -nodes -subj /CN=a -keyout k -out c; openssl smime -encrypt -binary -outform DER c < raft.snap # 'openssl smime'
           zip -q -P p - raft.snap # a password-protected zip archive
           printf 'age-encryption.org/v1\\n-> X25519 ' # encrypted with age
           echo version https://git-lfs.github.com/spec/v1 # git lfs pull
           true # It is an empty file
-          gzip < /dev/null # Inside is an empty file
+          gzip < /dev/null # which contains an empty file
           echo '{"errors":["permission denied"]}' # JSON
           echo '<!DOCTYPE html><title>Sign in</title>' # HTML
           echo 'Error taking the snapshot: 403' # text, such as an error message

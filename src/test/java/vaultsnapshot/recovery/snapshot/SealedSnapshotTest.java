@@ -54,7 +54,8 @@ final class SealedSnapshotTest {
         sealed(
             ChangedSnapshotTest.change(
                 entries -> entries.put("core/seal-config", disguised), true));
-    assertThatThrownBy(forged::seal).hasMessageContaining("core/seal-config is stored in a format");
+    assertThatThrownBy(forged::seal)
+        .hasMessageContaining("core/seal-config' is stored in a format");
     assertThatThrownBy(forged::sealType).isInstanceOf(ExplainedException.class);
   }
 

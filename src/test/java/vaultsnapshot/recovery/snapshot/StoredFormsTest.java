@@ -44,7 +44,7 @@ final class StoredFormsTest {
               ServerVersion.of(snapshot);
             })
         .isInstanceOf(ExplainedException.class)
-        .hasMessageStartingWith(key + " is stored in a format")
+        .hasMessageContaining(key + "' is stored in a format")
         .hasMessageNotContaining("hunter2")
         .hasNoCause();
   }

@@ -122,7 +122,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
                       Json.of("role_id", roleId, "secret_id", secretId.map(Secret::value)),
                       secretId.stream().toArray(Secret[]::new)),
               secretId.filter(id -> TOKEN.matcher(id.value()).matches()).isPresent()
-                  ? "secret_id in the Secrets Manager secret. It looks like a wrapping token. Run 'vault unwrap' with it, and store the secret_id that this prints"
+                  ? "secret_id in the Secrets Manager secret. Its value looks like a wrapping token. Run 'vault unwrap TOKEN', and store the secret_id that it returns"
                   : "role_id and secret_id in the Secrets Manager secret. The secret_id may be revoked, used up, expired, or bound to other IP addresses. To store a new one, follow \"Rotate the credentials\" in docs/setup/login.md");
       case Login.Userpass(String mount, String user, Secret password) ->
           password(mount, user, password);

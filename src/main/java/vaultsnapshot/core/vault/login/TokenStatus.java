@@ -35,12 +35,12 @@ public record TokenStatus(long uses, boolean expires, boolean periodic) {
   public Optional<String> problem() {
     if (isLimited()) {
       return Optional.of(
-          "The token in the Secrets Manager secret has a limited number of uses left. Backups will stop when it reaches that limit. "
+          "The Vault token in the Secrets Manager secret has a limited number of uses left. Backups will stop when it reaches that limit. "
               + ADVICE);
     }
     return expires && !periodic
         ? Optional.of(
-            "The token in the Secrets Manager secret will expire, which will stop backups. "
+            "The Vault token in the Secrets Manager secret will expire, which will stop backups. "
                 + ADVICE)
         : Optional.empty();
   }

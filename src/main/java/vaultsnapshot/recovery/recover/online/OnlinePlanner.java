@@ -175,7 +175,7 @@ public final class OnlinePlanner {
       return new LiveEngine(api, target, mount.description(), false);
     }
     throw new ExplainedException(
-        "Vault has no secrets engine for %s. Enable one, or pass --to a full path that starts with an existing mount."
+        "Vault has no secrets engine for %s. Enable one, or use --to with a full path in an existing mount."
             .formatted(target));
   }
 

@@ -82,10 +82,12 @@ public record MountConflicts(List<Engine> remains, List<String> obstacles) {
             ? ""
             : " -namespace=" + Printable.shellWord(engine.namespace());
     return """
-    %s is already mounted and contains data. To replace it with the snapshot's mount, move it (keeps its data) or disable it (deletes its data), then try again. Either command revokes its %s (currently %d):
+    %s is already mounted and contains data. To replace it with the snapshot's mount, move or disable it, then try again. Either command revokes its %s (currently %d).
+    To keep its data at another path:
       %s move%s %s %s
+    Or, to delete its data:
       %s disable%s %s
-    Or, to keep the current mount, use 'recover' on individual items in it (without --whole).\
+    To keep the mount where it is, use 'recover' on individual items in it (without --whole).\
     """
         .formatted(
             Printable.line(mount.path()),

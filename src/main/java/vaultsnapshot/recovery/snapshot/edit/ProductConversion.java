@@ -98,8 +98,7 @@ final class ProductConversion {
         changes.remove(key);
         report.addLeftOut(
             target
-                + " doesn't support pinned plugin versions, so each mount runs the version in"
-                + " its own configuration",
+                + " doesn't support pinned plugin versions, so each mount uses its own plugin_version. These pins are dropped",
             key.replace(Plugin.PINS, "sys/plugins/pins/"));
       } else if (kind == null) {
         leaveOut(key, "sys/plugins/catalog/" + name);

@@ -140,7 +140,7 @@ public final class SnapshotMerge {
     ServerVersion now = ServerVersion.of(present);
     if (then.openBao() != now.openBao() || now.isOlderThan(then)) {
       throw new ExplainedException(
-          "The snapshot comes from %s, but the cluster runs %s. Between these versions, you can recover only KV secrets, transit keys, CAs and policies. For other items, use a snapshot from the same product as the cluster, at the same or an older version."
+          "The snapshot comes from %s, but the cluster runs %s. From a newer version or a different product, you can recover only KV secrets, transit keys, CAs and policies. For other items, use a snapshot from the cluster's version or an older one."
               .formatted(then, now));
     }
   }

@@ -75,7 +75,7 @@ public final class SnapshotRewriter {
     ServerVersion version = ServerVersion.of(snapshot);
     if (version.isEnterprise()) {
       throw new ExplainedException(
-          "The snapshot comes from %s. Snapshots of Vault Enterprise can't be moved to other clusters."
+          "The snapshot comes from %s. This CLI can't move snapshots of Vault Enterprise to other clusters."
               .formatted(version));
     }
     UnknownContent.requireNone(UnknownContent.OF_CLUSTER, target);

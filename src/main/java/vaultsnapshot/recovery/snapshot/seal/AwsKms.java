@@ -109,6 +109,9 @@ final class AwsKms implements KeyService {
       case KmsInvalidStateException _ ->
           "The KMS key is pending deletion, or unavailable. If you can, cancel the deletion and enable it.";
       case NotFoundException _ -> "The key doesn't exist. Check whether it was deleted.";
+      case AwsServiceException outage when outage.statusCode() >= 500 ->
+          "KMS is temporarily unavailable (%s). Try again later."
+              .formatted(new AwsAnswer(outage).code());
       case AwsServiceException refused ->
           "%s '%s'. Check that your AWS credentials allow kms:Decrypt on the key."
               .formatted(

@@ -45,7 +45,7 @@ public final class StoredJson {
     return Json.object(new String(json, StandardCharsets.UTF_8))
         .orElseThrow(() ->
             new ExplainedException(
-                "%s can't be read. Its stored value isn't a JSON object, or is nested more than %,d levels deep."
+                "The snapshot's storage entry '%s' can't be read. Its value isn't a JSON object, or is nested more than %,d levels deep. Try another snapshot."
                     .formatted(name, Json.MAX_DEPTH)));
   }
 
@@ -77,8 +77,7 @@ public final class StoredJson {
   /** Returns the error for an entry that can't be parsed. It has nothing of the content. */
   public static ExplainedException unknownForm(String name) {
     return new ExplainedException(
-        ("%s is stored in a format that this version of the CLI doesn't recognize."
-                + " Upgrade the CLI, or use another snapshot.")
+        "The snapshot's storage entry '%s' is stored in a format that this version of the CLI doesn't recognize. Upgrade the CLI, or use another snapshot."
             .formatted(Printable.line(name)));
   }
 }

@@ -70,7 +70,7 @@ final class SpareKeyUnsealer implements AutoCloseable {
     if (fitting.isEmpty()) {
       List<String> kmsKeys = found.keys().stream().map(SpareKey::kmsKeyArn).distinct().toList();
       throw new ExplainedException(
-          "%s\nYour spare keys can't decrypt this snapshot either. They replace the KMS key %s, but the snapshot was sealed with a different KMS key. It may come from another cluster, predate a key change, or be forged. Use another snapshot."
+          "%s\nYour spare keys can't decrypt this snapshot either. They work only for snapshots sealed with the KMS key %s, and this one has a different KMS key. It may come from another cluster, predate a key change, or be forged. Use another snapshot."
               .formatted(failure, Problems.firstOf(kmsKeys, ", ")));
     }
     return fitting;

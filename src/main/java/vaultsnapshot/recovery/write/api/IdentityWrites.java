@@ -215,7 +215,7 @@ public final class IdentityWrites {
         throw refused;
       }
       throw new ExplainedException(
-          "The entity or group was only partly recovered: an alias couldn't be added, and its group memberships are missing. Delete it, fix the following error, and run the command again: "
+          "The entity or group was only partly recovered: an alias couldn't be added, and its group memberships are missing. Delete the entity or group, fix the following error, and run the command again: "
               + refused.getMessage(),
           refused);
     }

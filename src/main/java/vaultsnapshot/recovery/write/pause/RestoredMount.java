@@ -108,7 +108,7 @@ public final class RestoredMount {
       return Optional.empty();
     } catch (VaultException failure) {
       return Optional.of(
-          "The static role %s of %s may show an old password, because it couldn't be rotated: %s. Once Vault can connect to the database or directory server, run: vault write -force %s"
+          "The static role %s in the mount %s may return an old password, because it couldn't be rotated: %s. Once Vault can connect to the database or directory server, run: vault write -force %s"
               .formatted(role, engine, failure.getMessage(), api.arguments(path)));
     }
   }

@@ -35,7 +35,7 @@ import vaultsnapshot.recovery.write.compare.LiveComparison;
  */
 final class CertificateAuthorities {
   static final String CA_MISSING =
-      "The CA that this item refers to is missing from the cluster. Recover that CA's issuer first.";
+      "The CA that this item refers to is missing from the cluster. Recover that CA first (MOUNT/issuer/NAME).";
   static final String DEFAULTS = "config/issuers";
 
   private final Map<String, JsonObject> records;

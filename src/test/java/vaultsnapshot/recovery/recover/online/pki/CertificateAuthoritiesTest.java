@@ -139,7 +139,7 @@ final class CertificateAuthoritiesTest {
     entries.put("config/ca_bundle", Json.of());
     assertThatThrownBy(this::items).hasMessageContaining("before Vault 1.11");
     entries.put("config/issuer/a", Json.of("id", "a"));
-    assertThatThrownBy(this::items).hasMessageContaining("pki/issuer/a is stored in a format");
+    assertThatThrownBy(this::items).hasMessageContaining("pki/issuer/a' is stored in a format");
   }
 
   private void issuer(String name, Object... fields) {
