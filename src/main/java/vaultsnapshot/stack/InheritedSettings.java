@@ -99,7 +99,7 @@ public record InheritedSettings(
       if (source.isTable(name) && !NEVER_INHERITED.contains(name)) {
         throw new InvalidInputException(
             source.file().toString(),
-            "%s of [%s] is a table, which setup can't copy. Write it as a string of key=value pairs."
+            "the key '%s' in [%s] is a table, which setup can't copy to the new environment. Write it as a string of key=value pairs."
                 .formatted(name, source.environment()));
       }
       if (source.setting(name).filter(value -> !value.equals(defaults.get(name))).isPresent()) {

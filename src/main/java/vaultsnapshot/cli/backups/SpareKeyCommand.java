@@ -97,7 +97,7 @@ public final class SpareKeyCommand implements Callable<Integer> {
     } else if (!Files.isWritable(file.get().toAbsolutePath().resolveSibling("."))) {
       throw new InvalidInputException(
           "--spare-key",
-          "the file's directory doesn't exist or is read-only. Choose a path in a writable directory");
+          "this option takes the path of a new file, but its directory doesn't exist or is read-only. Choose a path in a writable directory");
     }
   }
 

@@ -25,7 +25,7 @@ final class OmissionTexts {
       case NEWER_KEY_VERSIONS ->
           "gets only the key versions that are in the snapshot, not any created later";
       case UNCHECKED_REFERENCE ->
-          "refers to %s by ID, but your token can't check whether that ID still exists"
+          "refers to %s by ID or accessor; check that this reference still works, because your token can't read that path"
               .formatted(note.paths());
       case ID_OF_COPY ->
           "was deleted and recreated, so its ID has changed; add --exact --overwrite to recover the original ID";

@@ -7,6 +7,9 @@ import vaultsnapshot.recovery.write.references.IdOwner;
 
 /** The wording for why an item can't be written or won't work, and how to fix it. */
 final class ProblemTexts {
+  static final String ALIAS_WARNING =
+      "\nWarning: If that alias belongs to a disabled or restricted entity, deleting it lifts those restrictions for the user.";
+
   private ProblemTexts() {}
 
   static String of(Problem code, NoteText note) {
@@ -151,8 +154,12 @@ final class ProblemTexts {
   }
 
   private static String aliasConflict(NoteText note) {
-    return "The original alias can't be recovered, because %s now has a conflicting alias for %s. Look up that alias's ID, delete the alias, and retry:%s\nWarning: If that alias belongs to a disabled or restricted entity, deleting it lifts those restrictions for the user."
-        .formatted(note.otherPath(), note.lastPath(), note.suggest().deleteAlias(note.other()));
+    return "The original alias can't be recovered, because %s now has a conflicting alias for %s. Look up that alias's ID, delete the alias, and retry:%s%s"
+        .formatted(
+            note.otherPath(),
+            note.lastPath(),
+            note.suggest().deleteAlias(note.other()),
+            ALIAS_WARNING);
   }
 
   private static String withOldId(NoteText note) {

@@ -16,7 +16,7 @@ final class ReasonTexts {
       case EDITED_LATER ->
           "edited again after the period being undone, so it keeps its current " + note.values();
       case EDITED_BESIDE ->
-          "someone changed %s after the period being undone; keeping that change while reverting the other settings could be unsafe"
+          "the later edit changed %s, and combining that edit with the old settings could be unsafe"
               .formatted(note.values());
       case DELETED_LATER -> "someone deleted it after the period being undone";
       case CREATED_AGAIN -> "a new item with this name was created after the period being undone";
@@ -54,7 +54,7 @@ final class ReasonTexts {
               .formatted(
                   note.suggest().path(note.other()), isEntity(note.other()) ? "entity" : "group");
       case UNKNOWN_RECORD ->
-          "the CLI doesn't recognize this storage entry, so it can't tell whether reverting it is safe";
+          "the CLI doesn't know what this kind of storage entry is for, so it can't tell whether reverting it is safe";
       case AUDIT_DEVICE ->
           "A broken audit device can block all requests, so audit devices are never recovered automatically. Run 'vault audit enable' with the options from your own configuration.";
       case NAMESPACE_DELETED ->
@@ -156,7 +156,8 @@ final class ReasonTexts {
       case ALIAS_TAKEN ->
           "To revert it anyway, look up the conflicting alias's ID, delete that alias, and retry:"
               + suggest.deleteAlias(note.other())
-              + suggest.undoUpToNow(only);
+              + suggest.undo(only)
+              + ProblemTexts.ALIAS_WARNING;
       case CYCLE ->
           "To revert it anyway, remove the subgroup membership that causes the cycle, and run:"
               + suggest.undoUpToNow(only);

@@ -80,7 +80,8 @@ final class SideEffectTexts {
           "revokes its leases and tokens"
               + (note.values().isEmpty() ? "" : " (" + note.values() + ")");
       case IN_MOVED_MOUNT -> "its mount is now at " + note.paths();
-      case REATTACHES_QUOTA -> "applies this quota to its original mount again";
+      case REATTACHES_QUOTA ->
+          "this quota currently doesn't limit the mount that it was created for; afterwards it will";
       case ROTATES_PASSWORD -> "rotates its password";
       case REBUILDS_CRL -> "rebuilds its missing CRL";
       case CHECKS_IN_ACCOUNTS ->

@@ -43,15 +43,22 @@ final class NextSteps {
     }
     // The data of another cluster will hide that the backup was taken from this one.
     String move = comparison.source() == ClusterComparison.Source.OTHER_CLUSTER ? " --move" : "";
+    // A rewritten restore keeps all root tokens of its target, which will include the imported
+    // ones.
+    String rootTokens =
+        comparison.source() == ClusterComparison.Source.TARGET
+            ? ""
+            : "\nIf the snapshot is from another cluster, its root tokens can still work here after a rollback, so revoke them afterwards.";
     return """
     Backed up the current data. To roll back this restore, run:
-      VAULT_ADDR=%s vault-snapshot restore %s%s%s\
+      VAULT_ADDR=%s vault-snapshot restore %s%s%s%s\
     """
         .formatted(
             word(comparison.target().addressForCommands()),
             Printable.shellWord(backup),
             move,
-            AwsProfileChoice.typedOptions());
+            AwsProfileChoice.typedOptions(),
+            rootTokens);
   }
 
   /** Returns how to find the snapshots from before a restore that began at this time. */

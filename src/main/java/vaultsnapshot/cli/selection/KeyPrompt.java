@@ -70,7 +70,7 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
       if (problem.isPresent()) {
         if (!blank) {
           unreadable =
-              "The key on line %d wasn't accepted. %s. "
+              "The key on line %d wasn't accepted. %s.\n"
                   .formatted(line, withoutPeriod(problem.get()));
         }
         if (terminal) {

@@ -23,6 +23,8 @@ import vaultsnapshot.recovery.snapshot.items.RecordType;
 
 /** Turns the changes since a snapshot around, to say what its restore does to access. */
 final class RestoredAccess {
+  private static final String REPLACED = "will be replaced by the snapshot's item of the same name";
+
   private final Engines snapshot;
 
   /** The snapshot's entities and groups, by the folders of their engines. */
@@ -56,9 +58,11 @@ final class RestoredAccess {
     Map<String, List<String>> steps = new HashMap<>();
     for (ChangedItem item : items) {
       if (access.containsKey(new FullPath(item.change().path()))) {
-        steps
-            .computeIfAbsent(item.change().path(), _ -> new ArrayList<>())
-            .addAll(restored.describe(item));
+        List<String> ofPath = steps.computeIfAbsent(item.change().path(), _ -> new ArrayList<>());
+        // A recreated mount is both deleted and added. Its replacement already implies the removal.
+        if (item.change().kind() != Change.Kind.ADDED || !ofPath.contains(REPLACED)) {
+          ofPath.addAll(restored.describe(item));
+        }
       }
     }
     return access.entrySet().stream()
@@ -81,10 +85,7 @@ final class RestoredAccess {
     }
     List<String> steps = new ArrayList<>();
     if (change.kind() == Change.Kind.DELETED || change.createdAgain()) {
-      steps.add(
-          change.createdAgain()
-              ? "will be replaced by the snapshot's item of the same name"
-              : "will be recreated");
+      steps.add(change.createdAgain() ? REPLACED : "will be recreated");
       if (item.source().type().form() == RecordType.Form.IDENTITIES) {
         steps.addAll(linksOf(item));
         return steps;

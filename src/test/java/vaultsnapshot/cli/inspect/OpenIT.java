@@ -178,7 +178,7 @@ final class OpenIT {
         .contains(
             "Mounts that aren't loaded, because they could contact external systems: auth/jwt/ (jwt), rabbitmq/ (rabbitmq)",
             "even if you have since revoked it")
-        .contains("production (taken 2026-12-17T06:00:00Z) is open.");
+        .contains("production (taken 2026-12-17T06:00:00Z) is open");
     assertThat(leasesAtTheStart).isEmpty();
     assertThat(CONNECTIONS).hasValue(0);
   }

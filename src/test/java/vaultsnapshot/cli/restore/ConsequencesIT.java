@@ -62,6 +62,21 @@ final class ConsequencesIT {
   }
 
   @Test
+  @Tag("openbao-only")
+  void recreatedMountIsShownAsReplaced() throws Exception {
+    startCluster();
+    admin.post("sys/auth/people", Json.of("type", "userpass"));
+    admin.post("auth/people/users/ann", Json.of("password", "secret"));
+    String snapshot = operator.snapshot("old.snap");
+    admin.delete("sys/auth/people");
+    admin.post("sys/auth/people", Json.of("type", "userpass"));
+
+    assertThat(operator.script(operator.keys(), "restore", snapshot, "--decrypt", "--dry-run"))
+        .contains("auth/people/: will be replaced")
+        .doesNotContain("will be removed");
+  }
+
+  @Test
   void printedRepairBringsKeysAndPasswordsForward() throws Exception {
     startCluster();
     connectDatabase("rotating");

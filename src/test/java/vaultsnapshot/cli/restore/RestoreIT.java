@@ -309,8 +309,8 @@ final class RestoreIT {
       assertThat(done.exitCode()).as(done.err()).isEqualTo(ExitCode.SUCCESS);
       String seal =
           Product.chosen() == Product.VAULT
-              ? "'awskms' with the key " + LocalAws.shared().kmsKey("staging-key")
-              : "'static' with the key staging-key";
+              ? "'awskms' seal and the key " + LocalAws.shared().kmsKey("staging-key")
+              : "'static' seal and the key staging-key";
       assertThat(done.out())
           .contains(
               "Required  Configure each node with the " + seal,

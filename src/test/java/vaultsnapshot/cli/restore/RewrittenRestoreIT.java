@@ -94,6 +94,7 @@ final class RewrittenRestoreIT {
       data.assertUsable(target.admin());
       Matcher undo = Pattern.compile("vault-snapshot (restore /.+)").matcher(done.out());
       assertThat(undo.find()).as(done.out()).isTrue();
+      assertThat(done.out()).contains("root tokens can still work here after a rollback");
       List<String> command = new ArrayList<>(List.of(undo.group(1).split(" ")));
       command.addAll(List.of("--confirm", "127.0.0.1"));
       Result undone =

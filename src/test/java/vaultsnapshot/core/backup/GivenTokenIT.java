@@ -112,7 +112,7 @@ final class GivenTokenIT {
         cluster.admin().wrapped("auth/approle/role/backup/secret-id", new JsonObject());
     use(Map.of("role_id", roleId, "secret_id", wrapped));
     assertThat(backup.failure(EVENT))
-        .hasMessageContaining("Run 'vault unwrap' with it")
+        .hasMessageContaining("Run 'vault unwrap TOKEN'")
         .hasMessageNotContaining(wrapped);
   }
 

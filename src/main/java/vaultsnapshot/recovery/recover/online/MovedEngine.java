@@ -35,7 +35,7 @@ final class MovedEngine {
             .find(engine)
             .orElseThrow(() ->
                 new ExplainedException(
-                    "This secrets engine is no longer mounted in Vault. To get it back, recover its path with --whole."));
+                    "This secrets engine is no longer mounted in Vault. To get it back, run 'recover MOUNT/ --whole'."));
     if (live.fullPath().equals(engine.fullPath())) {
       return LiveComparison.of(Difference.SAME);
     }
