@@ -866,8 +866,8 @@
               </dependency>
             </dependencies>
             <configuration>
-              <targetClasses>vaultsnapshot.recovery.merge.*</targetClasses>
-              <targetTests>vaultsnapshot.recovery.merge.*Test</targetTests>
+              <targetClasses>vaultsnapshot.recovery.merge.*,vaultsnapshot.recovery.apply.*,vaultsnapshot.recovery.saved.*</targetClasses>
+              <targetTests>vaultsnapshot.recovery.merge.*Test,vaultsnapshot.recovery.apply.*Test,vaultsnapshot.recovery.saved.*Test</targetTests>
               <outputFormats>HTML,CSV</outputFormats>
             </configuration>
             <executions>

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.backup.RunDependencies;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.snapshot.Content;
 import vaultsnapshot.support.servers.LocalCa;
 
@@ -180,6 +181,7 @@ final class ToStringTest {
       case "List" -> Collections.singletonList(sample(arguments[0]));
       case "Set" -> Set.of(sample(arguments[0]));
       case "Content" -> (Content<String>) () -> CANARY;
+      case "Task" -> (Task<String>) () -> CANARY;
       case "Receiver" -> (Receiver<String>) _ -> {};
       case "Predicate" -> Predicate.isEqual(0);
       case "Function", "UnaryOperator" -> UnaryOperator.identity();

@@ -25,7 +25,7 @@ final class NoticeTexts {
               .formatted(note.paths(), note.values());
       case OVERWRITE_ASSUMED -> "This plan overwrites current values with those from the snapshot.";
       case VERSION_CHOSEN_BY_DATE ->
-          "This plan uses version %s (written %s) from the secret's history in Vault. That version already existed when the snapshot was taken, but its value hasn't been compared with the snapshot."
+          "This plan uses version %s (written %s) from the secret's history in Vault. That version already existed when the snapshot was taken, but its value hasn't been compared with the snapshot. Without the keys, the CLI also can't check the secret's metadata, or that this is the same mount."
               .formatted(note.value(0), note.value(1));
       case NEW_IDS ->
           "The entities, groups and CAs that this plan recreates get new IDs. Policies, MFA enforcements and OIDC assignments that use the old IDs won't apply to them.";
@@ -58,6 +58,17 @@ final class NoticeTexts {
       case ISSUED_SINCE ->
           "'undo' doesn't revoke the %s issued since the snapshot that you reverted to. If you are undoing an attack, revoke the attacker's credentials yourself."
               .formatted(issued(note));
+      case ALREADY_MOUNTED ->
+          "%s is already mounted, so --whole doesn't replace it. This plan compares its items one by one instead."
+              .formatted(note.paths());
+      case AFFECTS_OWN_TOKEN ->
+          "Warning: These changes could take access away from your own token: %s. They are written as late as is safe, but the command may then be unable to finish or to verify its result. Use a token that this plan doesn't affect."
+              .formatted(note.paths());
+      case ACCESS_CHANGES_BLOCKED ->
+          "A failed write has blocked other access changes, so the unwanted access may still be in effect. Fix the error and run the command again. To apply the rest without the failed change, which can grant unintended access, plan again with:\n  "
+              + note.note().paths().stream()
+                  .map(path -> "--exclude " + note.suggest().path(path))
+                  .collect(Collectors.joining(" "));
       case LOST_WRITES ->
           "Warning: Vault may have accepted writes during the recovery, and the recovery would have overwritten them. Check any paths listed above, and repeat the writes that are missing.";
       case CLUSTER_NEEDS_ATTENTION ->

@@ -146,6 +146,25 @@ final class ProblemTexts {
           "Your token could lose access before the command finishes. Use a root token, or create an orphan token with an admin policy that this plan doesn't change:\n  vault token create -orphan -no-default-policy -policy=POLICY -ttl=1h";
       case STILL_DIFFERS ->
           "This item still differs from the snapshot after the write. Run the command again.";
+      case BLOCKED ->
+          "Blocked, because this change is only safe after the change to %s, which failed."
+              .formatted(note.paths());
+      case UNTOUCHED -> "This run didn't change the item.";
+      case PARTLY_WRITTEN -> "The item is partly written.";
+      case STATE_UNKNOWN -> "The item's state is unknown: it may have been written.";
+      case DELETE_AND_RETRY ->
+          "A second run can't tell the partly created item from someone else's. Delete it, then repeat this command:"
+              + note.suggest().vault("delete", note.paths())
+              + note.suggest().repeat();
+      case UNDELETE_MANUALLY ->
+          "A second run may not find this scheduled deletion. Once delete_version_after is reverted, cancel the deletion with:"
+              + note.suggest()
+                  .vault(
+                      "write",
+                      note.paths()
+                          + " versions="
+                          + SafeText.word(String.join(",", note.note().values())));
+      case RETRY_WITH_OVERWRITE -> "If a second run skips this path, recover it with --overwrite.";
       case CHANGED_SINCE_SAVED -> "no longer matches the saved plan";
       case NOT_IN_SAVED_PLAN -> "also needs to be recovered now, but isn't in the saved plan";
       case NEEDS_UNLISTED_CHANGE -> "now depends on a change that isn't in the saved plan";

@@ -3,6 +3,7 @@ package vaultsnapshot.cli.plan;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -13,6 +14,7 @@ import vaultsnapshot.cli.terminal.Layout.Colour;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
@@ -31,6 +33,7 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
   public List<Line> summary() {
     if (!report.plan().canApply()
         || result.status() == Status.CANCELLED
+        || result.status() == Status.UNFINISHED
         || result.status() == Status.OUT_OF_DATE) {
       return result.status() == Status.COMPLETE || result.status() == Status.CANCELLED
           ? text(nothingWritten(), Colour.NONE)
@@ -51,8 +54,8 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
                 .toList(),
             report.cluster().namespace())
         .ifPresent(advice -> lines.addAll(text(advice, Colour.NONE)));
-    result
-        .notices()
+    result.notices().stream()
+        .filter(note -> !note.is(Notice.ACCESS_CHANGES_BLOCKED))
         .forEach(note -> lines.addAll(text(NoteText.ofNotice(report, note), Colour.NONE)));
     boolean isUndo = report.operation() == PlanReport.Operation.UNDO;
     if (countNeedingOverwrite() > 0) {
@@ -133,11 +136,14 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
     if (result.notices().contains(Notice.CLUSTER_NEEDS_ATTENTION.note())) {
       counts.add("the cluster needs attention");
     }
+    if (result.status() == Status.UNFINISHED) {
+      return unfinished(failures);
+    }
     if (counts.isEmpty()) {
       return List.of();
     }
     List<Skip> listed = notInSight(failures);
-    List<Line> lines = new ArrayList<>(fit(new Sections(report).ofSkips(listed)));
+    List<Line> lines = failureRows(listed);
     if (result.status() == Status.OUT_OF_DATE) {
       lines.addAll(
           text(
@@ -145,6 +151,7 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
               Colour.RED));
       return lines;
     }
+    lines.addAll(blockedAdvice());
     if (!result.written().isEmpty()) {
       counts.addFirst(result.written().size() + " written");
     }
@@ -159,6 +166,48 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
                     reminders()),
             Colour.RED));
     return lines;
+  }
+
+  /** The error that has stopped the run follows. Items that it never reached are only counted. */
+  private List<Line> unfinished(List<Skip> failures) {
+    List<Skip> reached =
+        failures.stream()
+            .filter(skip -> !skip.reasons().equals(List.of(Problem.UNTOUCHED.note())))
+            .toList();
+    if (reached.isEmpty() && result.written().isEmpty()) {
+      return List.of();
+    }
+    List<Line> lines = failureRows(reached);
+    lines.addAll(blockedAdvice());
+    List<String> counts = new ArrayList<>(countFailures(failures));
+    counts.addFirst(result.written().size() + " written");
+    lines.addAll(
+        text(
+            "The run stopped before it had finished and verified its plan: %s."
+                .formatted(String.join(", ", counts)),
+            Colour.RED));
+    return lines;
+  }
+
+  /**
+   * The commands for a manual repair are never folded away, because a second run won't repeat them.
+   */
+  private List<Line> failureRows(List<Skip> failures) {
+    List<Section> sections = new Sections(report).ofSkips(failures);
+    boolean hasCommands =
+        failures.stream()
+            .anyMatch(skip ->
+                skip.category() == Category.NEEDS_REPAIR
+                    || skip.has(Problem.DELETE_AND_RETRY)
+                    || skip.has(Problem.UNDELETE_MANUALLY));
+    return new ArrayList<>(hasCommands ? Section.unfolded(sections, layout) : fit(sections));
+  }
+
+  private List<Line> blockedAdvice() {
+    return result.notices().stream()
+        .filter(note -> note.is(Notice.ACCESS_CHANGES_BLOCKED))
+        .flatMap(note -> text(NoteText.ofNotice(report, note), Colour.NONE).stream())
+        .toList();
   }
 
   /**
@@ -182,9 +231,21 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
               case CONFLICT -> Amounts.count(count.getValue(), "conflict");
               case NEEDS_REPAIR -> count.getValue() + " to repair manually";
               case ABSENT -> count.getValue() + " not in the snapshot";
-              case FAILED, KEPT, OMITTED, ADDED -> count.getValue() + " not written";
+              case FAILED, KEPT, OMITTED, ADDED -> countUnwritten(failures, count.getValue());
             })
         .toList();
+  }
+
+  private static String countUnwritten(List<Skip> failures, long all) {
+    long partial = failures.stream().filter(skip -> skip.has(Problem.PARTLY_WRITTEN)).count();
+    long unknown = failures.stream().filter(skip -> skip.has(Problem.STATE_UNKNOWN)).count();
+    return Stream.of(
+            Map.entry(all - partial - unknown, "not written"),
+            Map.entry(partial, "partly written"),
+            Map.entry(unknown, "in an unknown state"))
+        .filter(count -> count.getKey() > 0)
+        .map(count -> count.getKey() + " " + count.getValue())
+        .collect(Collectors.joining(", "));
   }
 
   /** Repeats what somebody would miss who reads only the last line. */

@@ -7,9 +7,14 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import vaultsnapshot.cli.terminal.SecretsInArguments;
 import vaultsnapshot.core.config.TextDecoder;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -17,9 +22,12 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.saved.ApprovedPlan;
+import vaultsnapshot.recovery.saved.PlanMacs;
+import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * A plan in a file. It limits what a later run may write, and is never a source of values.
+ * A plan in a file.
  *
  * @param request what the command needs to plan again
  */
@@ -27,40 +35,30 @@ public record SavedPlan(
     PlanReport.Operation command,
     PlanReport.Cluster cluster,
     List<PlanReport.Snapshot> snapshots,
-    List<Listed> changes,
-    List<Skipped> skipped,
-    List<String> excluded,
-    List<Noted> notices,
+    ApprovedPlan approved,
     JsonObject request) {
   private static final int MAX_BYTES = 256 << 20;
 
-  record Listed(
-      String path,
-      PlannedChange.Action action,
-      boolean access,
-      boolean irreversible,
-      boolean pause,
-      List<JsonObject> fields,
-      List<Noted> notes,
-      String mac) {
-    @Override
-    public String toString() {
-      return path;
-    }
-  }
+  private record Header(
+      PlanReport.Operation command,
+      PlanReport.Cluster cluster,
+      List<PlanReport.Snapshot> snapshots,
+      List<Mac> changes,
+      List<String> excluded,
+      Optional<String> excludedMac) {}
 
-  record Skipped(String path, String reason) {}
+  private record Mac(String path, String mac) {}
 
-  record Noted(String code, List<String> paths) {}
-
-  public static void write(
-      Path file, PlanReport report, JsonObject request, Function<PlannedChange, String> macs)
+  public static void write(Path file, PlanReport report, JsonObject request, PlanMacs macs)
       throws ExplainedException {
     requireWritable(file);
     JsonObject json = new PlanJson(report).plan();
     Iterator<PlannedChange> changes = report.plan().changes().iterator();
-    Json.objects(json, "changes")
-        .forEach(change -> change.addProperty("mac", macs.apply(changes.next())));
+    for (JsonObject entry : Json.objects(json, "changes")) {
+      PlannedChange change = changes.next();
+      entry.addProperty("mac", macs.ofChange(change.path(), change.state()));
+    }
+    json.addProperty("excludedMac", macs.ofExclusions(report.excluded()));
     json.add("request", request);
     JsonFile.write(file, json);
   }
@@ -108,7 +106,7 @@ public record SavedPlan(
           "%s is not a saved plan. Create one with --out FILE; the output of --json can't be applied"
               .formatted(file));
     }
-    SavedPlan saved = convert(json, SavedPlan.class);
+    SavedPlan saved = convert(() -> of(json));
     if (saved.command != expected) {
       throw invalid(
           "%s is a plan for '%s'. Apply it with that command"
@@ -118,6 +116,34 @@ public record SavedPlan(
       throw damaged();
     }
     return saved;
+  }
+
+  private static SavedPlan of(JsonObject json) {
+    Header header = RecordJson.read(json, Header.class);
+    JsonObject request =
+        Json.object(json, "request")
+            .orElseThrow(() -> new JsonParseException("the request is invalid"));
+    Map<FullPath, String> macs = new HashMap<>();
+    for (Mac change : header.changes()) {
+      if (macs.put(new FullPath(change.path()), change.mac()) != null) {
+        throw new JsonParseException("a path has two changes");
+      }
+    }
+    return new SavedPlan(
+        header.command(),
+        header.cluster(),
+        header.snapshots(),
+        new ApprovedPlan(
+            PlanReader.plan(json),
+            macs,
+            paths(header.excluded()),
+            paths(Json.texts(request, "exclude")),
+            header.excludedMac()),
+        request);
+  }
+
+  private static Set<FullPath> paths(List<String> texts) {
+    return texts.stream().map(FullPath::new).collect(Collectors.toSet());
   }
 
   private static JsonObject parse(Path file) throws InvalidInputException {
@@ -133,7 +159,7 @@ public record SavedPlan(
               .formatted(file, MAX_BYTES >> 20));
     }
     String text = TextDecoder.decode(bytes);
-    if (text.contains("\uFFFD")) {
+    if (!TextDecoder.isValid(bytes)) {
       throw invalid(
           "%s is not UTF-8 text. Copy the original file, or create a new plan with --out"
               .formatted(file));
@@ -146,13 +172,12 @@ public record SavedPlan(
   }
 
   public <T extends Record> T request(Class<T> type) throws InvalidInputException {
-    return convert(request, type);
+    return convert(() -> RecordJson.read(request, type));
   }
 
-  private static <T extends Record> T convert(JsonObject json, Class<T> type)
-      throws InvalidInputException {
+  private static <T> T convert(Supplier<T> reader) throws InvalidInputException {
     try {
-      return RecordJson.read(json, type);
+      return reader.get();
     } catch (JsonParseException | DateTimeException | UnsupportedOperationException wrong) {
       throw damaged();
     }

@@ -23,6 +23,12 @@ final class SideEffectTexts {
       case RENUMBERED -> "version %s becomes version 1".formatted(note.values());
       case METADATA_ONLY ->
           "only its metadata is recovered, because the secret has no version in the snapshot";
+      case HAS_NO_VERSION -> "its metadata already exists, without a version";
+      case FROM_DESTROYED_VERSION ->
+          "brings back the value of version %s, which someone has destroyed"
+              .formatted(note.values());
+      case GAINS_ALIAS_MEMBERS -> "gains the members of its alias: " + note.values();
+      case LOSES_ALIAS_MEMBERS -> "loses the members of its current alias: " + note.values();
       case UNDELETES_VERSIONS ->
           "cancels the deletion that delete_version_after set for version " + note.values();
       case SHARED_PATH ->

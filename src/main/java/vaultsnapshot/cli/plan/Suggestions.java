@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
@@ -16,6 +17,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * @param to one that selects the second, if there is one
  * @param sharedOptions those with which another command finds the same bucket
  * @param differing sorted: the paths that an undo up to now would write. Only conflicts need them
+ * @param typed the arguments of the running command
  */
 public record Suggestions(
     String program,
@@ -23,17 +25,22 @@ public record Suggestions(
     String from,
     Optional<String> to,
     String sharedOptions,
-    List<FullPath> differing) {
+    List<FullPath> differing,
+    List<String> typed) {
 
   String path(FullPath path) {
     return SafeText.word(path.typedIn(namespace));
   }
 
-  /** Returns a command on a line of its own. The indentation keeps it from being wrapped. */
   private String command(String arguments) {
+    return line(arguments + sharedOptions);
+  }
+
+  /** Returns a command on a line of its own. The indentation keeps it from being wrapped. */
+  private String line(String arguments) {
     String variable =
         namespace.isEmpty() ? "" : "VAULT_NAMESPACE=" + SafeText.word(namespace) + " ";
-    return "\n  " + variable + program + " " + arguments + sharedOptions;
+    return "\n  " + variable + program + " " + arguments;
   }
 
   String vault(String subcommand, String arguments) {
@@ -67,6 +74,11 @@ public record Suggestions(
 
   public String apply(PlanReport.Operation operation, Path savedPlan) {
     return command(RecordJson.label(operation) + " --plan " + SafeText.word(savedPlan.toString()));
+  }
+
+  /** Returns the running command. Its arguments already have the shared options. */
+  String repeat() {
+    return line(typed.stream().map(SafeText::word).collect(Collectors.joining(" ")));
   }
 
   String diff() {

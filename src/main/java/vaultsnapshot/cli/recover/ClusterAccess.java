@@ -25,7 +25,11 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
 /** The cluster that a command changes, and the keys that open its snapshots. */
 record ClusterAccess(
-    CommandContext context, ScriptInput input, VaultClient vault, SnapshotUnsealer unsealer) {
+    CommandContext context,
+    ScriptInput input,
+    VaultClient vault,
+    SnapshotUnsealer unsealer,
+    List<String> arguments) {
   /** The command's own requests can exceed the cluster's rate limit quotas. */
   private static final Duration QUOTA_WAIT = Duration.ofMinutes(1);
 
@@ -64,7 +68,8 @@ record ClusterAccess(
         from,
         to,
         context.sharedOptions(),
-        differing);
+        differing,
+        arguments);
   }
 
   VaultSession logIn() throws IOException, InterruptedException {

@@ -13,38 +13,37 @@ import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.recovery.apply.PlanRunner;
+import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.plan.Plan;
-import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.online.kv.KvAdvice;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.write.api.HeldVersion;
-import vaultsnapshot.recovery.write.compare.LiveComparison;
 
 /** What {@code recover} can do for one KV v2 secret without decrypting the snapshot. */
 record HeldVersionOffer(
     RecoverDialog dialog, RecoveryRequest request, TemporarySnapshot file, Instant takenAt) {
 
-  /** Returns whether the user accepted the version that Vault still holds, and it was written. */
-  boolean offer() throws IOException, InterruptedException {
+  /** Returns the result if the user accepts the version that Vault still holds. */
+  Optional<RunResult> offer() throws IOException, InterruptedException {
     if (!dialog.review().isInteractive()
         || dialog.review().options().needsSinglePlan()
         || request.typed().paths().isEmpty()) {
-      return false;
+      return Optional.empty();
     }
     Optional<HeldVersion> held = find();
-    Optional<LiveComparison> write =
+    Optional<WritePlan> write =
         held.isEmpty()
             ? Optional.empty()
             : Task.unlessRefused(held.get()::plan).orElse(Optional.empty());
     if (write.isEmpty()) {
-      return false;
+      return Optional.empty();
     }
-    PlannedChange change = write.get().difference().asChange(path(), Optional.empty(), false);
-    PlanReport report =
-        report(Plan.of(List.of(change), List.of(), List.of(held.get().caveat()), 0));
+    PlanReport report = report(write.get().plan());
     CommandContext context = dialog.context();
     Layout layout = context.layouts().out();
     Line.print(
@@ -54,11 +53,11 @@ record HeldVersionOffer(
     context.print(
         "Answer y to roll back to this version, or n to decrypt the snapshot and recover from that instead.");
     if (!context.confirms("Apply?")) {
-      return false;
+      return Optional.empty();
     }
-    write.get().write().run();
-    dialog.review().finish(report, RunResult.of(List.of(path()), List.of(), List.of()));
-    return true;
+    RunResult result =
+        new PlanRunner(write.get(), Polling.REAL_TIME, _ -> {}).run(PlanRunner.PauseWriter.NONE);
+    return Optional.of(dialog.review().finish(report, result));
   }
 
   /** Prints the {@code vault kv} commands for that version, if there is one. */

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import vaultsnapshot.cli.restore.PresentData;
 import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -29,14 +28,8 @@ import vaultsnapshot.recovery.write.pause.PausedRestore;
 /** Pauses the clients, writes a plan's records, and checks that they work. */
 record PauseStep(ClusterAccess access, PauseOptions options, RunRecord runRecord) {
 
-  RunResult run(Optional<PausePlan> plan) throws IOException, InterruptedException {
-    return plan.isPresent()
-        ? run(access.logIn(), plan.get())
-        : RunResult.of(RunResult.Status.COMPLETE);
-  }
-
-  private RunResult run(VaultSession cluster, PausePlan plan)
-      throws IOException, InterruptedException {
+  RunResult run(PausePlan plan, Runnable onSent) throws IOException, InterruptedException {
+    VaultSession cluster = access.logIn();
     CommandContext context = access.context();
     PausedRestore restore =
         new PausedRestore(
@@ -58,6 +51,7 @@ record PauseStep(ClusterAccess access, PauseOptions options, RunRecord runRecord
       Files.delete(backup);
       runRecord.deleteFile();
     } else {
+      onSent.run();
       context.print(
           "The CLI backed up the cluster before the recovery. If something goes wrong, you can restore that backup, which discards all later writes: VAULT_ADDR=%s %s restore %s"
               .formatted(

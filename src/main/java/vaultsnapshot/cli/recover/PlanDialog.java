@@ -1,22 +1,27 @@
 package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.cli.plan.Line;
-import vaultsnapshot.cli.plan.PlanMacs;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.ResultRenderer;
 import vaultsnapshot.cli.plan.SavedPlan;
-import vaultsnapshot.cli.plan.SavedPlanCheck;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.plan.Withheld;
+import vaultsnapshot.recovery.saved.ApprovedPlan;
+import vaultsnapshot.recovery.saved.SavedPlanCheck;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.write.pause.PausePlan;
 
 /**
  * Takes a plan of {@code recover} or {@code undo} to its result: limits it to a saved plan, shows
@@ -60,28 +65,31 @@ record PlanDialog(
     if (saved.isEmpty()) {
       return askAndWrite(new PlanReview(this, planned, List.of()));
     }
-    saved.get().requireSnapshots(planned.report(Optional.empty()).snapshots());
-    SavedPlanCheck check = new SavedPlanCheck(saved.get());
-    Set<FullPath> unlisted = check.findUnlisted(planned.plan());
-    PreparedRun limited = unlisted.isEmpty() ? planned : planned.withholding(unlisted);
-    PlanReport report = limited.report(Optional.empty());
-    List<Skip> outdated =
-        check.findOutdated(
-            planned.plan(),
-            limited.plan(),
-            planned.comparedPaths(),
-            new PlanMacs(limited.source().keyring(), report, limited.request())::of);
+    PlanReport fresh = planned.report(Optional.empty());
+    saved.get().requireSnapshots(fresh.snapshots());
+    ApprovedPlan approved = saved.get().approved();
+    SavedPlanCheck check =
+        new SavedPlanCheck(
+            approved,
+            planned.macs(fresh, approved.isLegacy()),
+            fresh.operation() == PlanReport.Operation.UNDO);
+    Withheld withheld = check.findUnlisted(planned.plan());
+    PreparedRun limited =
+        withheld.equals(Withheld.NOTHING) ? planned : planned.withholding(withheld);
+    List<Skip> outdated = check.findOutdated(planned.plan(), planned.coverage(), limited.plan());
     if (!outdated.isEmpty()) {
+      PlanReport report = limited.report(Optional.empty());
       runRecord.planned(report);
       return finish(report, new RunResult(Status.OUT_OF_DATE, List.of(), outdated, List.of()));
     }
-    if (!Set.copyOf(saved.get().excluded())
-        .containsAll(unlisted.stream().map(FullPath::text).toList())) {
+    Set<FullPath> unlisted = new HashSet<>(withheld.unlisted());
+    limited.plan().changes().forEach(followUp -> unlisted.remove(followUp.path()));
+    if (!unlisted.isEmpty()) {
       context()
           .note(
               "Some items differ from the snapshot but aren't in the saved plan. They won't be changed, and are listed as excluded.");
     }
-    saved.get().excluded().forEach(path -> unlisted.add(new FullPath(path)));
+    unlisted.addAll(approved.excluded());
     return askAndWrite(new PlanReview(this, limited, unlisted));
   }
 
@@ -97,12 +105,34 @@ record PlanDialog(
       return finish(review.report(), unwritten(review));
     }
     runRecord.start(access.api());
-    RunResult result = review.run().apply(new PauseStep(access, pauseOptions, runRecord));
+    RunResult result = write(review.run(), review.report());
     // The commands that the result suggests depend on what differs now.
     PlanReport report =
         review.run().report(review.report().downtime()).excluding(review.report().excluded());
     runRecord.planned(report);
     return finish(report, result);
+  }
+
+  private RunResult write(PreparedRun run, PlanReport report)
+      throws IOException, InterruptedException {
+    Optional<PausePlan> pause = run.pause();
+    run.deleteClusterSnapshot();
+    PlanRunner runner =
+        new PlanRunner(
+            run.writes(),
+            Polling.REAL_TIME,
+            run.file().count("Writing", Optional.of(run.plan().changes().size())));
+    try {
+      RunResult result =
+          runner.run(onSent ->
+              new PauseStep(access, pauseOptions, runRecord).run(pause.orElseThrow(), onSent));
+      run.file().endCount();
+      return run.conclude(result);
+    } catch (IOException | InterruptedException | RuntimeException stopped) {
+      run.file().endCount();
+      finish(report, runner.result().unfinished());
+      throw stopped;
+    }
   }
 
   private static RunResult unwritten(PlanReview review) {

@@ -14,7 +14,6 @@ import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.cli.plan.Line;
-import vaultsnapshot.cli.plan.PlanMacs;
 import vaultsnapshot.cli.plan.PlanRenderer;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.SavedPlan;
@@ -28,6 +27,7 @@ import vaultsnapshot.recovery.merge.Choice;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.plan.Withheld;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
@@ -220,7 +220,7 @@ final class PlanReview {
       } else if (option.matches("e|exclude") && mayExclude()) {
         exclude(pathsIn(orAsk(argument, "Paths to exclude, separated by spaces: ")));
       } else if (option.matches("o|outside") && mayExclude() && !writtenOutside().isEmpty()) {
-        narrow(run.withholding(writtenOutside()), writtenOutside());
+        narrow(run.withholding(Withheld.excluding(writtenOutside())), writtenOutside());
       } else if (option.matches("s|save")) {
         saveAs(orAsk(argument, "Save the plan as [plan.json]: "));
       } else {
@@ -267,27 +267,45 @@ final class PlanReview {
     }
   }
 
+  /** Plans again as with {@code --exclude}. */
   private void exclude(List<FullPath> typed) throws IOException, InterruptedException {
     PreparedRun narrowed = run;
-    for (FullPath path : typed) {
+    List<FullPath> meant = typed.stream().map(this::withMissingSlash).toList();
+    for (FullPath path : meant) {
       try {
-        if (run.plan().paths().noneMatch(under(List.of(path)))) {
-          narrowed = narrowed.excluding(path);
+        narrowed = narrowed.excluding(path);
+      } catch (ExplainedException refused) {
+        if (refused.canRetry()) {
+          throw refused;
         }
-      } catch (InvalidInputException unknown) {
-        context.warn(
-            "%s matches nothing in this plan, so nothing was excluded. Type the full path, such as %s"
-                .formatted(
-                    typed.size() == 1 ? "That path" : "Path " + (typed.indexOf(path) + 1),
-                    Printable.shellWord(
-                        run.plan().changes().getFirst().path().typedIn(context.namespace()))));
-        return;
+        if (run.plan().paths().noneMatch(path::contains)) {
+          context.warn(
+              "%s matches nothing in this plan, so nothing was excluded. Type the full path, such as %s"
+                  .formatted(
+                      typed.size() == 1 ? "That path" : "Path " + (meant.indexOf(path) + 1),
+                      Printable.shellWord(
+                          run.plan().changes().getFirst().path().typedIn(context.namespace()))));
+          return;
+        }
       }
     }
-    Set<FullPath> listed = run.plan().paths().filter(under(typed)).collect(Collectors.toSet());
+    // A plan also has paths that --exclude can't name, such as those in a moved mount.
+    Set<FullPath> rest =
+        narrowed
+            .plan()
+            .paths()
+            .filter(path -> !Collections.disjoint(meant, path.withFolders()))
+            .collect(Collectors.toSet());
     if (!typed.isEmpty()) {
-      narrow(listed.isEmpty() ? narrowed : narrowed.withholding(listed), listed);
+      narrow(rest.isEmpty() ? narrowed : narrowed.withholding(Withheld.excluding(rest)), rest);
     }
+  }
+
+  private FullPath withMissingSlash(FullPath typed) {
+    return run.plan().paths().noneMatch(typed::equals)
+            && run.plan().paths().anyMatch(typed.asFolder()::contains)
+        ? typed.asFolder()
+        : typed;
   }
 
   private void narrow(PreparedRun narrowed, Set<FullPath> withheld)
@@ -314,11 +332,7 @@ final class PlanReview {
   }
 
   void save(Path file) throws ExplainedException {
-    SavedPlan.write(
-        file,
-        report,
-        run.request(),
-        new PlanMacs(run.source().keyring(), report, run.request())::of);
+    SavedPlan.write(file, report, run.request(), run.macs(report, false));
     context.printData(
         report.plan().changes().isEmpty()
             ? "Saved the plan, which has no changes."

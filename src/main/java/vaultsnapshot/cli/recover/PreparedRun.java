@@ -3,16 +3,16 @@ package vaultsnapshot.cli.recover;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.plan.Coverage;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.RunResult;
-import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.plan.Withheld;
+import vaultsnapshot.recovery.saved.PlanMacs;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.write.pause.PausePlan;
@@ -30,6 +30,9 @@ interface PreparedRun {
    */
   record Approval(boolean needsYes, Optional<TargetCluster> host) {}
 
+  WritePlan writes();
+
+  /** Returns the plan of the writes, with the notes that only the command can know. */
   Plan plan();
 
   /** Checks the cluster for a pause when it is first called. */
@@ -44,14 +47,10 @@ interface PreparedRun {
   /** Returns what a saved plan needs to plan again. */
   JsonObject request();
 
-  /**
-   * Returns a test of whether a path's mount is still in place, so that a difference would show at
-   * that path.
-   */
-  Predicate<FullPath> comparedPaths() throws IOException;
+  Coverage coverage();
 
   /** Plans again without the changes at exactly these paths. */
-  PreparedRun withholding(Set<FullPath> paths) throws IOException, InterruptedException;
+  PreparedRun withholding(Withheld paths) throws IOException, InterruptedException;
 
   /**
    * Plans again as with {@code --exclude}, which also reaches into groups and disabled mounts.
@@ -62,13 +61,20 @@ interface PreparedRun {
 
   Approval approval(PauseOptions options) throws IOException, InterruptedException;
 
-  RunResult apply(PauseStep pause) throws IOException, InterruptedException;
+  /** Returns the snapshot's file, which shows the progress. */
+  TemporarySnapshot file();
 
-  static Predicate<FullPath> outside(Stream<Engine> mounts) {
-    Set<FullPath> paths =
-        mounts
-            .flatMap(mount -> Stream.of(mount.path(), mount.tuningPath()))
-            .collect(Collectors.toSet());
-    return path -> path.withFolders().stream().noneMatch(paths::contains);
+  /** Frees the disk for the snapshots of a pause. The run can't be planned again afterwards. */
+  void deleteClusterSnapshot() throws IOException;
+
+  /** Completes the runner's result with what the plan has skipped, or with a fresh comparison. */
+  RunResult conclude(RunResult ofWrites) throws IOException, InterruptedException;
+
+  default PlanMacs macs(PlanReport report, boolean isLegacy) {
+    return PlanMacs.of(
+        source().keyring(),
+        report.snapshots().stream().map(PlanReport.Snapshot::sha256).toList(),
+        request(),
+        isLegacy);
   }
 }

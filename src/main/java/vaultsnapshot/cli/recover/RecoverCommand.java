@@ -148,7 +148,13 @@ public final class RecoverCommand implements Callable<Integer> {
       CommandContext text = runRecord.textContext();
       try (VaultClient vault = ClusterAccess.connect(text);
           SnapshotUnsealer unsealer = snapshot.unsealer(text)) {
-        ClusterAccess access = new ClusterAccess(text, input, vault, unsealer);
+        ClusterAccess access =
+            new ClusterAccess(
+                text,
+                input,
+                vault,
+                unsealer,
+                Objects.requireNonNull(spec).commandLine().getParseResult().originalArgs());
         return recover(
                 arguments,
                 new PlanDialog(access, planOptions, pause, yes.isGiven(), saved, runRecord))

@@ -17,6 +17,7 @@ import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.plan.Withheld;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
@@ -81,13 +82,15 @@ record RecoverDialog(PlanDialog review, PlanReport.Cluster target) {
                   cluster,
                   purpose == Purpose.REQUESTED),
               request,
-              Set.of(),
+              Withheld.NOTHING,
               otherCluster(opened));
       if (purpose == Purpose.FIND_DIFFERENT && run.details().isSame()) {
         return new Outcome(End.SAME, run.details().absent(), List.of());
       }
       if (review.isInteractive() && run.details().needsOverwrite()) {
-        run = run.allowing(Permission.OVERWRITE, Notice.OVERWRITE_ASSUMED.note());
+        RecoverRun overwriting =
+            run.allowing(Permission.OVERWRITE_NAMED, Notice.OVERWRITE_ASSUMED.note());
+        run = overwriting.plan().changes().equals(run.plan().changes()) ? run : overwriting;
       }
       if (run.couldKeepIds()
           && context().terminal()

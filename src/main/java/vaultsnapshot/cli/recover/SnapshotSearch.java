@@ -18,6 +18,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.cli.terminal.InputEndedException;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
@@ -61,8 +62,9 @@ final class SnapshotSearch implements AutoCloseable {
       location = file.location();
       SealedSnapshot sealed = file.read();
       HeldVersionOffer held = new HeldVersionOffer(dialog, request, file, sealed.takenAt());
-      if (held.offer()) {
-        return true;
+      Optional<RunResult> shortcut = held.offer();
+      if (shortcut.isPresent()) {
+        return shortcut.get().status() == RunResult.Status.COMPLETE;
       }
       try (OpenSnapshot opened = unsealOrAdvise(file, sealed, held)) {
         if (context.terminal() && dialog.review().saved().isEmpty()) {

@@ -143,7 +143,13 @@ public final class UndoCommand implements Callable<Integer> {
       CommandContext text = runRecord.textContext();
       try (VaultClient vault = ClusterAccess.connect(text);
           SnapshotUnsealer unsealer = new SpareKeyOption().unsealer(text)) {
-        ClusterAccess access = new ClusterAccess(text, input, vault, unsealer);
+        ClusterAccess access =
+            new ClusterAccess(
+                text,
+                input,
+                vault,
+                unsealer,
+                Objects.requireNonNull(spec).commandLine().getParseResult().originalArgs());
         PlanDialog dialog = new PlanDialog(access, planOptions, pause, false, saved, runRecord);
         RunResult result =
             from.isEmpty() ? pickAndUndo(arguments, dialog) : undo(arguments, dialog);

@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.cli.plan.PlanReport;
@@ -17,6 +16,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.Withheld;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.undo.Accident;
@@ -72,7 +72,7 @@ record UndoDialog(
                   reader,
                   later),
               arguments,
-              Set.of()));
+              Withheld.NOTHING));
     }
   }
 

@@ -2,39 +2,33 @@ package vaultsnapshot.cli.recover;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.nio.channels.ClosedByInterruptException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.IntConsumer;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.plan.Coverage;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
-import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.TimeWindow;
+import vaultsnapshot.recovery.plan.Withheld;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.undo.Accident;
 import vaultsnapshot.recovery.undo.ChoiceCheck;
 import vaultsnapshot.recovery.undo.LostOriginal;
 import vaultsnapshot.recovery.undo.Verdict;
-import vaultsnapshot.recovery.undo.plan.PlannedWrite;
-import vaultsnapshot.recovery.undo.plan.UndoPlan;
-import vaultsnapshot.recovery.undo.write.ApiWrites;
 import vaultsnapshot.recovery.write.pause.PausePlan;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
 
@@ -44,8 +38,8 @@ final class UndoRun implements PreparedRun {
   private final UndoArguments arguments;
   private final Choice choice;
   private final PresentCluster cluster;
-  private final UndoPlan plan;
-  private final Plan summary;
+  private final WritePlan writes;
+  private final Plan plan;
   private Optional<PausePlan> pause = Optional.empty();
   private Optional<List<FullPath>> differing = Optional.empty();
 
@@ -65,19 +59,20 @@ final class UndoRun implements PreparedRun {
       PresentClusterReader reader,
       LaterSnapshots later) {}
 
-  UndoRun(Inputs inputs, UndoArguments arguments, Set<FullPath> withheld)
+  UndoRun(Inputs inputs, UndoArguments arguments, Withheld withheld)
       throws IOException, InterruptedException {
     this.inputs = inputs;
     this.arguments = arguments;
     this.choice = arguments.toChoice(inputs.target().namespace()).withholding(withheld);
     this.cluster = inputs.reader().readWithAnyToken();
-    this.plan = inputs.accident().plan(cluster, choice, arguments.exact());
-    this.summary =
-        plan.summary()
+    this.writes = inputs.accident().plan(cluster, choice, arguments.exact());
+    this.plan =
+        writes
+            .plan()
             .mapChanges(change ->
                 change.withWritesOutside(
                     inputs.writtenOutside().getOrDefault(change.path(), List.of())))
-            .withNotices(plan.writes().isEmpty() ? List.of() : findNotices());
+            .withNotices(writes.plan().changes().isEmpty() ? List.of() : findNotices());
   }
 
   private List<Note> findNotices() throws IOException, InterruptedException {
@@ -92,10 +87,12 @@ final class UndoRun implements PreparedRun {
     }
     inputs
         .later()
-        .findLast(LostOriginal.in(plan, inputs.accident()))
+        .findLast(LostOriginal.in(writes.plan(), inputs.accident()))
         .forEach((path, location) -> {
           FullPath original = FullPath.of(choice.namespace(), path);
-          if (plan.writes().stream().map(PlannedWrite::path).anyMatch(original::equals)) {
+          if (writes.plan().changes().stream()
+              .map(PlannedChange::path)
+              .anyMatch(original::equals)) {
             notices.add(Notice.NEWER_SNAPSHOT.about(original, location));
           }
         });
@@ -103,14 +100,19 @@ final class UndoRun implements PreparedRun {
   }
 
   @Override
+  public WritePlan writes() {
+    return writes;
+  }
+
+  @Override
   public Plan plan() {
-    return summary;
+    return plan;
   }
 
   @Override
   public Optional<PausePlan> pause() throws IOException, InterruptedException {
-    if (pause.isEmpty() && !plan.pause().isEmpty() && !summary.isBlocked()) {
-      pause = Optional.of(PausePlan.of(cluster, source(), plan.pause()));
+    if (pause.isEmpty() && !writes.pause().isEmpty() && !plan.isBlocked()) {
+      pause = Optional.of(PausePlan.of(cluster, source(), writes.pause()));
     }
     return pause;
   }
@@ -122,7 +124,7 @@ final class UndoRun implements PreparedRun {
         inputs.target(),
         inputs.snapshots(),
         arguments.window(),
-        summary,
+        plan,
         downtime,
         choice.excluded().stream().sorted().toList(),
         inputs
@@ -136,7 +138,7 @@ final class UndoRun implements PreparedRun {
   /** The command that reverts a conflict anyway must not revert anything else. */
   private List<FullPath> differingPaths() throws IOException {
     if (differing.isEmpty()
-        && summary.skipped().stream().anyMatch(skip -> skip.category() == Skip.Category.CONFLICT)) {
+        && plan.skipped().stream().anyMatch(skip -> skip.category() == Skip.Category.CONFLICT)) {
       differing = Optional.of(pathsOf(inputs.accident().changesUntil(cluster.snapshot())));
     }
     return differing.orElse(List.of());
@@ -162,24 +164,13 @@ final class UndoRun implements PreparedRun {
   }
 
   @Override
-  public Predicate<FullPath> comparedPaths() {
-    return PreparedRun.outside(
-        inputs.accident().older().all().stream()
-            .filter(old ->
-                cluster
-                    .engines()
-                    .byUuid(old.uuid())
-                    .filter(now ->
-                        now.namespace().equals(old.namespace()) && !now.mount().isHalfRemoved())
-                    .isEmpty()));
+  public Coverage coverage() {
+    return inputs.accident().coverage(cluster.engines(), choice);
   }
 
   @Override
-  public PreparedRun withholding(Set<FullPath> paths) throws IOException, InterruptedException {
-    return new UndoRun(
-        inputs,
-        arguments,
-        Stream.concat(choice.withheld().stream(), paths.stream()).collect(Collectors.toSet()));
+  public PreparedRun withholding(Withheld paths) throws IOException, InterruptedException {
+    return new UndoRun(inputs, arguments, choice.withheld().and(paths));
   }
 
   @Override
@@ -194,14 +185,17 @@ final class UndoRun implements PreparedRun {
   }
 
   @Override
-  public RunResult apply(PauseStep step) throws IOException, InterruptedException {
-    Optional<PausePlan> paused = pause();
+  public TemporarySnapshot file() {
+    return inputs.file();
+  }
+
+  @Override
+  public void deleteClusterSnapshot() throws IOException {
     inputs.reader().deleteData();
-    RunResult ofPause = step.run(paused);
-    List<Skip> failures = new ArrayList<>(ofPause.remaining());
-    writeThroughApi()
-        .forEach((path, error) ->
-            failures.add(new Skip(path, Skip.Category.FAILED, Problem.ERROR.note(error))));
+  }
+
+  @Override
+  public RunResult conclude(RunResult ofWrites) throws IOException, InterruptedException {
     inputs
         .access()
         .context()
@@ -209,22 +203,7 @@ final class UndoRun implements PreparedRun {
     try (PresentClusterReader afterwards = new PresentClusterReader(inputs.access())) {
       Verdict verdict = Verdict.of(inputs.accident(), choice, afterwards.readWithAnyToken());
       differing = Optional.of(pathsOf(verdict.since()));
-      return verdict.resultOf(summary, failures, ofPause.notices());
-    }
-  }
-
-  private Map<FullPath, String> writeThroughApi() throws IOException, InterruptedException {
-    IntConsumer progress =
-        inputs.file().count("Writing", Optional.of(plan.throughApi().size() + plan.roles().size()));
-    try {
-      return new ApiWrites(
-              cluster, inputs.access().logIn().data(""), inputs.accident().older(), plan, progress)
-          .run();
-    } catch (InterruptedException | ClosedByInterruptException interrupted) {
-      throw new InterruptedException(
-          "Interrupted. Run the same command again, with the same snapshots, to write the rest.");
-    } finally {
-      inputs.file().endCount();
+      return verdict.resultOf(plan, ofWrites);
     }
   }
 }

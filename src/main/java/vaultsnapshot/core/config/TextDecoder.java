@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.charset.Charset;
+import java.util.Arrays;
 import java.util.regex.Pattern;
 
 /** Decodes texts as editors and Windows shells save them. The texts must begin with ASCII. */
@@ -21,6 +22,11 @@ public final class TextDecoder {
   public static String decode(byte[] bytes) {
     String text = new String(bytes, charset(bytes));
     return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
+  }
+
+  /** Returns whether {@link #decode} replaces nothing. Valid text can contain U+FFFD too. */
+  public static boolean isValid(byte[] bytes) {
+    return Arrays.equals(new String(bytes, charset(bytes)).getBytes(charset(bytes)), bytes);
   }
 
   /**

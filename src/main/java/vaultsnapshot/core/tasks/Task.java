@@ -2,6 +2,7 @@ package vaultsnapshot.core.tasks;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -39,5 +40,16 @@ public interface Task<T> {
         case null, default -> throw new IllegalStateException(failed);
       }
     }
+  }
+
+  /** Returns a task that remembers its first result. */
+  static <T> Task<T> once(Task<T> task) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    return () -> {
+      if (!result.isDone()) {
+        result.complete(task.run());
+      }
+      return result.join();
+    };
   }
 }

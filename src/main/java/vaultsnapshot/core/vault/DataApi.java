@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLEncoder;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.http.RequestSender;
@@ -75,6 +77,11 @@ public record DataApi(
             .filter(json -> json.has("initialized"))
             .orElseThrow(() -> VaultOperation.HEALTH.missing(node, "health status"));
     return !health.has("enterprise") && !Json.text(health, "version").orElse("").startsWith("1.");
+  }
+
+  /** Fails if the node doesn't serve requests at all. A missing permission is no failure. */
+  public void ping() throws IOException, InterruptedException {
+    Task.unlessRefused(() -> read("auth/token/lookup-self"));
   }
 
   /** Returns the names at a path that can be listed. */

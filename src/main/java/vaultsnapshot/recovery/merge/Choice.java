@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import vaultsnapshot.recovery.plan.Withheld;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
@@ -17,7 +18,6 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  *     changes are chosen
  * @param oldCredentials the items whose passwords and keys go back too
  * @param refused the IDs of items that the plan can't write. The merge does without them
- * @param withheld the exact paths of changes that were taken out of a plan
  */
 public record Choice(
     String namespace,
@@ -26,7 +26,7 @@ public record Choice(
     Set<FullPath> excluded,
     Set<FullPath> oldCredentials,
     Set<String> refused,
-    Set<FullPath> withheld) {
+    Withheld withheld) {
   public Choice(
       String namespace,
       Set<FullPath> paths,
@@ -34,10 +34,10 @@ public record Choice(
       Set<FullPath> excluded,
       Set<FullPath> oldCredentials,
       Set<String> refused) {
-    this(namespace, paths, lines, excluded, oldCredentials, refused, Set.of());
+    this(namespace, paths, lines, excluded, oldCredentials, refused, Withheld.NOTHING);
   }
 
-  public Choice withholding(Set<FullPath> exactPaths) {
+  public Choice withholding(Withheld exactPaths) {
     return new Choice(namespace, paths, lines, excluded, oldCredentials, refused, exactPaths);
   }
 
@@ -63,7 +63,14 @@ public record Choice(
 
   /** Returns whether an item must stay as it is, also if another write implies a change of it. */
   public boolean excludes(ItemRef item) {
-    return refused.contains(item.id()) || withheld.contains(item.path()) || matches(excluded, item);
+    return forbids(item) || withheld.contains(item.path());
+  }
+
+  /** Returns whether it must also keep its memberships and its scheduled deletions. */
+  public boolean forbids(ItemRef item) {
+    return refused.contains(item.id())
+        || withheld.excluded().contains(item.path())
+        || matches(excluded, item);
   }
 
   /** Returns whether the item's exact path was typed on the command line. */

@@ -80,10 +80,10 @@ final class MembershipMerge {
         wants(link.holder())
             || (hasOldGroup && wants(link.group()))
             || draft.isRemoved(link.other());
-    if (!isChosen || excludes(link.holder())) {
+    if (!isChosen || choice.excludes(draft.refOf(link.holder()))) {
       return;
     }
-    if (excludes(link.other())) {
+    if (forbids(link.other())) {
       leaveOut(link.holder(), link.other());
     } else {
       linksOf(link).remove(link.other());
@@ -103,12 +103,12 @@ final class MembershipMerge {
         (isOfHolder && draft.reach.overwrites()) || impliesLinks(own) || impliesLinks(end);
     // The conflict of an original explains why it is missing.
     Optional<Identity> namesake =
-        draft.get(end).isPresent() || excludes(end) || draft.hasFailure(end)
+        draft.get(end).isPresent() || forbids(end) || draft.hasFailure(end)
             ? Optional.empty()
             : draft.namesakeOf(end);
     if (namesake.isPresent()) {
       leaveToNamesake(own, link.withIds(Map.of(end, namesake.get().id())));
-    } else if (draft.get(end).isEmpty() || excludes(end)) {
+    } else if (draft.get(end).isEmpty() || forbids(end)) {
       if (isOfHolder || impliesLinks(own)) {
         leaveOut(own, end);
       }
@@ -177,7 +177,7 @@ final class MembershipMerge {
     return choice.wants(draft.refOf(id));
   }
 
-  private boolean excludes(String id) {
-    return choice.excludes(draft.refOf(id));
+  private boolean forbids(String id) {
+    return choice.forbids(draft.refOf(id));
   }
 }

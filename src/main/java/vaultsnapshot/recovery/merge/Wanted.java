@@ -102,6 +102,12 @@ public sealed interface Wanted {
       boolean getsOldValue,
       JsonObject settings)
       implements Wanted {
+    public boolean isFromDestroyedVersion() {
+      return getsOldValue
+          && expected
+              .filter(now -> now.destroyed().contains(Long.toString(old.version())))
+              .isPresent();
+    }
 
     @Override
     public String toString() {

@@ -35,6 +35,12 @@ public enum Notice implements Note.Code {
   CREDENTIALS_CHANGED_SINCE,
   /** Values: the numbers of secret IDs and of tokens. */
   ISSUED_SINCE,
+  /** Path: the mount. */
+  ALREADY_MOUNTED,
+  /** Paths: the changes. */
+  AFFECTS_OWN_TOKEN,
+  /** Paths: the failed writes. */
+  ACCESS_CHANGES_BLOCKED,
   LOST_WRITES,
   CLUSTER_NEEDS_ATTENTION;
 

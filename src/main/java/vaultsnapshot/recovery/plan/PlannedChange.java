@@ -50,6 +50,14 @@ public record PlannedChange(
         && sideEffects().allMatch(SideEffect::isFollowUp);
   }
 
+  public boolean has(Note.Code code) {
+    return notes.stream().anyMatch(note -> note.is(code));
+  }
+
+  public boolean changes(String field) {
+    return fields.stream().map(FieldDiff::name).anyMatch(field::equals);
+  }
+
   public Stream<SideEffect> sideEffects() {
     return notes.stream()
         .map(Note::code)

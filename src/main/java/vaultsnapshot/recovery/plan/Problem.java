@@ -83,6 +83,16 @@ public enum Problem implements Note.Code {
   TOKEN_GAINS_DENIAL,
   NEEDS_OTHER_TOKEN,
   STILL_DIFFERS,
+  /** Path: the failed write that had to come first. */
+  BLOCKED,
+  UNTOUCHED,
+  PARTLY_WRITTEN,
+  STATE_UNKNOWN,
+  /** Path: the partly created entity or group. */
+  DELETE_AND_RETRY,
+  /** Path: the secret's undelete endpoint. Values: the versions. */
+  UNDELETE_MANUALLY,
+  RETRY_WITH_OVERWRITE,
   CHANGED_SINCE_SAVED,
   NOT_IN_SAVED_PLAN,
   NEEDS_UNLISTED_CHANGE,

@@ -26,7 +26,7 @@ public record RunResult(
     OUT_OF_DATE,
     /** An error has stopped the command before it wrote anything. */
     NOT_STARTED,
-    /** An error or a signal has stopped the command. Any part of the plan may be written. */
+    /** An error or a signal has stopped the command. It has what is known so far. */
     UNFINISHED
   }
 
@@ -47,6 +47,10 @@ public record RunResult(
 
   public static RunResult of(Status status) {
     return new RunResult(status, List.of(), List.of(), List.of());
+  }
+
+  public RunResult unfinished() {
+    return new RunResult(Status.UNFINISHED, written, remaining, notices);
   }
 
   public RunResult and(RunResult other) {

@@ -18,6 +18,10 @@ public enum SideEffect implements Note.Code {
   /** Value: its version in the snapshot. */
   RENUMBERED,
   METADATA_ONLY,
+  /** It has the wanted metadata and no version, as an interrupted run leaves it. */
+  HAS_NO_VERSION,
+  /** Value: the version. */
+  FROM_DESTROYED_VERSION,
   /** Values: the versions. */
   UNDELETES_VERSIONS,
   /** The write also goes to a second item with the same path. */
@@ -56,6 +60,10 @@ public enum SideEffect implements Note.Code {
   JOINS_GROUPS,
   /** Values: their names. */
   REGAINS_SUBGROUPS,
+  /** Values: the entities that follow an external group's alias. */
+  GAINS_ALIAS_MEMBERS,
+  /** Values: the entities that follow an external group's alias. */
+  LOSES_ALIAS_MEMBERS,
   REVERTS_MFA_SECRETS,
   /** Path: the other end of a membership. */
   MATCHED_BY_NAME,
@@ -80,7 +88,7 @@ public enum SideEffect implements Note.Code {
   REBUILDS_CRL,
   CHECKS_IN_ACCOUNTS;
 
-  boolean isIrreversible() {
+  public boolean isIrreversible() {
     return this == LOSES_VALUE
         || this == DESTROYS_VERSIONS
         || this == EVICTS_VERSIONS

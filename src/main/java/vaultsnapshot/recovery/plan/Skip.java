@@ -42,6 +42,10 @@ public record Skip(FullPath path, Category category, List<Note> reasons, List<Fi
     this(path, category, List.of(reason));
   }
 
+  public boolean has(Note.Code code) {
+    return reasons.stream().anyMatch(note -> note.is(code));
+  }
+
   public boolean isFailure() {
     return switch (category) {
       case BLOCKER, CONFLICT, FAILED, NEEDS_REPAIR, ABSENT -> true;
@@ -64,6 +68,6 @@ public record Skip(FullPath path, Category category, List<Note> reasons, List<Fi
         path,
         category,
         Stream.concat(reasons.stream(), other.reasons.stream()).distinct().toList(),
-        Stream.concat(fields.stream(), other.fields.stream()).toList());
+        Stream.concat(fields.stream(), other.fields.stream()).distinct().toList());
   }
 }

@@ -10,31 +10,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.access.AccessChange;
-import vaultsnapshot.recovery.access.AccessChanges;
-import vaultsnapshot.recovery.access.LiveHolders;
-import vaultsnapshot.recovery.access.PolicyHolders;
+import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
-import vaultsnapshot.recovery.plan.Plan;
-import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.plan.Withheld;
 import vaultsnapshot.recovery.recover.identity.IdentityPlanner;
+import vaultsnapshot.recovery.recover.identity.PlannedIdentities;
 import vaultsnapshot.recovery.recover.online.ApiIds;
 import vaultsnapshot.recovery.recover.online.ApiKind;
-import vaultsnapshot.recovery.recover.online.OnlinePlan;
 import vaultsnapshot.recovery.recover.online.OnlinePlanner;
-import vaultsnapshot.recovery.recover.plan.Decision;
 import vaultsnapshot.recovery.recover.plan.Findings;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
@@ -47,17 +40,12 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
-import vaultsnapshot.recovery.write.Obstacles;
-import vaultsnapshot.recovery.write.OwnToken;
 import vaultsnapshot.recovery.write.Repairs;
 import vaultsnapshot.recovery.write.api.LiveEngines;
 import vaultsnapshot.recovery.write.api.StoredIssuers;
-import vaultsnapshot.recovery.write.pause.PauseContent;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
 import vaultsnapshot.recovery.write.references.ClusterIds;
 import vaultsnapshot.recovery.write.references.ReferenceCheck;
-import vaultsnapshot.recovery.write.roles.RoleWrite;
-import vaultsnapshot.recovery.write.roles.RoleWrites;
 
 /**
  * Makes the plan for one snapshot, in the steps that {@link #plan} lists. Each adds to the {@link
@@ -65,22 +53,22 @@ import vaultsnapshot.recovery.write.roles.RoleWrites;
  */
 public final class Planner {
   private final RecoveryRequest request;
-  private final Set<FullPath> withheld;
+  private final Withheld withheld;
   private final Engines older;
   private final LiveEngines liveEngines;
   private final Runnable onCompared;
   private final Findings findings;
   private final PausePlanner pausePlanner;
   private final OnlinePlanner online;
+  private final List<Note> notices = new ArrayList<>();
 
   /**
-   * @param withheld the exact paths of changes that were taken out of an earlier plan
    * @param cluster is only read if a path needs a pause, or the request allows one
    * @param progress receives the number of compared items
    */
   public Planner(
       RecoveryRequest typed,
-      Set<FullPath> withheld,
+      Withheld withheld,
       OpenSnapshot opened,
       Task<PresentCluster> cluster,
       IntConsumer progress)
@@ -166,9 +154,18 @@ public final class Planner {
     for (WantedPath path : request.selection().paths()) {
       routes.put(path, router.routeOf(path));
     }
+    routes.forEach((path, route) ->
+        engineOf(route)
+            .filter(engine ->
+                request.may(Permission.WHOLE)
+                    && Router.isEngine(path, engine)
+                    && !path.onlyPlace()
+                    && !(route instanceof Route.WholeEngine))
+            .ifPresent(engine -> notices.add(Notice.ALREADY_MOUNTED.about(engine.path()))));
     // A path that is absent or refused can be that of an engine.
     if (request.may(Permission.WHOLE)
         && hasAllPaths
+        && notices.isEmpty()
         && routes.values().stream()
             .allMatch(
                 route -> engineOf(route).isPresent() && !(route instanceof Route.WholeEngine))) {
@@ -307,12 +304,12 @@ public final class Planner {
       throws IOException, InterruptedException {
     ClusterIds apiIds = new ApiIds(request.api(), liveEngines);
     Map<String, List<Note>> refusals = new HashMap<>();
-    withheld.forEach(path -> refusals.put(path.text(), List.of()));
+    withheld.excluded().forEach(path -> refusals.put(path.text(), List.of()));
     while (true) {
       Findings all = findings.copy();
-      List<Wanted.EntityOrGroup> identities = new ArrayList<>();
+      List<PlannedIdentities> identities = new ArrayList<>();
       for (IdentityPlanner planner : planners) {
-        identities.addAll(planner.plan(all, refusals.keySet()));
+        identities.add(planner.plan(all, refusals.keySet()));
       }
       refusals.forEach(all::refuse);
       ReferenceCheck.Result result =
@@ -327,7 +324,7 @@ public final class Planner {
         result
             .uncheckedReferences()
             .forEach((path, texts) -> all.amend(path, each -> each.losing(texts)));
-        return build(all, online.build(all, identities), absent);
+        return build(all, identities, absent);
       }
       refusals.putAll(result.refusals());
     }
@@ -349,37 +346,15 @@ public final class Planner {
   }
 
   private RecoveryPlan build(
-      Findings all, OnlinePlan throughApi, Map<WantedPath, List<Note>> absent)
+      Findings all, List<PlannedIdentities> identities, Map<WantedPath, List<Note>> absent)
       throws IOException, InterruptedException {
-    Map<FullPath, RoleWrite> roles =
-        all.pause().isEmpty() || request.may(Permission.EXACT)
-            ? Map.of()
-            : RoleWrites.insteadOf(all.pauseParts(), pausePlanner.present(), older.snapshot());
-    PauseContent pause = roles.isEmpty() ? all.pause() : PauseContent.NOTHING;
-    List<Wanted.Repair> repairs = findRepairs();
-    List<Skip> skipped = new ArrayList<>(online.skipped());
-    all.decisions()
-        .forEach((key, decision) -> skipped.addAll(decision.skipsAt(Findings.pathOf(key))));
+    List<Skip> skipped = new ArrayList<>();
     absent.forEach((path, reasons) ->
         skipped.add(new Skip(new FullPath(path.path()), Skip.Category.ABSENT, reasons)));
-    if (!pause.isEmpty() || !roles.isEmpty()) {
-      skipped.addAll(findObstacles(all, pause));
-    }
-    List<Note> notices = new ArrayList<>(online.notices(all));
-    notices.addAll(Notice.ofWholeMounts(pause.engines()));
-    if (all.decisions().values().stream()
-        .anyMatch(each -> each.writes() && each.difference().has(SideEffect.NEW_ID))) {
-      notices.add(Notice.NEW_IDS.note());
-    }
-    return new RecoveryPlan(
-        request,
-        Plan.of(describe(all, pause, repairs), skipped, notices, all.same()),
-        all,
-        throughApi,
-        pause,
-        roles,
-        repairs,
-        List.copyOf(absent.keySet()));
+    WritePlan writes =
+        new RecoverySteps(request, older, all, pausePlanner, online, identities)
+            .build(findRepairs(), skipped, notices);
+    return new RecoveryPlan(writes, all, List.copyOf(absent.keySet()), online.coverage());
   }
 
   private List<Wanted.Repair> findRepairs() throws IOException, InterruptedException {
@@ -403,57 +378,6 @@ public final class Planner {
         .find(engines);
   }
 
-  private List<PlannedChange> describe(
-      Findings all, PauseContent pause, List<Wanted.Repair> repairs)
-      throws IOException, InterruptedException {
-    Map<FullPath, AccessChange> access =
-        AccessChanges.of(
-            all.decisions().keySet().stream().filter(all::writes).map(Findings::pathOf).toList(),
-            List.of(older),
-            namespace ->
-                pausePlanner.hasReadCluster() || request.may(Permission.EXACT)
-                    ? PolicyHolders.in(pausePlanner.presentEngines(), namespace)
-                    : LiveHolders.read(request.api().in(namespace)),
-            pause.secretIdsFrom(older));
-    List<PlannedChange> changes = new ArrayList<>();
-    all.decisions()
-        .forEach((key, decision) -> {
-          if (decision.writes()) {
-            FullPath path = Findings.pathOf(key);
-            changes.add(
-                decision
-                    .difference()
-                    .asChange(
-                        path,
-                        Optional.ofNullable(access.get(path)),
-                        !pause.isEmpty() && all.isInPause(key))
-                    .noting(
-                        key.endsWith(Findings.TWIN)
-                            ? List.of(SideEffect.SHARED_PATH.note())
-                            : List.of()));
-          }
-        });
-    repairs.forEach(repair ->
-        changes.add(
-            Repairs.describe(repair).asChange(repair.item().path(), Optional.empty(), false)));
-    return changes;
-  }
-
-  private List<Skip> findObstacles(Findings all, PauseContent content)
-      throws IOException, InterruptedException {
-    // A login method is moved back to its old path, or gives way to the one that had its path.
-    Predicate<Engine> losesTokens =
-        method -> all.writes(older.byUuid(method.uuid()).orElse(method).fullPath());
-    Predicate<String> isReplaced =
-        path ->
-            Optional.ofNullable(all.decisions().get(path))
-                .filter(decision -> decision.action() == Decision.Action.REPLACE)
-                .isPresent();
-    PresentCluster cluster = pausePlanner.present();
-    return Obstacles.find(
-        cluster, content, new OwnToken(cluster, content.identities(), losesTokens), isReplaced);
-  }
-
   private final class RunningCluster implements Router.Cluster {
     @Override
     public boolean hasNamespace(String namespace) throws IOException, InterruptedException {
@@ -463,6 +387,14 @@ public final class Planner {
     @Override
     public boolean hasEngineAt(Engine engine) throws IOException, InterruptedException {
       return liveEngines.atPathOf(engine).isPresent();
+    }
+
+    @Override
+    public boolean isAtOldPath(Engine engine) throws IOException, InterruptedException {
+      return liveEngines
+          .atPathOf(engine)
+          .filter(live -> live.uuid().equals(engine.uuid()))
+          .isPresent();
     }
 
     @Override

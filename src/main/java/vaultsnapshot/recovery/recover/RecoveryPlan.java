@@ -1,62 +1,45 @@
 package vaultsnapshot.recovery.recover;
 
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import vaultsnapshot.recovery.merge.Wanted;
-import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.apply.WritePlan;
+import vaultsnapshot.recovery.plan.Coverage;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.recover.online.OnlinePlan;
 import vaultsnapshot.recovery.recover.plan.Decision;
 import vaultsnapshot.recovery.recover.plan.Findings;
-import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.write.compare.Difference;
-import vaultsnapshot.recovery.write.pause.PauseContent;
-import vaultsnapshot.recovery.write.roles.RoleWrite;
 
 /**
  * What a recovery will do with one snapshot.
  *
- * @param summary what the user reviews. The other parts are what it takes to write it
- * @param roles the API writes that replace the pause, if it would write nothing else
- * @param repairs what an earlier run left unfinished
  * @param absent the paths that the snapshot doesn't have
  */
 public record RecoveryPlan(
-    RecoveryRequest request,
-    Plan summary,
-    Findings findings,
-    OnlinePlan online,
-    PauseContent pause,
-    Map<FullPath, RoleWrite> roles,
-    List<Wanted.Repair> repairs,
-    List<WantedPath> absent) {
+    WritePlan writes, Findings findings, List<WantedPath> absent, Coverage coverage) {
 
   /**
-   * Returns the items other than roles that are written through the API, by their keys in the
-   * findings.
+   * Returns whether it has items that never need a pause by themselves, other than roles and
+   * repairs.
    */
-  public Map<String, Difference> writes() {
-    Map<String, Difference> writes = new TreeMap<>();
-    findings
-        .decisions()
-        .forEach((key, decision) -> {
-          if (decision.writes() && !findings.isInPause(key)) {
-            writes.put(key, decision.difference());
-          }
-        });
-    return writes;
+  public boolean hasApiItems() {
+    return findings.pauseReplacesApi()
+        || findings.decisions().keySet().stream()
+            .anyMatch(key -> findings.writes(key) && !findings.isInPause(key));
+  }
+
+  /** Returns whether it needs a pause, or writes roles instead of one. */
+  public boolean hasRecords() {
+    return !findings.pause().isEmpty();
   }
 
   public boolean needsPause() {
-    return !pause.isEmpty();
+    return !writes.pause().isEmpty();
   }
 
   /** Returns whether Vault has all that the snapshot has at the wanted paths. */
   public boolean isSame() {
-    return repairs.isEmpty()
+    return writes.plan().changes().isEmpty()
         && findings.decisions().values().stream()
             .allMatch(decision ->
                 decision.action() == Decision.Action.NONE

@@ -43,6 +43,9 @@ final class Router {
     /** Returns whether any engine has the old path of this one. */
     boolean hasEngineAt(Engine engine) throws IOException, InterruptedException;
 
+    /** Returns whether the engine itself has its old path. */
+    boolean isAtOldPath(Engine engine) throws IOException, InterruptedException;
+
     /**
      * Returns whether the engine itself is mounted, and was moved or has data. This takes a
      * snapshot.
@@ -88,7 +91,7 @@ final class Router {
     if (incomplete.isPresent() && (isEngine || wanted.isFolder())) {
       return new Route.Absent(List.of(Problem.ERROR.note(incomplete.get())));
     }
-    if (isEngine && request.may(Permission.WHOLE)) {
+    if (isEngine && request.may(Permission.WHOLE) && !isBack(engine)) {
       return asWhole(wanted, engine);
     }
     if (kind.isPresent() && goesThroughApi(wanted, engine, kind.get())) {
@@ -105,6 +108,13 @@ final class Router {
       }
     }
     return new Route.Records(engine);
+  }
+
+  /** After an interrupted run, comparing the mount's items finds what is still to do. */
+  private boolean isBack(Engine engine) throws IOException, InterruptedException {
+    return !engine.mount().isPermanent()
+        && cluster.isAtOldPath(engine)
+        && cluster.isMovedOrHasData(engine);
   }
 
   static boolean isEngine(WantedPath wanted, Engine engine) {

@@ -1,5 +1,5 @@
 /**
- * Plans how each path comes back from a snapshot, and writes those that need no pause.
+ * Plans how each path comes back from a snapshot.
  *
  * <ol>
  *   <li>{@code Planner} lists the steps. {@code Router} gives each typed path its {@code Route}.
@@ -8,8 +8,7 @@
  *       the types of {@code plan}.
  *   <li>{@code write.references} refuses what would break a working reference. The result is a
  *       {@code RecoveryPlan}.
- *   <li>After the user has agreed, {@code write.pause} writes the records, and {@code Recovery} the
- *       items of the API.
+ *   <li>After the user has agreed, {@code recovery.apply} runs its steps.
  * </ol>
  */
 @NullMarked

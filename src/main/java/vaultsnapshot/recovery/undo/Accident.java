@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.inspect.diff.Scope;
@@ -26,7 +28,9 @@ import vaultsnapshot.recovery.merge.Leftover;
 import vaultsnapshot.recovery.merge.Merge;
 import vaultsnapshot.recovery.merge.MountedEngine;
 import vaultsnapshot.recovery.merge.ThreeStates;
+import vaultsnapshot.recovery.plan.Coverage;
 import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
@@ -39,7 +43,6 @@ import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
-import vaultsnapshot.recovery.undo.plan.UndoPlan;
 import vaultsnapshot.recovery.undo.plan.UndoPlanner;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
 
@@ -197,12 +200,40 @@ public final class Accident {
   }
 
   /** Plans the undo for a fresh snapshot of the cluster. */
-  public UndoPlan plan(PresentCluster cluster, Choice choice, boolean exact)
+  public WritePlan plan(PresentCluster cluster, Choice choice, boolean exact)
       throws IOException, InterruptedException {
     ThreeStates states = with(cluster);
     return new UndoPlanner(
             older, cluster, states, choice, exact, rest -> merge(states, cluster, rest))
         .plan(added(choice));
+  }
+
+  /** The merge can't look into a mount that is disabled, or in another namespace. */
+  public Coverage coverage(Engines fresh, Choice choice) {
+    Set<FullPath> hidden = new HashSet<>();
+    for (Engine old : older.all()) {
+      if (fresh.byUuid(old.uuid()).filter(now -> now.namespace().equals(old.namespace())).isEmpty()
+          || lacksUnchosenItems(old, choice)) {
+        hidden.addAll(List.of(old.path(), old.tuningPath()));
+      }
+    }
+    return path -> path.withFolders().stream().noneMatch(hidden::contains);
+  }
+
+  /**
+   * In an undo up to now, the line of a deleted mount stops selecting its items once it is back.
+   */
+  private boolean lacksUnchosenItems(Engine mount, Choice choice) {
+    return endsNow
+        && choice.lines().contains(mount.path())
+        && changes.stream()
+            .filter(item -> item.change().kind() == Change.Kind.DELETED)
+            .flatMap(item -> item.paths().stream())
+            .map(path -> ItemRef.of("", new FullPath(path)))
+            .anyMatch(item ->
+                mount.path().contains(item.path())
+                    && !choice.wants(item)
+                    && !choice.excludes(item));
   }
 
   /**

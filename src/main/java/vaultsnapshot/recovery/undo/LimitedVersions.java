@@ -34,7 +34,6 @@ import vaultsnapshot.recovery.write.api.SecretLimits;
  * versions of KV secrets. Vault applies both at each write, so also to later work.
  */
 final class LimitedVersions {
-  private static final List<String> LIMITS = List.of("delete_version_after", "max_versions");
 
   private final Engines older;
   private final ThreeStates states;
@@ -51,7 +50,7 @@ final class LimitedVersions {
     }
 
     boolean differ() {
-      return !SecretState.FIELDS.differing(LIMITS, old, damaged).isEmpty();
+      return !SecretState.FIELDS.differing(SecretLimits.NAMES, old, damaged).isEmpty();
     }
 
     /** Leaves out the cluster's data. */
@@ -78,7 +77,7 @@ final class LimitedVersions {
         records.leftovers().stream()
             .filter(leftover ->
                 leftover.reason() == Reason.EDITED_LATER
-                    && leftover.details().stream().anyMatch(LIMITS::contains))
+                    && leftover.details().stream().anyMatch(SecretLimits.NAMES::contains))
             .map(leftover -> leftover.item().id())
             .collect(Collectors.toSet());
   }
@@ -160,7 +159,7 @@ final class LimitedVersions {
               ItemRef item =
                   ItemRef.of(
                       older.folderOf(old) + secret.name(), old.path().resolve(secret.name()));
-              if (choice.excludes(item)) {
+              if (choice.forbids(item)) {
                 return;
               }
               Limits own = secrets.getOrDefault(secret.name(), Limits.unchanged(secret.settings()));

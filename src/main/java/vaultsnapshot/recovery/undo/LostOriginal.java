@@ -11,14 +11,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
+import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.items.ItemComparison;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
-import vaultsnapshot.recovery.undo.plan.PlannedWrite;
-import vaultsnapshot.recovery.undo.plan.UndoPlan;
 
 /**
  * An engine or transit key that was deleted after the first snapshot. Each later snapshot that
@@ -36,12 +35,9 @@ public final class LostOriginal {
   }
 
   /** Returns the engines and transit keys that a plan brings back. */
-  public static List<LostOriginal> in(UndoPlan plan, Accident accident) throws IOException {
+  public static List<LostOriginal> in(Plan plan, Accident accident) throws IOException {
     Set<String> paths =
-        plan.writes().stream()
-            .filter(PlannedWrite::comesBack)
-            .map(write -> write.path().text())
-            .collect(Collectors.toSet());
+        plan.changes().stream().map(change -> change.path().text()).collect(Collectors.toSet());
     List<ChangedItem> lost =
         accident.changes().stream()
             .filter(item -> item.change().isEngine() || item.source().isTransitKey())

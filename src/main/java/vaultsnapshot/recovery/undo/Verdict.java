@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.undo;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -37,28 +38,48 @@ public record Verdict(Merge merge, SnapshotDiff since) {
     return new Verdict(merge, accident.changesUntil(afterwards.snapshot()));
   }
 
-  /**
-   * Returns the result of the run.
-   *
-   * @param failures the writes that failed, or whose items don't work
-   */
-  public RunResult resultOf(Plan plan, List<Skip> failures, List<Note> notices) {
-    List<Skip> remaining = new ArrayList<>(failures);
+  /** Corrects what the runner knows by what the snapshot shows. */
+  public RunResult resultOf(Plan plan, RunResult run) {
+    List<Skip> remaining = new ArrayList<>();
     merge.leftovers().forEach(leftover -> remaining.add(leftover.asSkip()));
     Set<FullPath> wanted =
         merge.wanted().stream().map(write -> write.item().path()).collect(Collectors.toSet());
     // The merge still wants what the plan has refused, and only the plan knows why.
-    plan.failures().stream().filter(skip -> wanted.contains(skip.path())).forEach(remaining::add);
-    Set<FullPath> failed =
-        remaining.stream().filter(Skip::isFailure).map(Skip::path).collect(Collectors.toSet());
-    wanted.stream()
-        .filter(path -> !failed.contains(path))
-        .forEach(path ->
-            remaining.add(new Skip(path, Skip.Category.FAILED, Problem.STILL_DIFFERS.note())));
+    plan.failures().stream()
+        .filter(
+            skip -> wanted.contains(skip.path()) || skip.category() == Skip.Category.NEEDS_REPAIR)
+        .forEach(remaining::add);
+    Set<FullPath> differing = failedPaths(remaining);
+    differing.addAll(wanted);
+    // An item that matches is written, whatever became of its requests.
+    List<Skip> failures =
+        run.remaining().stream()
+            .filter(
+                skip -> skip.category() != Skip.Category.FAILED || differing.contains(skip.path()))
+            .toList();
+    // The merge takes a partly written item for somebody's later work.
+    Set<FullPath> partial =
+        failedPaths(failures.stream().filter(skip -> skip.has(Problem.PARTLY_WRITTEN)).toList());
+    Set<Skip> planned = Set.copyOf(plan.skipped());
+    remaining.removeIf(skip ->
+        skip.category() == Skip.Category.CONFLICT
+            && partial.contains(skip.path())
+            && !planned.contains(skip));
+    remaining.addAll(failures);
+    wanted.removeAll(failedPaths(remaining));
+    wanted.forEach(
+        path -> remaining.add(new Skip(path, Skip.Category.FAILED, Problem.STILL_DIFFERS.note())));
     return RunResult.of(
         plan.changes().stream().map(PlannedChange::path).toList(),
         remaining,
-        Stream.concat(whatStays().stream(), notices.stream()).toList());
+        Stream.concat(whatStays().stream(), run.notices().stream()).toList());
+  }
+
+  private static Set<FullPath> failedPaths(List<Skip> skips) {
+    return skips.stream()
+        .filter(Skip::isFailure)
+        .map(Skip::path)
+        .collect(Collectors.toCollection(HashSet::new));
   }
 
   /** Returns what an attacker could still use. */

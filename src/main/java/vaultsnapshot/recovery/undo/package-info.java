@@ -7,7 +7,7 @@
  *   <li>The package {@code merge} decides which writes are wanted, and what is a conflict.
  *   <li>The package {@code plan} chooses the API or the pause for each write, and refuses what
  *       can't work.
- *   <li>After the user has agreed, the pause writes the records, and {@code ApiWrites} the rest.
+ *   <li>After the user has agreed, {@code recovery.apply} runs the steps.
  *   <li>The {@code Verdict} is the same merge with another fresh snapshot.
  * </ol>
  */

@@ -32,12 +32,17 @@ public final class IdentityRecords {
 
   private final Map<String, byte[]> presentTotpKeys;
 
-  public IdentityRecords(Engines older, Engines fresh, List<Wanted> all) throws IOException {
+  /**
+   * @param pausesAnyway whether all of them go into the pause
+   */
+  public IdentityRecords(Engines older, Engines fresh, List<Wanted> all, boolean pausesAnyway)
+      throws IOException {
     this.older = older;
 
     Set<String> totpKeys = new HashSet<>();
     for (Wanted write : all) {
-      if (write instanceof Wanted.EntityOrGroup identity && needsPause(identity)) {
+      if (write instanceof Wanted.EntityOrGroup identity
+          && (pausesAnyway || needsPause(identity))) {
         paused.add(identity.engine().folder());
         totpKeys.addAll(totpKeysOf(identity));
       }

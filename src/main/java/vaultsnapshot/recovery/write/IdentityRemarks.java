@@ -2,6 +2,9 @@ package vaultsnapshot.recovery.write;
 
 import com.google.gson.JsonObject;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.plan.FieldDiff;
@@ -10,6 +13,7 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
 import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.Difference.State;
@@ -35,7 +39,7 @@ public final class IdentityRemarks {
       Identity removed = write.expected().orElseThrow();
       return Difference.of(State.LOSES_VALUE, List.of(removalOf(removed)))
           .marked(Difference.Mark.DELETES)
-          .seeing(removed.id() + removed.settings());
+          .seeing(removed.id(), removed.settings());
     }
     List<FieldDiff> fields = changesOf(write).stream().map(FieldDiffs::of).toList();
     if (write.expected().isEmpty()) {
@@ -54,7 +58,30 @@ public final class IdentityRemarks {
         .plus(
             State.LOSES_VALUE,
             write.oldMfaSecrets() ? List.of(SideEffect.REVERTS_MFA_SECRETS.note()) : List.of())
-        .seeing(write.expected().get().id() + replaced);
+        .seeing(write.expected().get().id(), replaced);
+  }
+
+  /** Names the entities that join or leave an external group if a pause gives it another alias. */
+  public List<Note> ofAliasMembers(Wanted.EntityOrGroup write) {
+    if (write
+        .wanted()
+        .filter(group -> group.kind() == Identity.Kind.EXTERNAL_GROUP)
+        .filter(group ->
+            !write.expected().map(Identity::loginKeys).equals(Optional.of(group.loginKeys())))
+        .isEmpty()) {
+      return List.of();
+    }
+    IdentityStore now = states.now.identitiesIn(write.engine().folder());
+    Set<String> before = write.expected().map(now::memberNames).orElse(Set.of());
+    Set<String> after = now.memberNames(now.withPresentMembers(write.wanted().get()));
+    return Stream.concat(
+            SideEffect.GAINS_ALIAS_MEMBERS
+                .ifAny(after.stream().filter(name -> !before.contains(name)).toList())
+                .stream(),
+            SideEffect.LOSES_ALIAS_MEMBERS
+                .ifAny(before.stream().filter(name -> !after.contains(name)).toList())
+                .stream())
+        .toList();
   }
 
   private static Note removalOf(Identity removed) {

@@ -8,12 +8,14 @@ import java.util.function.Predicate;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
+import vaultsnapshot.recovery.write.api.OwnAccess;
 import vaultsnapshot.recovery.write.pause.LibraryAccounts;
 import vaultsnapshot.recovery.write.pause.PauseContent;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
@@ -54,6 +56,13 @@ public final class Obstacles {
     (pause.isEmpty() ? token.findRevocation() : findDanger(cluster, token, isReplaced))
         .forEach(reason -> add.accept(OWN_TOKEN, reason));
     return obstacles;
+  }
+
+  /** Returns the blockers among identities that the API writes. This needs no fresh snapshot. */
+  public static List<Skip> among(List<Wanted.EntityOrGroup> writes, OwnAccess own) {
+    return OwnToken.findDisabling(own, writes).stream()
+        .map(reason -> new Skip(OWN_TOKEN, Skip.Category.BLOCKER, reason))
+        .toList();
   }
 
   private static List<Note> findDanger(

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.Engine;
@@ -20,6 +21,7 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+import vaultsnapshot.recovery.write.api.OwnAccess;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /** Finds out whether a plan could take from the command's own token what it needs to go on. */
@@ -82,14 +84,7 @@ public final class OwnToken {
   }
 
   private List<Note> revocations() throws IOException {
-    List<Note> dangers = new ArrayList<>();
-    for (IdentityChange change : changes) {
-      if (change.id().equals(entityId())
-          && change.after().filter(entity -> !entity.isDisabled()).isEmpty()) {
-        dangers.add(
-            Problem.TOKEN_LOSES_ENTITY.note(change.before().map(Identity::name).orElse("")));
-      }
-    }
+    List<Note> dangers = new ArrayList<>(lossOf(entityId(), changes));
     if (present.all().stream().filter(engine -> engine.mount().isLogin()).anyMatch(losesTokens)) {
       for (String login : loginsOfAncestors()) {
         present
@@ -99,6 +94,27 @@ public final class OwnToken {
       }
     }
     return dangers;
+  }
+
+  private static List<Note> lossOf(String entityId, List<IdentityChange> changes) {
+    return changes.stream()
+        .filter(change ->
+            change.id().equals(entityId)
+                && change.after().filter(entity -> !entity.isDisabled()).isEmpty())
+        .map(change ->
+            Problem.TOKEN_LOSES_ENTITY.note(change.before().map(Identity::name).orElse("")))
+        .toList();
+  }
+
+  /** Like {@link #findRevocation}, for writes through the API, which never delete an entity. */
+  static List<Note> findDisabling(OwnAccess own, List<Wanted.EntityOrGroup> writes) {
+    return explain(
+        lossOf(
+            own.entityId(),
+            writes.stream()
+                .filter(write -> write.wanted().isPresent())
+                .map(write -> write.asChange(""))
+                .toList()));
   }
 
   /** Returns where the token and its parents were issued. Revoking a token revokes its children. */

@@ -12,10 +12,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.apply.ChangedSincePlan;
+import vaultsnapshot.recovery.apply.Phase;
+import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
@@ -99,16 +106,27 @@ public final class Repairs {
     return Difference.of(Difference.State.DIFFERENT, List.of(effect.note()));
   }
 
-  /** Makes one request. Returns what failed, and how to fix it. */
-  public static Optional<String> run(DataApi cluster, Wanted.Repair repair)
-      throws InterruptedException {
-    DataApi api = cluster.in(repair.namespace());
-    String engine = repair.engine().mount().path();
-    return switch (repair) {
-      case Wanted.RevocationList _ -> RestoredMount.buildRevocationLists(api, engine);
-      case Wanted.NewPassword role -> RestoredMount.rotate(api, engine, role.role());
-      case Wanted.CheckIn library -> LibraryCheckIn.run(api, engine, library.library());
-    };
+  public static WriteStep step(Wanted.Repair repair, PlannedChange change, Task<DataApi> api) {
+    return WriteStep.of(
+        Phase.DATA, repair.namespace(), List.of(change), Probe.blind(() -> run(api.run(), repair)));
+  }
+
+  private static void run(DataApi cluster, Wanted.Repair repair)
+      throws IOException, InterruptedException {
+    LiveEngine live = LiveEngine.of(cluster, repair.engine());
+    ChangedSincePlan.throwUnless(live.isUnchanged());
+    Optional<String> error =
+        switch (repair) {
+          case Wanted.RevocationList _ ->
+              RestoredMount.buildRevocationLists(live.api(), live.path());
+          case Wanted.NewPassword role ->
+              RestoredMount.rotate(live.api(), live.path(), role.role());
+          case Wanted.CheckIn library ->
+              LibraryCheckIn.run(live.api(), live.path(), library.library());
+        };
+    if (error.isPresent()) {
+      throw new ExplainedException(error.get());
+    }
   }
 
   public static boolean hasSameRotation(StoredItem role, StoredItem later) {

@@ -66,7 +66,13 @@ final class SamplePlans {
             .filter(_ -> plan.changes().stream().anyMatch(PlannedChange::pause)),
         List.of(),
         new Suggestions(
-            "./vault-snapshot", "", "before.snap", Optional.of("after.snap"), "", List.of()));
+            "./vault-snapshot",
+            "",
+            "before.snap",
+            Optional.of("after.snap"),
+            "",
+            List.of(),
+            List.of("undo", "before.snap", "after.snap")));
   }
 
   static PlanReport policy() {

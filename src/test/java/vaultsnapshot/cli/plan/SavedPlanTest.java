@@ -10,100 +10,90 @@ import static vaultsnapshot.cli.plan.SamplePlans.rotated;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.PlannedChange.Action;
-import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.saved.PlanMacs;
+import vaultsnapshot.recovery.saved.SavedPlanCheck;
 
 final class SavedPlanTest {
 
+  private static final PlanMacs MACS = new PlanMacs(new byte[32]);
   @TempDir private Path directory;
 
   private Path save(Plan plan) throws IOException {
     Path file = directory.resolve("plan.json");
-    SavedPlan.write(file, report(Operation.UNDO, plan), Json.of(), SavedPlanTest::mac);
+    SavedPlan.write(file, report(Operation.UNDO, plan), Json.of(), MACS);
     return file;
   }
 
-  private List<Note.Code> outdated(Plan saved, Plan fresh) throws IOException {
-    return new SavedPlanCheck(SavedPlan.read(save(saved), Operation.UNDO))
-        .findOutdated(fresh, fresh, _ -> true, SavedPlanTest::mac).stream()
-            .map(skip -> skip.reasons().getFirst().code())
-            .toList();
+  private static List<Skip> outdated(Path file, Plan fresh)
+      throws IOException, InterruptedException {
+    return new SavedPlanCheck(SavedPlan.read(file, Operation.UNDO).approved(), MACS, true)
+        .findOutdated(fresh, _ -> true, fresh);
   }
 
   @Test
-  void unchangedPlanIsCurrent() throws IOException {
-    assertThat(outdated(incident(3).plan(), incident(3).plan())).isEmpty();
+  void fileHoldsTheWholePlan() throws Exception {
+    for (Plan plan :
+        List.of(
+            incident(3).plan(),
+            SamplePlans.policy().plan(),
+            plan(
+                change(
+                    Action.CREATE,
+                    "sys/policies/acl/odd",
+                    new FieldDiff.Document("policy", "", "# \uFFFD \u009b \u202e"))))) {
+      assertThat(SavedPlan.read(save(plan), Operation.UNDO).approved().plan()).isEqualTo(plan);
+      assertThat(outdated(save(plan), plan)).isEmpty();
+    }
   }
 
   @Test
-  void newPauseOutdatesIt() throws IOException {
-    PlannedChange paused = change(Action.CREATE, "auth/jwt/role/a");
-    PlannedChange online =
-        new PlannedChange(
-            paused.path(),
-            paused.action(),
-            List.of(),
-            List.of(),
-            paused.access(),
-            false,
-            List.of(),
-            0);
-
-    assertThat(outdated(plan(online), plan(paused))).containsExactly(Problem.NEEDS_NEW_PAUSE);
-    assertThat(outdated(plan(paused), plan(online))).isEmpty();
+  void fileInAnotherEncodingIsRejected() throws IOException {
+    Path file = save(plan(rotated("kv/müller")));
+    Files.writeString(file, Files.readString(file), StandardCharsets.ISO_8859_1);
+    assertThatThrownBy(() -> SavedPlan.read(file, Operation.UNDO))
+        .hasMessageContaining("not UTF-8");
   }
 
-  @Test
-  void fileThatUnderstatesAChangeIsOutdated() throws IOException {
-    assertThat(outdated(plan(change(Action.UPDATE, "kv/a")), plan(rotated("kv/a"))))
-        .containsExactly(Problem.CHANGED_SINCE_SAVED);
-    assertThat(
-            outdated(
-                plan(rotated("kv/a")),
-                plan(rotated("kv/a").noting(List.of(SideEffect.DELETED_AFTER.note("1h"))))))
-        .containsExactly(Problem.CHANGED_SINCE_SAVED);
-  }
-
-  @Test
-  void followUpBelongsToItsChange() throws IOException {
-    Plan fresh =
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "irreversible\": true|irreversible\": false",
+        "access\": true|access\": false",
+        "+ path|+ # path",
+        "\"1h\"|\"2h\""
+      })
+  void fileThatUnderstatesAChangeIsOutdated(String text, String edited) throws Exception {
+    Plan plan =
         plan(
-            change(Action.UPDATE, "pki/issuer/root")
-                .noting(List.of(SideEffect.REBUILDS_CRL.note())));
+            Stream.of(incident(0), SamplePlans.policy())
+                .flatMap(each -> each.plan().changes().stream())
+                .toArray(PlannedChange[]::new));
+    Path file = save(plan);
+    Files.writeString(file, Files.readString(file).replace(text, edited));
 
-    assertThat(outdated(plan(change(Action.CREATE, "pki/")), fresh)).isEmpty();
-    assertThat(outdated(plan(change(Action.CREATE, "other/")), fresh))
-        .containsExactly(Problem.NOT_IN_SAVED_PLAN);
-  }
-
-  @Test
-  void mountThatWasReplacedSinceOutdatesIt() throws IOException {
-    Plan plan = plan(change(Action.CREATE, "kv/a"));
-
-    assertThat(
-            outdated(
-                plan,
-                plan.withNotices(List.of(Notice.DIFFERENT_ENGINE.about(new FullPath("kv/"))))))
-        .containsExactly(Problem.CHANGED_SINCE_SAVED);
+    assertThat(outdated(file, plan)).isNotEmpty();
   }
 
   @Test
@@ -125,7 +115,7 @@ final class SavedPlanTest {
   }
 
   @Test
-  void damagedFileIsReadOrExplained() throws IOException {
+  void damagedFileIsReadOrExplained() throws Exception {
     Path file = save(incident(0).plan());
     String text = Files.readString(file).strip();
     List<MatchResult> values =
@@ -147,15 +137,10 @@ final class SavedPlanTest {
               + others.get(random.nextInt(others.size()))
               + text.substring(value.end()));
       try {
-        new SavedPlanCheck(SavedPlan.read(file, Operation.UNDO))
-            .findOutdated(incident(0).plan(), incident(0).plan(), _ -> true, SavedPlanTest::mac);
+        outdated(file, incident(0).plan());
       } catch (InvalidInputException explained) {
         assertThat(explained).hasMessageContaining("Nothing was changed");
       }
     }
-  }
-
-  private static String mac(PlannedChange change) {
-    return "mac " + change.state();
   }
 }

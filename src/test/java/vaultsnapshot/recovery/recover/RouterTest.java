@@ -137,6 +137,11 @@ typo/app/db               |                   | absent: NOT_IN_SNAPSHOT
     }
 
     @Override
+    public boolean isAtOldPath(Engine engine) {
+      return false;
+    }
+
+    @Override
     public boolean isMovedOrHasData(Engine engine) {
       return hasEngineAt(engine);
     }

@@ -8,7 +8,7 @@ import vaultsnapshot.core.errors.ExplainedException;
  * A request to Vault failed. The message contains the address, the operation, the error and what to
  * change.
  */
-public final class VaultException extends ExplainedException {
+public sealed class VaultException extends ExplainedException {
   private final boolean unanswered;
   private final Duration retryAfter;
 
@@ -59,5 +59,12 @@ public final class VaultException extends ExplainedException {
   /** Returns the pause that the node requested (Retry-After), or zero. */
   public Duration retryAfter() {
     return retryAfter;
+  }
+
+  /** Vault has returned 403, so it hasn't processed the request. */
+  public static final class PermissionDenied extends VaultException {
+    PermissionDenied(String message) {
+      super(message);
+    }
   }
 }

@@ -63,6 +63,9 @@ public record VaultResponse(
     String answer =
         "%sreturned %s: %s".formatted(request.operation().at(address), status, errors());
     String message = hint.isEmpty() ? answer : answer + ". " + hint;
+    if (status == 403) {
+      return new VaultException.PermissionDenied(message);
+    }
     return TEMPORARY.contains(status) && !VaultErrorHints.isUnsupported(errors())
         ? VaultException.temporary(message, retryAfter)
         : new VaultException(message);

@@ -5,8 +5,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import vaultsnapshot.recovery.merge.Leftover;
 import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.plan.Note;
@@ -15,6 +16,7 @@ import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.identity.IdentityPlanner.Outcome;
+import vaultsnapshot.recovery.recover.plan.Decision;
 import vaultsnapshot.recovery.recover.plan.Findings;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.snapshot.items.Identity;
@@ -52,22 +54,23 @@ final class IdentityDecisions {
   }
 
   /**
-   * Returns the paths of all lines.
+   * Returns the IDs of the entities and groups that each line describes, by its key.
    *
    * @param wanted by their complete paths. The path of a local alias has its entity
    */
-  Set<String> decide(Map<String, Identity> wanted) {
+  Map<String, Set<String>> decide(Map<String, Identity> wanted) {
     Map<String, List<Wanted.EntityOrGroup>> writes = outcome.merged().writesByOriginal();
     Map<String, List<Wanted.EntityOrGroup>> keptWrites = kept.merged().writesByOriginal();
     Map<String, List<Leftover>> notes =
         outcome.merged().merge().leftovers().stream()
             .collect(Collectors.groupingBy(note -> note.item().id()));
-    Set<String> paths = new TreeSet<>(wanted.keySet());
+    Map<String, Set<String>> lines = new TreeMap<>();
     wanted.forEach((path, original) -> {
       boolean isNamed = request.selection().names(path);
       Leftover conflict = kept.blocked().get(original.id());
       String id = outcome.merged().idOf(original);
       List<Wanted.EntityOrGroup> own = writes.getOrDefault(id, List.of());
+      lines.put(path, idsOf(id, own));
       boolean exists = outcome.before().get(id).isPresent();
       Difference difference;
       if (conflict != null && (own.isEmpty() || exists)) {
@@ -93,7 +96,7 @@ final class IdentityDecisions {
                 State.LOSES_VALUE);
       }
       difference = withNotes(withLostIds(difference, original), notes.getOrDefault(id, List.of()));
-      findings.add(path, difference, isNamed, referencesOf(own));
+      findings.add(path, Decision.of(difference, isNamed, request.overwrite()), referencesOf(own));
     });
     // A child group stores its link to the parent. A group that only gains a member is named on
     // that member's line.
@@ -104,11 +107,17 @@ final class IdentityDecisions {
         String path =
             write.item().path().text()
                 + (wanted.containsKey(write.item().path().text()) ? Findings.TWIN : "");
-        findings.add(path, remarks.of(write), false, referencesOf(others));
-        paths.add(path);
+        findings.add(
+            path, Decision.of(remarks.of(write), false, request.overwrite()), referencesOf(others));
+        lines.put(path, idsOf(write.item().id(), others));
       }
     }
-    return paths;
+    return lines;
+  }
+
+  private static Set<String> idsOf(String id, List<Wanted.EntityOrGroup> writes) {
+    return Stream.concat(Stream.of(id), writes.stream().map(write -> write.item().id()))
+        .collect(Collectors.toSet());
   }
 
   /**
@@ -133,6 +142,7 @@ final class IdentityDecisions {
                   keepsIds || write.wanted().isPresent()
                       ? part.remarks()
                       : List.of(SideEffect.TAKES_ALIAS.note(write.expected().orElseThrow().name())))
+              .plus(state, keepsIds ? remarks.ofAliasMembers(write) : List.of())
               .seeing(part.seen());
     }
     List<Note> joined =

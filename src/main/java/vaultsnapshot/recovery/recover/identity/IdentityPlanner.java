@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,8 +19,8 @@ import vaultsnapshot.recovery.merge.MergedIdentities;
 import vaultsnapshot.recovery.merge.MountedEngine;
 import vaultsnapshot.recovery.merge.Reach;
 import vaultsnapshot.recovery.merge.ThreeStates;
-import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.Withheld;
 import vaultsnapshot.recovery.recover.plan.Findings;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
@@ -31,11 +30,9 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
-import vaultsnapshot.recovery.write.IdentityRecords;
 import vaultsnapshot.recovery.write.IdentityRemarks;
 import vaultsnapshot.recovery.write.api.LiveEngine;
 import vaultsnapshot.recovery.write.api.LiveEngines;
-import vaultsnapshot.recovery.write.pause.PauseContent;
 
 /**
  * Plans the entities and groups of a namespace, as a merge in which the accident ends now. With a
@@ -75,7 +72,9 @@ public final class IdentityPlanner {
       Set<String> returning,
       Runnable onRead)
       throws IOException, InterruptedException {
-    this.request = request;
+    // They are merged together, so either all of them can be overwritten or none.
+    this.request =
+        paths.stream().allMatch(request::overwrites) ? request.with(Permission.OVERWRITE) : request;
     this.older = older;
 
     this.engine = new MountedEngine(identities, older.folderOf(identities), false);
@@ -137,19 +136,24 @@ public final class IdentityPlanner {
   }
 
   /**
-   * Adds its decisions to the findings, and returns the writes that go through the API.
+   * Adds its decisions to the findings.
    *
    * @param refused the paths that other checks have refused. These stay as they are
    */
-  public List<Wanted.EntityOrGroup> plan(Findings findings, Set<String> refused)
-      throws IOException {
+  public PlannedIdentities plan(Findings findings, Set<String> refused) throws IOException {
     Outcome outcome =
-        merge(now, new Reach(request.overwrite(), fresh.isPresent(), isOtherCluster), refused);
+        merge(
+            now,
+            new Reach(request.overwrite(), fresh.isPresent(), isOtherCluster),
+            refused,
+            findings.withheld());
     // Without --overwrite, the plan shows what that option would change afterwards.
     Reach overwriting =
         new Reach(true, fresh.isPresent() && request.may(Permission.EXACT), isOtherCluster);
     Outcome kept =
-        request.overwrite() ? outcome : merge(outcome.merged().afterwards(), overwriting, refused);
+        request.overwrite()
+            ? outcome
+            : merge(outcome.merged().afterwards(), overwriting, refused, findings.withheld());
 
     RecordNames names = new RecordNames(older.snapshot());
     IdentityRemarks remarks =
@@ -157,22 +161,16 @@ public final class IdentityPlanner {
             statesWith(now, outcome.reach()),
             names,
             fresh.isPresent() ? new RecordNames(fresh.get().snapshot()) : names);
-    Set<String> shown =
-        new IdentityDecisions(request, remarks, findings, outcome, kept).decide(wanted);
-
-    List<Wanted.EntityOrGroup> writes = outcome.merged().writes();
-    if (fresh.isEmpty() || writes.stream().noneMatch(IdentityRecords::needsPause)) {
-      return writes;
+    PlannedIdentities planned =
+        new PlannedIdentities(
+            engine.engine(),
+            outcome.merged().writes(),
+            new IdentityDecisions(request, remarks, findings, outcome, kept).decide(wanted),
+            fresh);
+    if (planned.needsPause()) {
+      planned.putInPause(findings, older);
     }
-    // They name each other, so the first line stands for all records.
-    IdentityRecords records =
-        new IdentityRecords(older, fresh.get(), outcome.merged().merge().wanted());
-    PauseContent content = PauseContent.join(writes.stream().map(records::inPause).toList());
-    for (String path : shown.stream().filter(findings::writes).toList()) {
-      findings.putInPause(path, content, true);
-      content = PauseContent.NOTHING;
-    }
-    return List.of();
+    return planned;
   }
 
   /**
@@ -192,14 +190,15 @@ public final class IdentityPlanner {
   }
 
   /** Through the API, one that came back only in part would be a namesake from then on. */
-  private Outcome merge(IdentityStore present, Reach reach, Set<String> refused) {
+  private Outcome merge(
+      IdentityStore present, Reach reach, Set<String> refused, Withheld withheld) {
     Map<String, Leftover> blocked = new HashMap<>();
     while (true) {
       MergedIdentities merged =
           IdentityMerge.of(
               statesWith(present, reach),
               engine,
-              choiceWithout(blocked.keySet(), refused),
+              choiceWithout(blocked.keySet(), refused).withholding(withheld),
               reach,
               Set.of());
       Map<String, Leftover> conflicts = new HashMap<>();

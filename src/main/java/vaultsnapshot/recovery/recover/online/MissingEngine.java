@@ -9,21 +9,45 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.apply.Phase;
+import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.apply.WriteLog;
+import vaultsnapshot.recovery.apply.WriteStep;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
 import vaultsnapshot.recovery.write.api.LiveEngine;
 
-/**
- * A secrets engine of a snapshot that the live cluster no longer has.
- *
- * @param live where to enable it again, with the description from the snapshot
- * @param shownPath that path as the user types it
- */
-public record MissingEngine(LiveEngine live, Mount stored, String shownPath) {
+/** A secrets engine of a snapshot that the live cluster no longer has. */
+final class MissingEngine {
   private static final Duration UPGRADE_LIMIT = Duration.ofSeconds(30);
 
+  private final LiveEngine live;
+  private final Mount stored;
+  private final String shownPath;
+  private FullPath listedAt;
+  private boolean isRequested;
+  private boolean isEnabled;
+
+  /**
+   * @param live where to enable it again, with the description from the snapshot
+   * @param shownPath that path as the user types it
+   */
+  MissingEngine(LiveEngine live, Mount stored, String shownPath) {
+    this.live = live;
+    this.stored = stored;
+    this.shownPath = shownPath;
+    this.listedAt = new FullPath(live.fullPath());
+  }
+
+  LiveEngine live() {
+    return live;
+  }
+
   /** Returns the command that enables it. */
-  public String command() {
+  String command() {
     List<String> words = new ArrayList<>(List.of("vault secrets enable"));
     if (!live.path().equals(shownPath)) {
       words.add("-namespace=" + Printable.shellWord(live.api().namespace()));
@@ -51,8 +75,38 @@ public record MissingEngine(LiveEngine live, Mount stored, String shownPath) {
         .filter(name -> Json.flag(stored.description(), name).orElse(false));
   }
 
-  /** Enables it with its stored type, options and settings, and waits until it can be used. */
-  public void enable() throws IOException, InterruptedException {
+  WriteStep step(PlannedChange change) {
+    listedAt = change.path();
+    return new WriteStep(
+        Phase.DATA,
+        live.api().namespace(),
+        List.of(change),
+        log -> isEnabled = log.attempt(this::read));
+  }
+
+  /** Gives up a step with its items if it couldn't be enabled. Another engine may have its path. */
+  boolean blocks(WriteLog log) {
+    return !isEnabled && log.isBlockedBy(listedAt);
+  }
+
+  private Probe.Reading read() throws IOException, InterruptedException {
+    if (LiveEngine.find(live.api(), live.path()).isEmpty()) {
+      return new Probe.Pending(this::enable);
+    }
+    if (!isRequested) {
+      return Probe.CHANGED;
+    }
+    // A new KV v2 engine refuses all requests for a moment.
+    if (live.isVersioned()
+        && !Polling.REAL_TIME.until(UPGRADE_LIMIT, () -> live.read("config").isPresent())) {
+      // This request fails with Vault's reason.
+      live.read("config");
+    }
+    return Probe.DONE;
+  }
+
+  /** Enables it with its stored type, options and settings. */
+  private void enable() throws IOException, InterruptedException {
     JsonObject body =
         Json.of(
             "type", stored.type(),
@@ -63,15 +117,16 @@ public record MissingEngine(LiveEngine live, Mount stored, String shownPath) {
     if (!Plugin.of(stored).version().isEmpty()) {
       body.addProperty("plugin_version", Plugin.of(stored).version());
     }
-    live.api().write("sys/mounts/" + mountPath(), body);
+    try {
+      live.api().write("sys/mounts/" + mountPath(), body);
+      isRequested = true;
+    } catch (VaultException failure) {
+      // After a clear refusal, an engine at this path is somebody else's.
+      isRequested = failure.canRetry();
+      throw failure;
+    }
     // A standby of OpenBao learns of it a moment later.
     Polling.REAL_TIME.until(
         UPGRADE_LIMIT, () -> LiveEngine.find(live.api(), live.path()).isPresent());
-    // A new KV v2 engine refuses all requests for a moment.
-    if (live.isVersioned()
-        && !Polling.REAL_TIME.until(UPGRADE_LIMIT, () -> live.read("config").isPresent())) {
-      // This request fails with Vault's reason.
-      live.read("config");
-    }
   }
 }

@@ -2,7 +2,6 @@ package vaultsnapshot.recovery.recover.online;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -10,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -19,7 +18,9 @@ import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.DataApi;
-import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.apply.Phase;
+import vaultsnapshot.recovery.apply.WriteLog;
+import vaultsnapshot.recovery.plan.Coverage;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Omission;
@@ -29,7 +30,6 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.recover.online.item.ApiItems;
 import vaultsnapshot.recovery.recover.online.item.OnlineEngine;
 import vaultsnapshot.recovery.recover.plan.Findings;
-import vaultsnapshot.recovery.recover.plan.ItemSource;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.Selection;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
@@ -41,6 +41,8 @@ import vaultsnapshot.recovery.write.api.Item;
 import vaultsnapshot.recovery.write.api.LiveEngine;
 import vaultsnapshot.recovery.write.api.LiveEngines;
 import vaultsnapshot.recovery.write.api.MountSettings;
+import vaultsnapshot.recovery.write.api.Policies;
+import vaultsnapshot.recovery.write.api.SecretLimits;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.LiveComparison;
 import vaultsnapshot.recovery.write.references.ReferenceChange;
@@ -55,12 +57,10 @@ public final class OnlinePlanner {
   private final Engines older;
   private final LiveEngines liveEngines;
   private final Findings findings;
-
-  private final Map<String, MissingEngine> missingEngines = new TreeMap<>();
-  private final Map<String, LiveEngine> engines = new TreeMap<>();
+  private final RecoveryCoverage coverage;
   private final Set<Note> notices = new LinkedHashSet<>();
   private final List<Skip> skipped = new ArrayList<>();
-  private final List<ItemSource> sources = new ArrayList<>();
+  private final OnlineSteps steps = new OnlineSteps();
   private final Map<Engine, Set<String>> wantedIdentities = new LinkedHashMap<>();
 
   public OnlinePlanner(
@@ -69,6 +69,7 @@ public final class OnlinePlanner {
     this.older = older;
     this.liveEngines = liveEngines;
     this.findings = findings;
+    this.coverage = new RecoveryCoverage(older, liveEngines, findings);
   }
 
   /**
@@ -112,14 +113,14 @@ public final class OnlinePlanner {
   /** Plans to move an engine back to its old path. */
   public void planMove(Engine engine) throws IOException, InterruptedException {
     Optional<LiveEngine> live = liveEngines.find(engine);
-    if (live.isEmpty() || live.get().fullPath().equals(engine.fullPath())) {
+    if (live.isEmpty()
+        || live.get().fullPath().equals(engine.fullPath())
+        || request.selection().excludes(engine.fullPath())) {
       return;
     }
     MovedEngine moved = new MovedEngine(request, engine);
     findings.compare(engine.fullPath(), moved::compare, false);
-    sources.add(
-        new ItemSource(
-            ItemSource.Turn.MOVES, action -> action.run(engine.fullPath(), moved::compare)));
+    steps.add(Phase.MOVES, live.get().api().namespace(), engine.fullPath(), moved::compare);
   }
 
   /** Plans the settings of an engine or login method that {@code vault secrets tune} changes. */
@@ -132,7 +133,7 @@ public final class OnlinePlanner {
     }
     if (liveEngines.find(engine).isPresent()) {
       findings.compare(path, compare, false);
-      sources.add(new ItemSource(ItemSource.Turn.ENGINES, action -> action.run(path, compare)));
+      steps.add(Phase.DATA, engine.namespace(), path, compare);
     } else if (liveEngines.atPathOf(engine).isEmpty()) {
       findings.add(
           path,
@@ -187,19 +188,12 @@ public final class OnlinePlanner {
     return wantedIdentities;
   }
 
-  /**
-   * Returns its part of the plan.
-   *
-   * @param all the findings of all steps, after all refusals
-   */
-  public OnlinePlan build(Findings all, List<Wanted.EntityOrGroup> identities) {
-    missingEngines.keySet().removeIf(engine -> !all.writesIn(engine));
+  public OnlineSteps steps() {
+    return steps;
+  }
 
-    return new OnlinePlan(
-        List.copyOf(missingEngines.values()),
-        List.copyOf(engines.values()),
-        sources.stream().sorted(Comparator.comparing(ItemSource::turn)).toList(),
-        identities);
+  public Coverage coverage() {
+    return coverage;
   }
 
   /** Returns the caveats of the engines that get items. */
@@ -223,13 +217,18 @@ public final class OnlinePlanner {
     private final OnlineEngine source;
     private final ApiItems items;
 
+    /** The keys of its items that differ, and are to be written. */
+    private final Set<String> written = ConcurrentHashMap.newKeySet();
+
     EngineSearch(Engine engine, LiveEngine live, List<WantedPath> paths)
         throws IOException, InterruptedException {
       this.engine = engine;
       this.live = live;
       this.kind = ApiKind.of(engine.mount()).orElseThrow();
       this.selection = request.selection().with(paths);
-      this.source = new OnlineEngine(request, older, engine, live, selection, this::wants);
+      this.source =
+          new OnlineEngine(
+              request, older, engine, live, selection, this::wants, findings::isWithheld);
       this.items = kind.itemsOf(source);
     }
 
@@ -304,17 +303,29 @@ public final class OnlinePlanner {
         compare(item);
       }
       noteEngine();
-      // The plan keeps no writes. Recovery reads these items again, compares them again, and runs
-      // the write of that comparison.
-      sources.add(
-          new ItemSource(
-              kind == ApiKind.SYSTEM ? ItemSource.Turn.SYSTEM : ItemSource.Turn.ENGINES,
-              action -> {
-                for (Item item : settings) {
-                  run(action, item);
-                }
-                readItems(_ -> {}, item -> run(action, item));
-              }));
+      steps.add(
+          kind == ApiKind.SYSTEM ? Phase.SYSTEM : Phase.DATA,
+          live.api().namespace(),
+          written,
+          (log, action) -> readAgain(settings, log, action));
+    }
+
+    private void readAgain(List<Item> settings, WriteLog log, OnlineSteps.Action action)
+        throws IOException, InterruptedException {
+      if (live.exists() && engine.mount().hasUserData() && !live.isUnchanged()) {
+        throw new ExplainedException(
+            "The mount %s has changed since the plan was made. Run the command again."
+                .formatted(Printable.line(request.show(live.fullPath()))));
+      }
+      for (Item item : settings) {
+        run(action, item);
+        if (SecretLimits.areAmong(findings.differenceOf(pathOf(item)).fields())
+            && log.isBlockedBy(Findings.pathOf(pathOf(item)))) {
+          return;
+        }
+      }
+      items.requirePlannedSettings();
+      readItems(_ -> {}, item -> run(action, item));
     }
 
     /**
@@ -344,7 +355,9 @@ public final class OnlinePlanner {
     private List<Item> wantedSettings() throws IOException, InterruptedException {
       List<Item> wanted = new ArrayList<>();
       boolean isWholeEngine = source.typedNames().contains("") && source.targetOf("").isEmpty();
-      if (engine.mount().hasUserData() && (isWholeEngine || !live.exists())) {
+      if (engine.mount().hasUserData()
+          && (isWholeEngine || !live.exists())
+          && !selection.excludes(engine.fullPath())) {
         wanted.add(MountSettings.ofEngine(engine.mount(), live));
       }
       for (Item item : items.settings()) {
@@ -359,6 +372,9 @@ public final class OnlinePlanner {
         if (source.targetOf(item.name()).equals(item.name())
             && (isWanted || (!live.exists() && !selection.excludes(path)))) {
           wanted.add(item);
+        } else if (live.exists() && !findings.isInPause(path) && item.suffix().isEmpty()) {
+          coverage.addUnrequested(
+              live.fullPath() + item.name(), () -> item.comparer().compare(item.name()));
         }
       }
       return wanted;
@@ -382,9 +398,21 @@ public final class OnlinePlanner {
           findings.compare(pathOf(item), inNewEngine, isNamed);
         }
       }
+      if (findings.writes(pathOf(item))) {
+        run(this::remember, item);
+      }
     }
 
-    private void run(ItemSource.Action action, Item item) throws IOException, InterruptedException {
+    private void remember(String key, Task<LiveComparison> compare) {
+      if (kind == ApiKind.SYSTEM && Policies.isPolicy(engine.namespace(), new FullPath(key))) {
+        steps.addPolicy(engine.namespace(), key, compare);
+      } else {
+        written.add(key);
+      }
+    }
+
+    private void run(OnlineSteps.Action action, Item item)
+        throws IOException, InterruptedException {
       action.run(pathOf(item), () -> item.comparer().compare(source.targetOf(item.name())));
     }
 
@@ -394,10 +422,10 @@ public final class OnlinePlanner {
       if (!live.exists()) {
         MissingEngine missing =
             new MissingEngine(live, engine.mount(), request.show(live.fullPath()));
-        missingEngines.put(live.fullPath(), missing);
+        steps.enable(missing);
         notices.add(Notice.ENABLES_ENGINE.about(mount, missing.command()));
       } else if (engine.mount().hasUserData()) {
-        engines.put(live.fullPath(), live);
+        coverage.addDestination(live);
       }
       boolean isSuccessor = live.exists() && !isItself && live.fullPath().equals(engine.fullPath());
       if (isSuccessor) {

@@ -149,7 +149,7 @@ public final class SystemItems implements ApiItems {
           boolean writes =
               comparison.difference().state() == Difference.State.MISSING
                   || (comparison.difference().state() != Difference.State.SAME
-                      && source.request.overwrite());
+                      && source.request.overwrites(source.engine.fullPath() + quota.name()));
           return writes && engine.isPresent() && hasNothingAtPathOf(engine.get())
               ? LiveComparison.of(refusal)
               : comparison;

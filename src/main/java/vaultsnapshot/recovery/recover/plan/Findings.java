@@ -19,9 +19,9 @@ import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Withheld;
 import vaultsnapshot.recovery.snapshot.Folders;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.write.api.WriteLog;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.LiveComparison;
 import vaultsnapshot.recovery.write.pause.PauseContent;
@@ -39,7 +39,7 @@ public final class Findings {
   public static final String TWIN = "\0";
 
   private final RecoveryRequest request;
-  private final Set<FullPath> withheld;
+  private final Withheld withheld;
   private final Runnable onCompared;
 
   /** What happens to each item that differs, and what its write would do to IDs. */
@@ -68,7 +68,7 @@ public final class Findings {
    * @param withheld the exact paths that must stay as they are
    * @param onCompared runs for each compared item
    */
-  public Findings(RecoveryRequest request, Set<FullPath> withheld, Runnable onCompared) {
+  public Findings(RecoveryRequest request, Withheld withheld, Runnable onCompared) {
     this.withheld = withheld;
     this.request = request;
     this.onCompared = onCompared;
@@ -87,13 +87,25 @@ public final class Findings {
 
   /** Decides about an item. One that is entirely the same is only counted. */
   public void add(String path, Difference difference, boolean isNamed, ReferenceChange change) {
+    add(
+        path,
+        Decision.of(
+            difference,
+            isNamed,
+            request.overwrite()
+                || (isNamed && request.may(RecoveryRequest.Permission.OVERWRITE_NAMED))),
+        change);
+  }
+
+  public void add(String path, Decision decision, ReferenceChange change) {
+    Difference difference = decision.difference();
     if (difference.state() == Difference.State.SAME
         && difference.lost().isEmpty()
         && difference.problems().isEmpty()) {
       same.incrementAndGet();
     }
     if (!difference.equals(Difference.SAME)) {
-      decide(path, Decision.of(difference, isNamed, request.overwrite()));
+      decide(path, decision);
     }
     if (!change.isEmpty()) {
       references.put(path, change);
@@ -123,7 +135,7 @@ public final class Findings {
   }
 
   private void decide(String path, Decision decision) {
-    if (!withheld.contains(pathOf(path))) {
+    if (!isWithheld(path)) {
       decisions.put(path, decision);
     }
   }
@@ -155,7 +167,10 @@ public final class Findings {
       add(path, live.difference(), isNamed, live.references());
     } catch (ExplainedException failure) {
       refuse(path, Problem.ERROR.note(Failures.message(failure)));
-      WriteLog.stopInOutage(request.api(), failure);
+      if (failure.canRetry()) {
+        // In an outage, thousands of requests would each time out.
+        request.api().ping();
+      }
     }
   }
 
@@ -192,6 +207,19 @@ public final class Findings {
 
   public Map<String, Decision> decisions() {
     return Collections.unmodifiableMap(decisions);
+  }
+
+  public Withheld withheld() {
+    return withheld;
+  }
+
+  public boolean isWithheld(String key) {
+    return withheld.contains(pathOf(key));
+  }
+
+  public Difference differenceOf(String key) {
+    Decision decision = decisions.get(key);
+    return decision == null ? Difference.SAME : decision.difference();
   }
 
   public int same() {

@@ -29,7 +29,9 @@ public record RecoveryRequest(
     /** Bring engines back as a whole, also if the API could write their data. */
     WHOLE,
     /** Pause the clients so that items keep their IDs, also if nothing else needs a pause. */
-    EXACT
+    EXACT,
+    /** Like {@link #OVERWRITE}, for the items that the user has named by their own paths. */
+    OVERWRITE_NAMED
   }
 
   public boolean may(Permission permission) {
@@ -38,6 +40,10 @@ public record RecoveryRequest(
 
   public boolean overwrite() {
     return may(Permission.OVERWRITE);
+  }
+
+  public boolean overwrites(String item) {
+    return overwrite() || (may(Permission.OVERWRITE_NAMED) && selection.names(item));
   }
 
   public RecoveryRequest with(Selection other) {

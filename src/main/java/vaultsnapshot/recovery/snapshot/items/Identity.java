@@ -193,7 +193,7 @@ public final class Identity {
   }
 
   /** Returns its aliases as the server tells aliases apart. */
-  List<String> loginKeys() {
+  public List<String> loginKeys() {
     return aliases().stream().map(this::loginKey).toList();
   }
 

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
@@ -87,9 +88,22 @@ public final class IdentityStore {
     return new IdentityStore(all);
   }
 
-  private Identity withPresentMembers(Identity identity) {
+  /** Returns the sorted names of the entities in an internal or external group. */
+  public Set<String> memberNames(Identity group) {
+    return group.storedMembers().stream()
+        .flatMap(id -> get(id).stream())
+        .map(Identity::name)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Returns an identity as {@link #with} stores it. */
+  public Identity withPresentMembers(Identity identity) {
     if (identity.kind() != Identity.Kind.EXTERNAL_GROUP) {
       return identity;
+    }
+    Optional<Identity> current = get(identity.id());
+    if (current.isPresent() && current.get().loginKeys().equals(identity.loginKeys())) {
+      return identity.withMembers(current.get().storedMembers());
     }
     Set<String> members = new LinkedHashSet<>();
     for (String login : identity.loginKeys()) {

@@ -79,6 +79,14 @@ final class ApiRoute {
     } else if (!secret.getsOldValue()) {
       remarks.add(SideEffect.METADATA_ONLY.note());
     }
+    if (secret.isFromDestroyedVersion()) {
+      remarks.add(SideEffect.FROM_DESTROYED_VERSION.note(secret.old().version()));
+    }
+    if (readable.isEmpty()
+        && fields.isEmpty()
+        && now.filter(bare -> bare.version() == 0).isPresent()) {
+      remarks.add(SideEffect.HAS_NO_VERSION.note());
+    }
     limits.deletion().filter(_ -> secret.getsOldValue()).ifPresent(remarks::add);
     State state =
         now.isEmpty() || (secret.getsOldValue() && readable.isEmpty())
@@ -95,6 +103,10 @@ final class ApiRoute {
                     .changing(state, fields)
                     .seeing(List.of(current.hash(), current.settings())))
             .orElse(difference));
+  }
+
+  Map<String, JsonObject> engineSettings() {
+    return engineSettings;
   }
 
   private JsonObject settingsOf(Engine engine) throws IOException {

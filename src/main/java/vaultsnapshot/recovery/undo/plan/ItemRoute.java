@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.undo.plan;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +20,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.write.api.ApiForms;
+import vaultsnapshot.recovery.write.api.Policies;
 import vaultsnapshot.recovery.write.compare.ApiLimits;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.RecordComparison;
@@ -41,7 +43,10 @@ final class ItemRoute {
     this.cas = new CaRecords(states.from.items(), states.now.items());
   }
 
-  PlannedWrite plan(Wanted.Item wanted) throws IOException {
+  /**
+   * @param policiesInPause whether ACL policies go into a pause that happens anyway
+   */
+  PlannedWrite plan(Wanted.Item wanted, boolean policiesInPause) throws IOException {
     StoredItem item = wanted.inEitherState();
     String path = wanted.item().path().text();
     RecordComparison records =
@@ -64,8 +69,16 @@ final class ItemRoute {
     return new PlannedWrite(
         wanted,
         difference,
-        isExactThroughApi(wanted) ? PauseContent.NOTHING : inPause(wanted, path, records),
+        isExactThroughApi(wanted) && !(policiesInPause && isValidPolicy(wanted))
+            ? PauseContent.NOTHING
+            : inPause(wanted, path, records),
         records.references(wanted.engine()));
+  }
+
+  /** An expired policy is left to the API, whose write explains that. */
+  private static boolean isValidPolicy(Wanted.Item wanted) {
+    return Policies.isPolicy(wanted.namespace(), wanted.item().path())
+        && !wanted.inEitherState().main().orElseThrow().isExpiredAt(Instant.now());
   }
 
   private static boolean isExactThroughApi(Wanted.Item wanted) {

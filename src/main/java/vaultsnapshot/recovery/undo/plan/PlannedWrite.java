@@ -12,20 +12,14 @@ import vaultsnapshot.recovery.write.references.ReferenceChange;
  * @param difference what changes. Its problems are why the cluster can't take the write
  * @param inPause what a pause would write. If that is empty, the API writes the item
  */
-public record PlannedWrite(
+record PlannedWrite(
     Wanted wanted, Difference difference, PauseContent inPause, ReferenceChange references) {
   /** Returns a write through the API that refers to no IDs. */
   static PlannedWrite simple(Wanted wanted, Difference difference) {
     return new PlannedWrite(wanted, difference, PauseContent.NOTHING, ReferenceChange.NONE);
   }
 
-  public FullPath path() {
+  FullPath path() {
     return wanted.item().path();
-  }
-
-  /** Returns whether the incident has deleted the item. */
-  public boolean comesBack() {
-    return difference.state() == Difference.State.MISSING
-        || difference.marks().contains(Difference.Mark.CREATED_AGAIN);
   }
 }

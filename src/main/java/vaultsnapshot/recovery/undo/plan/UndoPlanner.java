@@ -10,9 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.AccessChanges;
 import vaultsnapshot.recovery.access.PolicyHolders;
+import vaultsnapshot.recovery.apply.WritePlan;
+import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.merge.Choice;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.Merge;
@@ -21,16 +26,19 @@ import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Omission;
-import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.undo.write.EngineMoves;
+import vaultsnapshot.recovery.undo.write.Listed;
+import vaultsnapshot.recovery.undo.write.UndoSteps;
 import vaultsnapshot.recovery.write.IdentityRecords;
 import vaultsnapshot.recovery.write.IdentityRemarks;
 import vaultsnapshot.recovery.write.Obstacles;
@@ -41,7 +49,6 @@ import vaultsnapshot.recovery.write.pause.PresentCluster;
 import vaultsnapshot.recovery.write.references.IdIndexes;
 import vaultsnapshot.recovery.write.references.ReferenceChange;
 import vaultsnapshot.recovery.write.references.ReferenceCheck;
-import vaultsnapshot.recovery.write.roles.RoleWrite;
 import vaultsnapshot.recovery.write.roles.RoleWrites;
 
 /** Makes the plan of an undo, in the steps that {@link #plan} lists. Each returns a value. */
@@ -84,23 +91,28 @@ public final class UndoPlanner {
    *
    * @param added the items that the incident has created, and that stay
    */
-  public UndoPlan plan(List<FullPath> added) throws IOException, InterruptedException {
+  public WritePlan plan(List<FullPath> added) throws IOException, InterruptedException {
     return planWithout(Map.of(), added, new IdIndexes(older, cluster::engines));
   }
 
   /** Other writes can depend on a refused one, so each refusal starts a new merge. */
-  private UndoPlan planWithout(Map<String, Skip> refused, List<FullPath> added, IdIndexes ids)
+  private WritePlan planWithout(Map<String, Skip> refused, List<FullPath> added, IdIndexes ids)
       throws IOException, InterruptedException {
     Merge merge = merger.merge(choice.refusing(refused.keySet()));
-    List<PlannedWrite> writes = route(merge.wanted(), ids);
+    ApiRoute api = new ApiRoute(cluster.engines(), merge.wanted());
+    List<PlannedWrite> writes = route(merge.wanted(), ids, api);
     ReferenceCheck.Result references = checkReferences(writes, ids);
     Map<String, Skip> refusals = findRefusals(writes, references);
     if (!refusals.isEmpty()) {
       refusals.putAll(refused);
       return planWithout(refusals, added, ids);
     }
-    Map<FullPath, RoleWrite> roles =
-        exact ? Map.of() : RoleWrites.insteadOf(pauseParts(writes), cluster, older.snapshot());
+    RoleWrites roles = replacePause(writes);
+    if (roles.isEmpty()
+        && writes.stream().anyMatch(write -> !write.inPause().isEmpty())
+        && cluster.takesAccessInPause(older.snapshot())) {
+      moveAccessIntoPause(writes);
+    }
     PauseContent pause =
         !roles.isEmpty()
             ? PauseContent.NOTHING
@@ -111,12 +123,58 @@ public final class UndoPlanner {
     if (!writes.isEmpty()) {
       skipped.addAll(findObstacles(writes, pause));
     }
-    return new UndoPlan(
-        Plan.of(
-            describe(writes, pause, references), skipped, Notice.ofWholeMounts(pause.engines()), 0),
-        writes,
+    for (PlannedWrite write : writes) {
+      List<Note> dead = references.deadReferences().get(write.wanted().item().id());
+      if (dead != null) {
+        skipped.add(new Skip(write.path(), Skip.Category.NEEDS_REPAIR, dead));
+      }
+    }
+    Task<DataApi> activeNode = cluster.activeNode();
+    return new WritePlan(
+        steps(writes, pause, roles, api, activeNode),
         pause,
-        roles);
+        skipped,
+        Notice.ofWholeMounts(pause.engines()),
+        0,
+        () -> activeNode.run().ping());
+  }
+
+  private RoleWrites replacePause(List<PlannedWrite> writes)
+      throws IOException, InterruptedException {
+    if (exact) {
+      return RoleWrites.NONE;
+    }
+    Map<FullPath, Difference> others = new HashMap<>();
+    writes.stream()
+        .filter(write -> write.inPause().isEmpty() && !(write.wanted() instanceof Wanted.KvSecret))
+        .forEach(write -> others.put(write.path(), write.difference()));
+    return RoleWrites.insteadOf(
+        pauseParts(writes), cluster, older, path -> Optional.ofNullable(others.get(path)));
+  }
+
+  private void moveAccessIntoPause(List<PlannedWrite> writes) throws IOException {
+    ItemRoute items = new ItemRoute(cluster.engines(), states);
+    IdentityRecords records =
+        new IdentityRecords(
+            older,
+            cluster.engines(),
+            writes.stream()
+                .filter(write -> write.inPause().isEmpty())
+                .map(PlannedWrite::wanted)
+                .toList(),
+            true);
+    for (int i = 0; i < writes.size(); i++) {
+      PlannedWrite write = writes.get(i);
+      if (write.inPause().isEmpty() && write.wanted() instanceof Wanted.Item item) {
+        writes.set(i, items.plan(item, true));
+      } else if (write.inPause().isEmpty()
+          && write.wanted() instanceof Wanted.EntityOrGroup identity) {
+        writes.set(
+            i,
+            new PlannedWrite(
+                identity, write.difference(), records.inPause(identity), write.references()));
+      }
+    }
   }
 
   private static Map<FullPath, PauseContent> pauseParts(List<PlannedWrite> writes) {
@@ -129,8 +187,12 @@ public final class UndoPlanner {
                 (one, other) -> PauseContent.join(List.of(one, other))));
   }
 
-  private List<PlannedChange> describe(
-      List<PlannedWrite> writes, PauseContent pause, ReferenceCheck.Result references)
+  private List<WriteStep> steps(
+      List<PlannedWrite> writes,
+      PauseContent pause,
+      RoleWrites roles,
+      ApiRoute api,
+      Task<DataApi> activeNode)
       throws IOException, InterruptedException {
     Map<FullPath, AccessChange> access =
         AccessChanges.of(
@@ -138,19 +200,49 @@ public final class UndoPlanner {
             List.of(older, cluster.engines()),
             namespace -> PolicyHolders.in(cluster.engines(), namespace),
             pause.secretIdsFrom(older));
-    return writes.stream()
-        .map(write ->
-            write
-                .difference()
-                .asChange(
-                    write.path(),
-                    Optional.ofNullable(access.get(write.path())),
-                    !pause.isEmpty() && !write.inPause().isEmpty())
-                .noting(
-                    references
-                        .deadReferences()
-                        .getOrDefault(write.wanted().item().id(), List.of())))
-        .toList();
+    List<WriteStep> steps = new ArrayList<>();
+    List<Listed<Wanted>> inPause = new ArrayList<>();
+    List<Listed<Wanted>> online = new ArrayList<>();
+    for (PlannedWrite write : writes) {
+      boolean hasRecords = !write.inPause().isEmpty();
+      PlannedChange change =
+          write
+              .difference()
+              .asChange(
+                  write.path(),
+                  Optional.ofNullable(access.get(write.path())),
+                  hasRecords && roles.isEmpty())
+              .noting(movedMount(write.wanted()));
+      if (hasRecords && !roles.isEmpty()) {
+        steps.addAll(roles.steps(change));
+      } else {
+        (hasRecords ? inPause : online).add(new Listed<>(write.wanted(), change));
+      }
+    }
+    if (!inPause.isEmpty()) {
+      steps.add(WriteStep.pause(inPause.stream().map(Listed::change).toList()));
+    }
+    steps.addAll(new UndoSteps(online, older, cluster, activeNode).build(api.engineSettings()));
+    steps.addAll(
+        new EngineMoves(activeNode, cluster, pause)
+            .steps(Stream.concat(online.stream(), inPause.stream()).toList()));
+    return steps;
+  }
+
+  /** The plan lists an item under its old path, but writes it wherever its mount is now. */
+  private List<Note> movedMount(Wanted write) {
+    Optional<Engine> mount =
+        switch (write) {
+          case Wanted.Settings settings -> Optional.of(settings.engine());
+          case Wanted.Item item -> Optional.of(item.engine());
+          case Wanted.KvSecret secret -> Optional.of(secret.engine());
+          default -> Optional.empty();
+        };
+    return mount
+        .filter(now ->
+            older.byUuid(now.uuid()).filter(old -> !old.path().equals(now.path())).isPresent())
+        .map(now -> List.of(SideEffect.IN_MOVED_MOUNT.about(now.path())))
+        .orElse(List.of());
   }
 
   private List<Skip> findObstacles(List<PlannedWrite> writes, PauseContent pause)
@@ -172,22 +264,22 @@ public final class UndoPlanner {
     return Obstacles.find(cluster, pause, token, replaced::contains);
   }
 
-  private List<PlannedWrite> route(List<Wanted> wanted, IdIndexes ids)
+  private List<PlannedWrite> route(List<Wanted> wanted, IdIndexes ids, ApiRoute api)
       throws IOException, InterruptedException {
     EngineRoute engines = new EngineRoute(older, cluster.engines(), choice, ids);
     ItemRoute items = new ItemRoute(cluster.engines(), states);
-    IdentityRecords records = new IdentityRecords(older, cluster.engines(), wanted);
+    IdentityRecords records = new IdentityRecords(older, cluster.engines(), wanted, false);
     IdentityRemarks remarks =
         new IdentityRemarks(
             states, new RecordNames(older.snapshot()), new RecordNames(cluster.snapshot()));
-    ApiRoute api = new ApiRoute(cluster.engines(), wanted);
+
     List<PlannedWrite> writes = new ArrayList<>();
     for (Wanted write : wanted) {
       writes.add(
           switch (write) {
             case Wanted.WholeEngine engine -> engines.plan(engine);
             case Wanted.Move move -> engines.plan(move);
-            case Wanted.Item item -> items.plan(item);
+            case Wanted.Item item -> items.plan(item, false);
             case Wanted.EntityOrGroup identity -> plan(identity, records, remarks);
             case Wanted.KvSecret secret -> api.plan(secret);
             case Wanted.Settings settings -> ApiRoute.plan(settings);
@@ -203,6 +295,7 @@ public final class UndoPlanner {
     Difference difference =
         remarks
             .of(write)
+            .plus(Difference.State.DIFFERENT, remarks.ofAliasMembers(write))
             .plus(
                 Difference.State.MISSING,
                 write.expected().isEmpty() ? List.of(SideEffect.ORIGINAL_ID.note()) : List.of());

@@ -3,42 +3,44 @@ package vaultsnapshot.recovery.undo.write;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.apply.Phase;
+import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.merge.EngineMerge;
 import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.write.api.ChangedSincePlan;
 import vaultsnapshot.recovery.write.api.LiveEngine;
 import vaultsnapshot.recovery.write.api.Remount;
-import vaultsnapshot.recovery.write.api.WriteLog;
 import vaultsnapshot.recovery.write.pause.PauseContent;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /** Gives engines their old paths, also if one has the path of another. */
-record EngineMoves(DataApi api, WriteLog log) {
+public record EngineMoves(Task<DataApi> api, PresentCluster planned, PauseContent pause) {
   /** An engine at its present path, and at the one that it is to get. */
-  private record Move(Engine now, Engine target) {}
+  private record Move(Engine now, Engine target, PlannedChange change) {}
 
-  /** The pause has moved successors aside, but their quotas still name the old paths. */
-  void repointQuotas(PresentCluster planned, PauseContent pause)
-      throws IOException, InterruptedException {
-    for (Map.Entry<String, String> moved : pause.movedAside().entrySet()) {
-      Engine engine = planned.engines().byUuid(moved.getKey()).orElseThrow();
-      FullPath aside = engine.at(moved.getValue()).path();
-      log.attempt(aside, () -> Remount.repoint(api, planned.limits(), engine.path(), aside));
-    }
-  }
-
-  void run(List<Wanted> all) throws IOException, InterruptedException {
+  public List<WriteStep> steps(List<Listed<Wanted>> all) {
+    List<WriteStep> steps = new ArrayList<>();
     List<Move> open = new ArrayList<>();
-    for (Wanted wanted : all) {
-      if (wanted instanceof Wanted.Move move) {
-        open.add(new Move(move.expected(), move.original()));
-      } else if (wanted instanceof Wanted.WholeEngine engine && engine.waitsForMove()) {
-        open.add(new Move(EngineMerge.waiting(engine.original()), engine.original()));
+    for (Listed<Wanted> write : all) {
+      if (write.wanted() instanceof Wanted.Move move) {
+        open.add(new Move(move.expected(), move.original(), write.change()));
+      } else if (write.wanted() instanceof Wanted.WholeEngine engine) {
+        engine
+            .successor()
+            .filter(successor -> pause.movedAside().containsKey(successor.uuid()))
+            .ifPresent(successor -> steps.add(repointQuotas(successor.engine(), write.change())));
+        if (engine.waitsForMove()) {
+          open.add(
+              new Move(EngineMerge.waiting(engine.original()), engine.original(), write.change()));
+        }
       }
     }
     while (!open.isEmpty()) {
@@ -49,10 +51,17 @@ record EngineMoves(DataApi api, WriteLog log) {
               () -> open.stream().filter(move -> isInTheWay(move, open)).findFirst().orElseThrow());
       open.remove(next);
       Engine target = free.isPresent() ? next.target() : EngineMerge.waiting(next.target());
-      if (log.attempt(next.target().path(), () -> move(next.now(), target)) && free.isEmpty()) {
-        open.add(new Move(target, next.target()));
+      steps.add(
+          WriteStep.of(
+              Phase.MOVES,
+              next.now().namespace(),
+              List.of(next.change()),
+              () -> read(next.now(), target)));
+      if (free.isEmpty()) {
+        open.add(new Move(target, next.target(), next.change()));
       }
     }
+    return steps;
   }
 
   private static boolean isBlocked(Move move, List<Move> open) {
@@ -63,9 +72,28 @@ record EngineMoves(DataApi api, WriteLog log) {
     return open.stream().anyMatch(other -> other.target().path().overlaps(move.now().path()));
   }
 
-  private void move(Engine now, Engine target) throws IOException, InterruptedException {
-    LiveEngine live = LiveEngine.of(api, now);
-    ChangedSincePlan.throwUnless(live.isUnchanged());
-    Remount.move(live, target);
+  private Probe.Reading read(Engine now, Engine target) throws IOException, InterruptedException {
+    LiveEngine live = LiveEngine.of(api.run(), now);
+    if (live.isUnchanged()) {
+      return new Probe.Pending(() -> Remount.move(live, target));
+    }
+    return Remount.isAt(api.run(), target) ? Probe.DONE : Probe.CHANGED;
+  }
+
+  /** The pause has moved a successor aside, but its quotas still name the old path. */
+  private WriteStep repointQuotas(Engine successor, PlannedChange change) {
+    FullPath aside =
+        successor.at(Objects.requireNonNull(pause.movedAside().get(successor.uuid()))).path();
+    return WriteStep.of(
+        Phase.DATA,
+        successor.namespace(),
+        List.of(change),
+        Probe.blind(() -> {
+          try {
+            Remount.repoint(api.run(), planned.limits(), successor.path(), aside);
+          } catch (ExplainedException failure) {
+            throw Remount.quotaFailure(aside, failure);
+          }
+        }));
   }
 }

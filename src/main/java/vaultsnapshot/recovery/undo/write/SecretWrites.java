@@ -11,24 +11,21 @@ import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.apply.WriteLog;
 import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.snapshot.Content;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
-import vaultsnapshot.recovery.write.api.ChangedSincePlan;
 import vaultsnapshot.recovery.write.api.LiveEngine;
 import vaultsnapshot.recovery.write.api.LiveSecret;
-import vaultsnapshot.recovery.write.api.WriteLog;
 
-/**
- * Writes the secrets of one KV engine. It reads their old values from the snapshot as it goes.
- *
- * @param isEngineUnchanged whether the engine is still at the path that it had in the plan
- */
-record SecretWrites(LiveEngine live, boolean isEngineUnchanged, WriteLog log) {
+/** Writes the secrets of one KV engine. It reads their old values from the snapshot as it goes. */
+record SecretWrites(LiveEngine live, WriteLog log) {
   /** From so many secrets on, reading all names is faster than computing the keys of these. */
   private static final int MANY = 1_000;
 
@@ -40,7 +37,7 @@ record SecretWrites(LiveEngine live, boolean isEngineUnchanged, WriteLog log) {
         if (secret.getsOldValue()) {
           withValue.put(secret.old().name(), secret);
         } else {
-          calls.add(() -> log.attempt(secret.item().path(), () -> write(secret, Optional.empty())));
+          calls.add(() -> write(secret, Optional::empty));
         }
       }
       new KvSecrets(older.home(old))
@@ -52,19 +49,28 @@ record SecretWrites(LiveEngine live, boolean isEngineUnchanged, WriteLog log) {
                 Wanted.KvSecret secret =
                     Objects.requireNonNull(
                         withValue.get(path.substring(old.mount().path().length())));
-                calls.add(() ->
-                    log.attempt(
-                        secret.item().path(), () -> write(secret, Optional.of(value.read()))));
+                calls.add(() -> write(secret, () -> Optional.of(value.read())));
               });
     });
   }
 
-  private void write(Wanted.KvSecret secret, Optional<KvSecret> value)
+  private void write(Wanted.KvSecret secret, Content<Optional<KvSecret>> value)
       throws IOException, InterruptedException {
-    ChangedSincePlan.throwUnless(isEngineUnchanged);
+    log.attempt(secret.item().path(), Probe.trusting(() -> read(secret, value.read())));
+  }
+
+  private Probe.Reading read(Wanted.KvSecret secret, Optional<KvSecret> value)
+      throws IOException, InterruptedException {
     LiveSecret present = new LiveSecret(live, secret.old().name(), Json.of());
-    ChangedSincePlan.throwUnless(isAsExpected(present, secret));
-    present.write(secret.settings(), value);
+    if (isAsExpected(present, secret)) {
+      return new Probe.Pending(() -> present.write(secret.settings(), value));
+    }
+    boolean hasValue =
+        value.isEmpty()
+            ? present.hasMetadata()
+            : present.hasNewValue(
+                value.get(), secret.expected().map(SecretState::version).orElse(0L));
+    return hasValue && present.hasSettings(secret.settings()) ? Probe.DONE : Probe.CHANGED;
   }
 
   private boolean isAsExpected(LiveSecret present, Wanted.KvSecret secret)
@@ -79,11 +85,14 @@ record SecretWrites(LiveEngine live, boolean isEngineUnchanged, WriteLog log) {
     }
     return present.isAsAt(
             expected.get().version(), expected.get().writtenAt(), expected.get().hash().isPresent())
-        && present.hasSettings(expected.get().settings());
+        && present.hasSettings(expected.get().settings())
+        && (!secret.getsOldValue()
+            || secret.isFromDestroyedVersion()
+            || !present.isDestroyed(secret.old().version()));
   }
 
   /** Undeleting gives a version the time of deletion that the present settings call for. */
-  static void keep(LiveEngine live, Wanted.KeptVersions kept)
+  static Probe.Reading keep(LiveEngine live, Wanted.KeptVersions kept)
       throws IOException, InterruptedException {
     JsonObject versions =
         Json.objectOrEmpty(live.read("metadata/" + kept.secret()).orElse(Json.of()), "versions");
@@ -96,9 +105,10 @@ record SecretWrites(LiveEngine live, boolean isEngineUnchanged, WriteLog log) {
                         !time.isEmpty() && Instant.parse(time).equals(kept.ends().get(number)))
                     .isPresent())
             .toList();
-    if (!unchanged.isEmpty()) {
-      live.write("undelete/" + kept.secret(), Json.of("versions", unchanged));
-    }
+    return unchanged.isEmpty()
+        ? Probe.DONE
+        : new Probe.Pending(
+            () -> live.write("undelete/" + kept.secret(), Json.of("versions", unchanged)));
   }
 
   /** Chooses the newest versions of some secrets. */

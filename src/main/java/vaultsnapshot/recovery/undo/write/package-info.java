@@ -1,7 +1,7 @@
 /**
- * Writes the part of an undo that needs no pause. Each write first checks that the cluster still
- * has the state that the merge saw. Start reading at {@link
- * vaultsnapshot.recovery.undo.write.ApiWrites}.
+ * Turns the writes of an undo that need no pause into steps. Each first checks that the cluster
+ * still has the state that the merge saw. Start reading at {@link
+ * vaultsnapshot.recovery.undo.write.UndoSteps}.
  */
 @NullMarked
 package vaultsnapshot.recovery.undo.write;

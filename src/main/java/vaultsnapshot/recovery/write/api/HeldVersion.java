@@ -9,18 +9,24 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Step;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.recovery.apply.ChangedSincePlan;
+import vaultsnapshot.recovery.apply.Phase;
+import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.apply.WritePlan;
+import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.Difference.State;
-import vaultsnapshot.recovery.write.compare.LiveComparison;
+import vaultsnapshot.recovery.write.pause.PauseContent;
 
 /**
  * A version of a KV v2 secret that Vault still holds, chosen by its date without decrypting a
@@ -67,17 +73,17 @@ public final class HeldVersion {
         number, secret.versions().isDeleted(number), number != secret.versions().current());
   }
 
-  public Note caveat() {
+  private Note caveat() {
     return Notice.VERSION_CHOSEN_BY_DATE.note(
         number, secret.versions().createdTime(number).truncatedTo(ChronoUnit.SECONDS));
   }
 
   /** Returns the write that makes it current, or nothing if that needs the snapshot's data. */
-  public Optional<LiveComparison> plan() throws IOException, InterruptedException {
+  public Optional<WritePlan> plan() throws IOException, InterruptedException {
     long current = secret.versions().current();
     if (number == current) {
       return secret.canUndelete()
-          ? Optional.of(new LiveComparison(secret.undeletion(), this::undelete))
+          ? Optional.of(planOf(secret.undeletion(), secret::undelete, number))
           : Optional.empty();
     }
     Optional<JsonObject> value = read(number);
@@ -93,7 +99,7 @@ public final class HeldVersion {
                     read(current).orElseGet(JsonObject::new).asMap(),
                     value.get().asMap(),
                     JsonElement::equals));
-    return Optional.of(new LiveComparison(difference, () -> rollBack(value.get())));
+    return Optional.of(planOf(difference, () -> rollBack(value.get()), current + 1));
   }
 
   /** KV v2 rounds long numbers in its responses, so copying them would change the value. */
@@ -108,14 +114,42 @@ public final class HeldVersion {
     };
   }
 
-  private void undelete() throws IOException, InterruptedException {
-    requireUnchanged();
-    secret.undelete();
-    awaitReadable(number);
+  /**
+   * @param result the version that is current afterwards
+   */
+  private WritePlan planOf(Difference difference, Step write, long result)
+      throws IOException, InterruptedException {
+    PlannedChange change =
+        difference.asChange(new FullPath(engine.fullPath() + name), Optional.empty(), false);
+    Optional<JsonObject> value = result == number ? Optional.empty() : read(number);
+    Probe probe =
+        () -> {
+          ChangedSincePlan.throwUnless(engine.isUnchanged());
+          SecretLimits.requireAsPlanned(engine, secret.currentLimits().engine());
+          Optional<JsonObject> metadata = engine.read("metadata/" + name);
+          if (metadata.equals(secret.metadata())) {
+            return new Probe.Pending(write);
+          }
+          SecretVersions now = new SecretVersions(metadata);
+          boolean isDone =
+              now.current() == result
+                  && now.isReadable(result)
+                  && (result == number
+                      ? now.contains(number, secret.versions().createdTime(number))
+                      : read(result).equals(value));
+          return isDone ? Probe.DONE : Probe.CHANGED;
+        };
+    return new WritePlan(
+        List.of(WriteStep.of(Phase.DATA, engine.api().namespace(), List.of(change), probe)),
+        PauseContent.NOTHING,
+        List.of(),
+        List.of(caveat()),
+        0,
+        engine.api()::ping);
   }
 
   private void rollBack(JsonObject value) throws IOException, InterruptedException {
-    requireUnchanged();
+
     long current = secret.versions().current();
     engine
         .api()
@@ -123,27 +157,6 @@ public final class HeldVersion {
             engine.path() + "data/" + name,
             Json.of("options", Json.of("cas", current), "data", value),
             value);
-    awaitReadable(current + 1);
-  }
-
-  private void requireUnchanged() throws IOException, InterruptedException {
-    ChangedSincePlan.throwUnless(
-        engine.isUnchanged() && engine.read("metadata/" + name).equals(secret.metadata()));
-  }
-
-  private void awaitReadable(long version) throws IOException, InterruptedException {
-    boolean isCurrent =
-        Polling.REAL_TIME.until(
-            IdentityWrites.STANDBY_DELAY,
-            () -> {
-              SecretVersions now = new SecretVersions(engine.read("metadata/" + name));
-              return now.current() == version && now.isReadable(version);
-            });
-    if (!isCurrent) {
-      throw new ExplainedException(
-          "Vault accepted the write, but version %d is deleted or no longer current. Run the command again."
-              .formatted(version));
-    }
   }
 
   private boolean isCurrentValue() throws IOException, InterruptedException {

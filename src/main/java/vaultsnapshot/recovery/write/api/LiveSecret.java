@@ -154,6 +154,17 @@ public final class LiveSecret {
                 && versions.isReadable(version) == wasReadable));
   }
 
+  public boolean isDestroyed(long version) {
+    return versions.has(version) && versions.isDestroyed(version);
+  }
+
+  /** Returns whether it has this value, and in KV v2 whether that came after the given version. */
+  public boolean hasNewValue(KvSecret wanted, long previous)
+      throws IOException, InterruptedException {
+    return (!engine.isVersioned() || versions.current() > previous)
+        && hasValue(readValue(wanted), wanted);
+  }
+
   public boolean hasSettings(JsonObject settings) {
     return compareSettings(settings).state() == State.SAME;
   }
@@ -187,6 +198,13 @@ public final class LiveSecret {
       return Difference.ofFields(State.DIFFERENT, settings).plus(State.DIFFERENT, effects);
     }
     limits.deletion().ifPresent(effects::add);
+    versionOf(wanted)
+        .filter(versions::isDestroyed)
+        .map(SideEffect.FROM_DESTROYED_VERSION::note)
+        .ifPresent(effects::add);
+    if (hasMetadata() && versions.current() == 0 && settings.isEmpty()) {
+      effects.add(SideEffect.HAS_NO_VERSION.note());
+    }
     long number = wanted.metadata().map(version -> version.get("version").getAsLong()).orElse(1L);
     if (named && engine.isVersioned() && versions.current() == 0 && number > 1) {
       effects.add(SideEffect.RENUMBERED.note(number));
@@ -306,7 +324,11 @@ public final class LiveSecret {
       if (!hasSettings(settings) || (metadata.isEmpty() && value.isEmpty())) {
         writeSettings(settings);
       }
-    } catch (VaultException failure) {
+    } catch (VaultException.PermissionDenied failure) {
+      // A restricted token can still recover the value, unless the wrong limits would then apply.
+      if (SecretLimits.areAmong(compareSettings(settings).fields())) {
+        throw failure;
+      }
       refused = Optional.of(failure);
     }
     if (value.isPresent()) {

@@ -5,17 +5,25 @@ import com.google.gson.annotations.SerializedName;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.apply.Grants;
+import vaultsnapshot.recovery.apply.Phase;
+import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.products.ProductOptions;
 import vaultsnapshot.recovery.products.StoredFields;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.Upgrades;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
@@ -49,6 +57,35 @@ public record Policies(LiveEngine system, Products products) {
       @SerializedName("CASRequired") Optional<Boolean> casRequired,
       @SerializedName("AllowSlashesInIdentityTemplates") Optional<Boolean> allowsSlashes,
       @SerializedName("AllowWildcardsInIdentityTemplates") Optional<Boolean> allowsWildcards) {}
+
+  public static FullPath pathOf(String namespace, String policy) {
+    return FullPath.of(namespace, "sys/" + FOLDER + policy);
+  }
+
+  public static boolean isPolicy(String namespace, FullPath path) {
+    return pathOf(namespace, "").contains(path);
+  }
+
+  /** Returns the policies that only the first list has. Vault ignores the case of their names. */
+  public static Set<String> onlyIn(List<String> names, List<String> others) {
+    Set<String> rest = new HashSet<>();
+    names.forEach(name -> rest.add(name.toLowerCase(Locale.ROOT)));
+    others.forEach(name -> rest.remove(name.toLowerCase(Locale.ROOT)));
+    return rest;
+  }
+
+  /** Returns the steps that write one policy. */
+  public static List<WriteStep> steps(
+      String namespace, PlannedChange change, Probe probe, OwnAccess own) {
+    String name = change.path().text().substring(pathOf(namespace, "").text().length());
+    return List.of(
+        WriteStep.check(namespace, List.of(change), probe),
+        WriteStep.of(Phase.POLICIES, namespace, List.of(change), probe)
+            .granting(Grants.NONE.widening(Set.of(name)))
+            .lockingOutIf(
+                own.namespace().equals(namespace) && own.policies().contains(name),
+                Grants.attaching(Set.of(name))));
+  }
 
   /** Makes items of the stored policies, which it gets by their names. */
   public void read(Map<String, JsonObject> policies, Receiver<Item> receiver)

@@ -6,10 +6,15 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.apply.FollowUpFailed;
+import vaultsnapshot.recovery.apply.WriteLog;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -32,7 +37,7 @@ public final class Remount {
         staysInNamespace
             ? Json.of("from", live.path(), "to", target.mount().path())
             : Json.of("from", live.fullPath(), "to", target.fullPath());
-    String id = Json.text(api.write("sys/remount", paths), "migration_id").orElse("");
+    String id = start(api, paths, target);
     Polling.REAL_TIME.until(LIMIT, () -> hasEnded(api, id, target));
     if (!isAt(api, target)) {
       throw new ExplainedException(
@@ -40,8 +45,36 @@ public final class Remount {
     }
     // The server changes a quota's path only in its memory, and stores the one from before the
     // move.
-    Task.unlessRefused(
-        () -> repoint(api, RateLimits.read(api.in("")), target.path(), target.path()));
+    try {
+      Task.unlessRefused(
+          () -> repoint(api, RateLimits.read(api.in("")), target.path(), target.path()));
+    } catch (ExplainedException failure) {
+      throw quotaFailure(target.path(), failure);
+    }
+  }
+
+  /** Returns the ID of the migration, or an empty text if it is unknown. */
+  private static String start(DataApi api, JsonObject paths, Engine target)
+      throws IOException, InterruptedException {
+    try {
+      return Json.text(api.write("sys/remount", paths), "migration_id").orElse("");
+    } catch (VaultException failure) {
+      // If only the response was lost, the quotas must still be written.
+      if (failure.canRetry()
+          && Polling.REAL_TIME.until(WriteLog.STANDBY_DELAY, () -> isAt(api, target))) {
+        return "";
+      }
+      throw failure;
+    }
+  }
+
+  public static FollowUpFailed quotaFailure(FullPath mount, ExplainedException failure) {
+    return new FollowUpFailed(
+        "The mount was moved to %s, but its rate limit quotas may still be stored with the previous path: %s Write each of them again, with the new path and all its other settings: vault write sys/quotas/rate-limit/NAME path=%s rate=RATE"
+            .formatted(
+                Printable.line(mount.text()),
+                Failures.sentence(failure),
+                Printable.shellWord(mount.text())));
   }
 
   /** Writes the quotas that limit the engine at one path, so that they limit another path. */
@@ -70,7 +103,7 @@ public final class Remount {
     return status.isPresent() ? !status.get().equals("in-progress") : isAt(api, target);
   }
 
-  private static boolean isAt(DataApi api, Engine target) throws IOException, InterruptedException {
+  public static boolean isAt(DataApi api, Engine target) throws IOException, InterruptedException {
     return new LiveEngines(api)
         .atPathOf(target)
         .filter(now -> now.uuid().equals(target.uuid()))

@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.write.api;
 
 import com.google.gson.JsonObject;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -8,7 +9,10 @@ import java.util.Optional;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.merge.SecretState;
+import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
 
@@ -22,7 +26,23 @@ import vaultsnapshot.recovery.plan.SideEffect;
  */
 public record SecretLimits(JsonObject present, JsonObject wanted, JsonObject engine) {
 
+  public static final List<String> NAMES = List.of("delete_version_after", "max_versions");
   private static final long DEFAULT_VERSIONS = 10;
+
+  /** Returns whether these fields of a secret or mount decide which versions survive a write. */
+  public static boolean areAmong(List<FieldDiff> fields) {
+    return fields.stream().map(FieldDiff::name).anyMatch(NAMES::contains);
+  }
+
+  /** Fails if a mount's limits aren't those from which the plan has computed the lost versions. */
+  public static void requireAsPlanned(LiveEngine mount, JsonObject planned)
+      throws IOException, InterruptedException {
+    JsonObject live = mount.readConfig();
+    if (!live.isEmpty() && !SecretState.FIELDS.differing(NAMES, live, planned).isEmpty()) {
+      throw new ExplainedException(
+          "The mount's max_versions or delete_version_after has changed since the plan was made. Run the command again.");
+    }
+  }
 
   /** Says after which time Vault deletes a new version. */
   public Optional<Note> deletion() {

@@ -27,6 +27,10 @@ final class SecretVersions {
     return current;
   }
 
+  boolean has(long version) {
+    return versions.has(Long.toString(version));
+  }
+
   int count() {
     return versions.size();
   }
@@ -49,7 +53,7 @@ final class SecretVersions {
    * engines have the same numbers, but not the same times.
    */
   boolean contains(long version, Instant written) {
-    return versions.has(Long.toString(version)) && createdTime(version).equals(written);
+    return has(version) && createdTime(version).equals(written);
   }
 
   List<Long> destroyedBefore(long version) {
@@ -61,8 +65,7 @@ final class SecretVersions {
   }
 
   List<Note> evictionBy(SecretLimits limits) {
-    return limits.eviction(
-        current, count(), version -> !versions.has(Long.toString(version)) || isDestroyed(version));
+    return limits.eviction(current, count(), version -> !has(version) || isDestroyed(version));
   }
 
   boolean isReadable(long version) {

@@ -7,6 +7,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.recovery.access.AccessChange;
@@ -138,11 +139,13 @@ public record Difference(
   }
 
   /** Ties it to what Vault has now. A later edit of the same fields would give the same remarks. */
-  public Difference seeing(Object live) {
+  public Difference seeing(Object... live) {
     if (state == State.SAME) {
       return this;
     }
-    byte[] hash = Sha256.newDigest().digest((seen + " " + live).getBytes(UTF_8));
+    String text =
+        Stream.of(live).map(StateText::of).collect(Collectors.joining("", seen + " ", ""));
+    byte[] hash = Sha256.newDigest().digest(text.getBytes(UTF_8));
     return new Difference(
         state, ByteBuffer.wrap(hash).getLong(), fields, remarks, lost, problems, marks);
   }

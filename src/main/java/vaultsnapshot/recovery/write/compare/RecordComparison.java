@@ -110,7 +110,7 @@ public final class RecordComparison {
             rules.credentials().contains(field)
                 ? !hasOldCredentials
                 : rules.ignored().contains(field));
-    return difference.seeing(current.id() + replaced);
+    return difference.seeing(current.id(), replaced);
   }
 
   public boolean hasOldCredentials() {

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.http.VaultException;
@@ -61,19 +62,25 @@ public record MergedItem(
         role.after().map(StalePasswords::markRole));
   }
 
+  boolean isPolicy() {
+    return engine.mount().rootType().equals("system") && name.startsWith("policy/");
+  }
+
   boolean isLibrary() {
     return StalePasswords.hasLibraries(engine.mount()) && name.startsWith(StalePasswords.LIBRARIES);
   }
 
   /**
    * The standbys of OpenBao read roles and users each time, but keep all settings in memory. They
-   * read an identity again when it is written, but a removed one can't be written.
+   * read a policy or an identity again when it is written, but a removed one can't be written.
    */
   public boolean isCachedByStandbys() {
     if (!identities.isEmpty()) {
       return identities.stream().anyMatch(change -> change.after().isEmpty());
     }
-    return !engine.mount().hasUserData() || !name.matches("(?s)(roles?|static-role|user|key)/.*");
+    return engine.mount().hasUserData()
+        ? !name.matches("(?s)(roles?|static-role|user|key)/.*")
+        : !isPolicy();
   }
 
   /** Returns whether it may be locked or have an old password after the restore. */
@@ -92,19 +99,8 @@ public record MergedItem(
   public List<String> activate(DataApi api) throws InterruptedException {
     Mount mount = engine.mount();
     String last = name.substring(name.indexOf('/') + 1);
-    try {
-      // Vault 1.12 and earlier have no lockouts.
-      if (login.isPresent() && api.read("sys/locked-users").isPresent()) {
-        JsonObject secret = Json.of("login", login.get().value());
-        api.write(
-            "sys/locked-users/%s/unlock/%s".formatted(engine.accessor(), login.get().value()),
-            secret,
-            secret);
-      }
-    } catch (VaultException failure) {
-      return List.of(
-          "%s was recovered, but its login lockout couldn't be cleared: %s"
-              .formatted(path, failure.getMessage()));
+    if (login.isPresent()) {
+      return unlock(api, mount).stream().toList();
     }
     if (isLibrary()) {
       return LibraryCheckIn.run(api, mount.path(), last).stream().toList();
@@ -118,5 +114,31 @@ public record MergedItem(
     return hasOldCredentials && mount.type().equals("database") && name.startsWith("config/")
         ? RestoredMount.connect(api, mount.path(), last).stream().toList()
         : List.of();
+  }
+
+  /**
+   * Returns the manual command if this fails: a second run can't tell it from a legitimate lockout.
+   */
+  public Optional<String> unlock(DataApi api, Mount mount) throws InterruptedException {
+    String endpoint = "sys/locked-users/%s/unlock/".formatted(engine.accessor());
+    try {
+      // Vault 1.12 and earlier have no lockouts.
+      if (login.isPresent() && api.read("sys/locked-users").isPresent()) {
+        JsonObject secret = Json.of("login", login.get().value());
+        api.write(endpoint + login.get().value(), secret, secret);
+      }
+      return Optional.empty();
+    } catch (VaultException failure) {
+      // A role ID is a credential, so the command looks it up.
+      String arguments =
+          name.startsWith("user/")
+              ? api.arguments(endpoint + name.substring("user/".length()))
+              : "%s\"$(vault read -field=role_id %s)\""
+                  .formatted(
+                      api.arguments(endpoint), api.arguments(mount.path() + name + "/role-id"));
+      return Optional.of(
+          "%s was recovered, but its login lockout couldn't be cleared: %s If failed logins have locked it out, run: vault write -force %s"
+              .formatted(path, Failures.sentence(failure), arguments));
+    }
   }
 }

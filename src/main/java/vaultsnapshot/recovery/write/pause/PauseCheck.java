@@ -9,14 +9,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.Step;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.Standbys;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
  * What works after the restore of a pause.
@@ -37,7 +40,11 @@ public record PauseCheck(
     VaultSession cluster = before.at(before.vault().findActiveNode(plan.target().addresses()));
     Map<String, List<String>> problems = new LinkedHashMap<>();
     Set<Standbys.Expected> expected = new LinkedHashSet<>();
-    // Users are unlocked first. A new mount can make a standby of OpenBao load everything again,
+    for (MergedItem policy : plan.items().stream().filter(MergedItem::isPolicy).toList()) {
+      announcePolicy(cluster.data(policy.engine().namespace()), policy).ifPresent(expected::add);
+    }
+    // Users are unlocked before mounts are announced. A new mount can make a standby of OpenBao
+    // load everything again,
     // and then it keeps the lockouts that it finds.
     for (MergedItem item : plan.items()) {
       problems.put(item.path(), item.activate(cluster.data(item.engine().namespace())));
@@ -87,14 +94,40 @@ public record PauseCheck(
           if (identity.isPresent()) {
             String path = item.engine().mount().path() + identity.get().idPath();
             JsonObject unchanged = entities ? Json.of() : Json.of("type", identity.get().type());
-            // If this fails, the check of the standbys names them.
-            Task.unlessRefused(
-                () -> cluster.data(item.engine().namespace()).write(path, unchanged));
+            announce(() -> cluster.data(item.engine().namespace()).write(path, unchanged));
             expected.add(new Standbys.Expected(item.engine().namespace(), path, "id", change.id()));
           }
         }
       }
     }
     return expected;
+  }
+
+  /**
+   * The standbys of OpenBao enforce the previous text of a policy until it is written through the
+   * API. That write also puts the policy into the audit log.
+   */
+  private static Optional<Standbys.Expected> announcePolicy(DataApi api, MergedItem item)
+      throws IOException, InterruptedException {
+    String path = item.name().replaceFirst("^policy/", "sys/policies/acl/");
+    Optional<String> text =
+        Json.text(StoredJson.parse(path, item.records().getFirst().after().orElseThrow()), "Raw");
+    announce(() -> {
+      JsonObject live = api.read(path).orElse(Json.of());
+      if (Json.text(live, "policy").equals(text)) {
+        Json.wholeNumber(live, "version").ifPresent(version -> live.addProperty("cas", version));
+        live.keySet().removeAll(Set.of("name", "version", "modified"));
+        api.write(path, live);
+      }
+    });
+    return text.map(wanted -> new Standbys.Expected(api.namespace(), path, "policy", wanted));
+  }
+
+  private static void announce(Step write) throws IOException, InterruptedException {
+    try {
+      write.run();
+    } catch (VaultException failure) {
+      // The check of the standbys names those that have missed the change.
+    }
   }
 }

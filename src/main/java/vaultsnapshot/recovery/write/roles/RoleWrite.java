@@ -8,39 +8,49 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.apply.ChangedSincePlan;
+import vaultsnapshot.recovery.apply.Grants;
+import vaultsnapshot.recovery.apply.Phase;
+import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.Fields;
-import vaultsnapshot.recovery.write.api.ChangedSincePlan;
 import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.Policies;
 import vaultsnapshot.recovery.write.pause.MergedItem;
 
 /** One API request that gives a role the same stored record as a pause would. */
-public final class RoleWrite {
+final class RoleWrite {
   private static final String USE_PAUSE =
       "To get the role exactly as in the snapshot, run the command again with --exact, which writes directly to storage and causes brief downtime.";
 
+  private static final String POLICIES = "token_policies";
+
   private final RoleKind kind;
   private final MergedItem item;
-  private final String path;
+  private final String name;
   private final Optional<JsonObject> current;
   private final JsonObject wanted;
+  private boolean isAccepted;
 
   private RoleWrite(
       RoleKind kind,
       MergedItem item,
-      String path,
+      String name,
       Optional<JsonObject> current,
       JsonObject wanted) {
     this.kind = kind;
     this.item = item;
-    this.path = path;
+    this.name = name;
     this.current = current;
     this.wanted = wanted;
   }
@@ -74,7 +84,7 @@ public final class RoleWrite {
                 .allMatch(
                     field -> current.isPresent() && isSame(field, current.get(), wanted.get()));
     return isExact
-        ? Optional.of(new RoleWrite(kind, item, kind.apiPath(mount, name), current, wanted.get()))
+        ? Optional.of(new RoleWrite(kind, item, name, current, wanted.get()))
         : Optional.empty();
   }
 
@@ -84,55 +94,103 @@ public final class RoleWrite {
         .flatMap(json -> StoredRole.toApi(kind, json));
   }
 
-  /** Checks the token and the mount. It doesn't read the role, which can rewrite its record. */
-  boolean isAllowed(VaultSession session) throws IOException, InterruptedException {
-    String fullPath = item.engine().namespacePrefix() + path;
-    // The SSH engine treats every write as an update.
-    return session.may(current.isPresent() || kind == RoleKind.SSH ? "update" : "create", fullPath)
-        && session.may("read", fullPath)
-        && (kind != RoleKind.APPROLE || session.may("read", fullPath + "/role-id"))
-        && periodFitsMount(session.data(item.engine().namespace()));
-  }
-
-  private boolean periodFitsMount(DataApi api) throws IOException, InterruptedException {
-    long period = Json.wholeNumber(wanted, "token_period").orElse(0L);
-    return period == 0
-        || kind == RoleKind.TOKEN
-        || period
-            <= api.read("sys/mounts/" + item.engine().mount().path() + "tune")
-                .flatMap(tuning -> Json.wholeNumber(tuning, "max_lease_ttl"))
-                .orElse(0L);
+  /** Returns the role's mount as it is now. */
+  Engine mount() {
+    return item.engine();
   }
 
   /**
-   * Writes the role if it is still as planned, reads it back, and lifts a login lockout.
+   * Returns when to write the role. Tokens keep their policies, so a role drops its unwanted ones
+   * before their text changes, if that can't let anyone in.
+   *
+   * @param isWritten whether the run writes the policy at a path
+   */
+  Phase phase(Predicate<FullPath> isWritten) {
+    return changesOnly(POLICIES)
+            && gainedPolicies().stream()
+                .map(policy -> Policies.pathOf(mount().namespace(), policy))
+                .noneMatch(isWritten)
+        ? Phase.ROLE_POLICIES
+        : Phase.ROLES;
+  }
+
+  Grants grants() {
+    return changesOnly(POLICIES + "|.*ttl")
+        ? Grants.attaching(gainedPolicies())
+        : Grants.ANY_POLICY;
+  }
+
+  private boolean changesOnly(String fields) {
+    return current.isPresent()
+        && differences(current.get(), wanted).stream().allMatch(field -> field.matches(fields));
+  }
+
+  private Set<String> gainedPolicies() {
+    return Policies.onlyIn(
+        Json.texts(wanted, POLICIES), Json.texts(current.orElse(Json.of()), POLICIES));
+  }
+
+  /** Checks the token. It doesn't read the role, which can rewrite its record. */
+  boolean isAllowed(VaultSession session, Engine mount) throws IOException, InterruptedException {
+    String fullPath = mount.namespacePrefix() + kind.apiPath(mount.mount(), name);
+    // SSH and cert roles have no existence check, so every write is an update.
+    boolean isUpdate = current.isPresent() || kind == RoleKind.SSH || kind == RoleKind.CERT;
+    return session.may(isUpdate ? "update" : "create", fullPath)
+        && session.may("read", fullPath)
+        && (kind != RoleKind.APPROLE || session.may("read", fullPath + "/role-id"));
+  }
+
+  /** Returns the least {@code max_lease_ttl} with which the mount accepts the role, in seconds. */
+  long requiredMaxTtl() {
+    return kind == RoleKind.TOKEN ? 0 : Json.wholeNumber(wanted, "token_period").orElse(0L);
+  }
+
+  /**
+   * Reads the role.
    *
    * @param activeNode a standby of OpenBao could respond with stale data
+   * @param mount at the path that it has by now
    */
-  void run(DataApi activeNode) throws IOException, InterruptedException {
-    LiveEngine mount = LiveEngine.of(activeNode, item.engine());
-    DataApi api = mount.api();
-    ChangedSincePlan.throwUnless(kind == RoleKind.TOKEN || mount.isUnchanged());
-    ChangedSincePlan.throwUnless(
-        current.isPresent() ? differences(api, current.get()).isEmpty() : api.read(path).isEmpty());
+  Probe.Reading read(DataApi activeNode, Engine mount) throws IOException, InterruptedException {
+    LiveEngine engine = LiveEngine.of(activeNode, mount);
+    ChangedSincePlan.throwUnless(kind == RoleKind.TOKEN || engine.isUnchanged());
+    DataApi api = engine.api();
+    String path = kind.apiPath(mount.mount(), name);
+    Optional<JsonObject> live = api.read(path);
+    Probe.Reading pending = new Probe.Pending(() -> write(api, path));
+    if (live.isEmpty()) {
+      return current.isEmpty() ? pending : Probe.CHANGED;
+    }
+    // Writing an AppRole that was just deleted creates one with a new role ID.
+    if (kind == RoleKind.APPROLE
+        && !isSame("role_id", api.read(path + "/role-id").orElseGet(JsonObject::new), wanted)) {
+      return new Probe.Changed("Its role_id differs.");
+    }
+    List<String> left = differences(live.get(), wanted);
+    boolean isAsPlanned = current.isPresent() && differences(live.get(), current.get()).isEmpty();
+    // A change of only deprecated fields doesn't show in this comparison.
+    if (isAsPlanned && !(left.isEmpty() && isAccepted)) {
+      return pending;
+    }
+    return left.isEmpty()
+        ? Probe.DONE
+        : new Probe.Changed("It differs in %s. %s".formatted(String.join(", ", left), USE_PAUSE));
+  }
+
+  private void write(DataApi api, String path) throws IOException, InterruptedException {
     try {
       api.write(path, body(), sensitiveValues());
+      isAccepted = true;
     } catch (VaultException failure) {
-      throw failure.unanswered()
+      throw failure.canRetry()
           ? failure
-          : new ExplainedException(
-              Failures.message(failure).replaceFirst("\\.?$", ". ") + USE_PAUSE, failure);
+          : new ExplainedException(Failures.sentence(failure) + " " + USE_PAUSE, failure);
     }
-    List<String> differences = differences(api, wanted);
-    if (!differences.isEmpty()) {
-      throw new ExplainedException(
-          "The role was written, but reading it back shows a difference in %s. Another client may have changed it. %s"
-              .formatted(String.join(", ", differences), USE_PAUSE));
-    }
-    List<String> problems = item.activate(api);
-    if (!problems.isEmpty()) {
-      throw new ExplainedException(String.join(" ", problems));
-    }
+  }
+
+  /** Lifts a login lockout. Returns what failed, and how to fix it. */
+  Optional<String> unlock(DataApi activeNode, Engine mount) throws InterruptedException {
+    return item.unlock(activeNode.in(mount.namespace()), mount.mount());
   }
 
   /** Includes every field, because the server resets some omitted ones and keeps others. */
@@ -160,19 +218,9 @@ public final class RoleWrite {
     return values;
   }
 
-  private List<String> differences(DataApi api, JsonObject expected)
-      throws IOException, InterruptedException {
-    Optional<JsonObject> live = api.read(path);
-    if (live.isEmpty()) {
-      return List.of("all fields");
-    }
-    // Writing an AppRole that was just deleted creates one with a new role ID.
-    if (kind == RoleKind.APPROLE
-        && !isSame("role_id", api.read(path + "/role-id").orElseGet(JsonObject::new), expected)) {
-      return List.of("role_id");
-    }
+  private List<String> differences(JsonObject one, JsonObject other) {
     return kind.writable().stream()
-        .filter(field -> !kind.isDeprecated(field) && !isSame(field, live.get(), expected))
+        .filter(field -> !kind.isDeprecated(field) && !isSame(field, one, other))
         .toList();
   }
 

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import org.assertj.core.api.SoftAssertions;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
@@ -128,7 +129,11 @@ public final class RoleTrials {
     }
     store(role, current);
     try {
-      write.get().run(api);
+      ((Probe.Pending) write.get().read(api, item.engine())).write().run();
+      softly
+          .assertThat(write.get().read(api, item.engine()))
+          .as("%s, %s", role.path(), title)
+          .isEqualTo(Probe.DONE);
       softly
           .assertThat(normalized(role, read(role)))
           .as("%s, %s", role.path(), title)

@@ -2,7 +2,6 @@ package vaultsnapshot.recovery.write.roles;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -14,7 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.TestVaultClient;
+import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
@@ -63,7 +64,7 @@ final class RoleWriteTest {
 
   /** On a real server, no test can place another client's write between these two requests. */
   @Test
-  void editBetweenWriteAndReadBackIsReported() {
+  void editBetweenWriteAndReadBackIsReported() throws Exception {
     RoleWrite write = plan("{token_policies: [admin]}", "{token_policies: [web]}").orElseThrow();
     try (FakeVault node = FakeVault.start();
         TestVaultClient client = TestVaultClient.of(node.address())) {
@@ -76,8 +77,11 @@ final class RoleWriteTest {
           data("{}"),
           data("{bind_secret_id: true, token_policies: [other]}"));
 
-      assertThatThrownBy(() -> write.run(client.client().data(new Secret("token"), "")))
-          .hasMessageContaining("reading it back shows a difference in token_policies.");
+      DataApi api = client.client().data(new Secret("token"), "");
+      ((Probe.Pending) write.read(api, write.mount())).write().run();
+
+      assertThat(((Probe.Changed) write.read(api, write.mount())).explanation())
+          .contains("differs in token_policies.");
     }
   }
 

@@ -31,6 +31,9 @@ public interface ApiItems {
     return List.of();
   }
 
+  /** Fails if those settings would make the writes destroy more than the plan shows. */
+  default void requirePlannedSettings() throws IOException, InterruptedException {}
+
   /** Says what can't be recovered if the engine itself is gone. */
   default Optional<Notice> lostWithEngine() {
     return Optional.empty();

@@ -22,6 +22,7 @@ public final class OnlineEngine {
   public final LiveEngine live;
   private final Selection selection;
   private final Predicate<String> search;
+  private final Predicate<String> isWithheld;
 
   /** Each item asks for it, and an undo can have 100,000 paths. */
   private final boolean isCopy;
@@ -36,13 +37,15 @@ public final class OnlineEngine {
       Engine engine,
       LiveEngine live,
       Selection selection,
-      Predicate<String> search) {
+      Predicate<String> search,
+      Predicate<String> isWithheld) {
     this.request = request;
     this.older = older;
     this.engine = engine;
     this.live = live;
     this.selection = selection;
     this.search = search;
+    this.isWithheld = isWithheld;
     this.isCopy = selection.paths().stream().anyMatch(WantedPath::isCopy);
   }
 
@@ -74,7 +77,8 @@ public final class OnlineEngine {
 
   /** Returns whether this run tries to bring an item back, in any way. */
   public boolean selects(String name) {
-    return request.selection().contains(engine.fullPath() + name);
+    return request.selection().contains(engine.fullPath() + name)
+        && !isWithheld.test(live.fullPath() + targetOf(name));
   }
 
   public boolean isNamed(String name) {

@@ -61,7 +61,7 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
     requireNoApiPath();
     boolean getsOldSettings =
         !source.live.exists()
-            || (source.request.overwrite()
+            || (source.request.overwrites(source.engine.fullPath() + SETTINGS)
                 && source.selects(SETTINGS)
                 && source.targetOf(SETTINGS).equals(SETTINGS)
                 && !oldSettings.isEmpty());
@@ -145,6 +145,7 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
               !source.isCopy() && source.live.uuid().equals(source.engine.uuid());
           return isAtOldPlace
                   && live.isCreatedAfter(wanted)
+                  && !comparison.difference().has(SideEffect.HAS_NO_VERSION)
                   && comparison.difference().state() != State.SAME
               ? comparison.with(comparison.difference().createdAgain())
               : comparison;
@@ -159,7 +160,7 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
   /** A saved diff also lists intended changes, so its lines don't replace a readable value. */
   private boolean needsOverwrite(String name) {
     String path = source.engine.fullPath() + name;
-    return !source.request.overwrite()
+    return !source.request.overwrites(path)
         && source.request.selection().names(path)
         && !source.request.typed().names(path);
   }
@@ -179,6 +180,13 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
       return List.of();
     }
     return List.of(new Item(SETTINGS, item.comparer(), item.inNewEngine(), Findings.TWIN));
+  }
+
+  @Override
+  public void requirePlannedSettings() throws IOException, InterruptedException {
+    if (source.live.exists()) {
+      SecretLimits.requireAsPlanned(source.live, engineConfig);
+    }
   }
 
   @Override

@@ -4,9 +4,11 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -54,6 +56,9 @@ final class CertificateAuthorities {
   /** The live engine's issuers by their certificates. */
   private final Map<String, JsonObject> liveIssuers = new ConcurrentHashMap<>();
 
+  /** The old IDs of the issuers whose write has begun, but hasn't reached its end. */
+  private final Set<String> unfinished = new HashSet<>();
+
   /** The parameters are those of {@link PkiItems}. */
   CertificateAuthorities(
       Map<String, JsonObject> records,
@@ -83,12 +88,7 @@ final class CertificateAuthorities {
 
   /** Reads the live CAs, and returns all items in the order in which they can be written. */
   List<Item> read() throws IOException, InterruptedException {
-    // A missing engine is enabled between the plan and the writing.
-    Task<List<String>> ids = () -> live.api().list(live.path() + "issuers");
-    liveIssuers.clear();
-    for (String id : live.exists() ? ids.run() : Task.unlessRefused(ids).orElse(List.of())) {
-      readLiveIssuer(id);
-    }
+    readLiveIssuers();
     List<Item> items = new ArrayList<>();
     Map<String, JsonObject> pending = PkiItems.inFolder(records, "config/key/");
     // A chain can only name CAs that exist, and those have shorter chains.
@@ -116,6 +116,15 @@ final class CertificateAuthorities {
     }
     pending.forEach((id, key) -> items.add(keys.pending(id, key)));
     return items;
+  }
+
+  private void readLiveIssuers() throws IOException, InterruptedException {
+    // A missing engine is enabled between the plan and the writing.
+    Task<List<String>> ids = () -> live.api().list(live.path() + "issuers");
+    liveIssuers.clear();
+    for (String id : live.exists() ? ids.run() : Task.unlessRefused(ids).orElse(List.of())) {
+      readLiveIssuer(id);
+    }
   }
 
   private void readLiveIssuer(String id) throws IOException, InterruptedException {
@@ -234,6 +243,9 @@ final class CertificateAuthorities {
     Optional<String> id = liveId(issuer.id());
     if (id.isPresent()) {
       readLiveIssuer(id.get());
+    } else if (unfinished.contains(issuer.id())) {
+      // The response with its new ID can have been lost.
+      readLiveIssuers();
     }
     return new LiveComparison(differenceOf(issuer), () -> write(issuer));
   }
@@ -265,6 +277,11 @@ final class CertificateAuthorities {
     if (!isRevoked && issuer.revoked().orElse(false)) {
       changes.add(new FieldDiff.Value("revoked", "false", "true"));
     }
+    if (unfinished.contains(issuer.id())
+        && becomesDefault(issuer)
+        && compareDefault(issuer).state() != State.SAME) {
+      changes.add(new FieldDiff.Value("default", "false", "true"));
+    }
     return issuer
         .asApiItem(recordOf(issuer), products.toOpenBao())
         .differenceTo(present, State.DIFFERENT)
@@ -291,6 +308,7 @@ final class CertificateAuthorities {
     JsonObject key = keyOf(issuer).orElse(Json.of());
     JsonObject bundle =
         Json.of("pem_bundle", text(key, "private_key") + "\n" + issuer.certificate());
+    unfinished.add(issuer.id());
     JsonObject imported = live.api().write(live.path() + "issuers/import/bundle", bundle, bundle);
     // Vault doesn't return the ID of an issuer that only lacked its key.
     String id =
@@ -310,11 +328,10 @@ final class CertificateAuthorities {
     if (issuer.revoked().orElse(false)) {
       live.write("issuer/" + id + "/revoke", Json.of());
     }
-    if (hasNoDefault
-        && text(oldDefaults(), "default").equals(issuer.id())
-        && !hasForeignDefault()) {
+    if (becomesDefault(issuer)) {
       makeDefault(issuer);
     }
+    unfinished.remove(issuer.id());
     if (!key.isEmpty() && keys.compareName(keyId, key).state() != State.SAME) {
       keys.rename(keyId, PkiKeys.nameOf(key));
     }
@@ -322,6 +339,12 @@ final class CertificateAuthorities {
       throw new ExplainedException(
           "The issuer was recovered without its manual_chain, because a CA in that chain is missing. Recover the missing CA, then recover this issuer again with --overwrite.");
     }
+  }
+
+  private boolean becomesDefault(StoredIssuer issuer) throws IOException, InterruptedException {
+    return hasNoDefault
+        && text(oldDefaults(), "default").equals(issuer.id())
+        && !hasForeignDefault();
   }
 
   /** Vault makes the first imported CA the default. Any other was created since the plan. */

@@ -32,6 +32,9 @@ final class PkiKeys {
   /** The old IDs of the keys that this run has imported. Another key can have the same name. */
   private final Set<String> imported = ConcurrentHashMap.newKeySet();
 
+  /** The same for imports that have begun. Only their response identifies the key. */
+  private final Set<String> sent = ConcurrentHashMap.newKeySet();
+
   PkiKeys(LiveEngine live) {
     this.live = live;
   }
@@ -55,6 +58,10 @@ final class PkiKeys {
               if (imported.contains(id)) {
                 return LiveComparison.of(Difference.SAME);
               }
+              if (sent.contains(id)) {
+                throw new ExplainedException(
+                    "Vault's API doesn't show whether it has imported the key.");
+              }
               if (!live.api().list(live.path() + "keys").contains(id)) {
                 return new LiveComparison(missing, () -> importKey(id, key));
               }
@@ -77,6 +84,7 @@ final class PkiKeys {
   private void importKey(String id, JsonObject key) throws IOException, InterruptedException {
     // If Vault already has the key, it answers with its ID.
     JsonObject body = Json.of("pem_bundle", Json.text(key, "private_key"));
+    sent.add(id);
     JsonObject answer = live.api().write(live.path() + "keys/import", body, body);
     if (!nameOf(key).isEmpty()) {
       rename(Json.text(answer, "key_id").orElse(""), nameOf(key));

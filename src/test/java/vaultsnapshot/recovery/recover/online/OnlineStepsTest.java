@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.recover;
+package vaultsnapshot.recovery.recover.online;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,17 +21,21 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.apply.Phase;
+import vaultsnapshot.recovery.apply.PlanRunner;
+import vaultsnapshot.recovery.apply.WritePlan;
+import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.recover.online.OnlinePlan;
+import vaultsnapshot.recovery.plan.Withheld;
+import vaultsnapshot.recovery.recover.RecoveryPlan;
 import vaultsnapshot.recovery.recover.plan.Decision.Action;
 import vaultsnapshot.recovery.recover.plan.Findings;
-import vaultsnapshot.recovery.recover.plan.ItemSource;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.Selection;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.write.api.OwnAccess;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.Difference.State;
 import vaultsnapshot.recovery.write.compare.LiveComparison;
@@ -38,7 +43,7 @@ import vaultsnapshot.recovery.write.pause.PauseContent;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
 /** Recovers items whose values are in maps instead of a snapshot and a live cluster. */
-final class RecoveryTest {
+final class OnlineStepsTest {
   private final Map<String, String> snapshot = new TreeMap<>();
   private final Map<String, String> live = new ConcurrentSkipListMap<>();
   private final List<Integer> progress = Collections.synchronizedList(new ArrayList<>());
@@ -90,7 +95,7 @@ final class RecoveryTest {
 
     RecoveryPlan plan = plan("kv/a", false);
 
-    assertThat(plan.writes()).isEmpty();
+    assertThat(plan.writes().plan().changes()).isEmpty();
     assertThat(plan.needsOverwrite()).isTrue();
     run(plan("kv/a", true));
     assertThat(live).containsEntry("kv/a", "old");
@@ -114,7 +119,7 @@ final class RecoveryTest {
             Map.of(
                 "kv/denied", "Permission denied.",
                 "kv/ignored",
-                    "Vault accepted the write, but the item still differs from the snapshot: it is missing when read back. Check whether another client is changing the item, then run the command again."));
+                    "Vault accepted the write, but the item still differs from the snapshot. Check whether another client is changing the item, then run the command again."));
   }
 
   @Test
@@ -166,29 +171,38 @@ final class RecoveryTest {
             Selection.of(List.of()),
             Optional.empty(),
             overwrite ? Set.of(RecoveryRequest.Permission.OVERWRITE) : Set.of());
-    ItemSource source =
-        new ItemSource(ItemSource.Turn.ENGINES, action -> readItems(selection, action));
-    Findings findings = new Findings(request, Set.of(), () -> {});
-    source
-        .reader()
-        .forEach((item, compare) -> findings.compare(item, compare, selection.names(item)));
+
+    Findings findings = new Findings(request, Withheld.NOTHING, () -> {});
+    readItems(selection, (item, compare) -> findings.compare(item, compare, selection.names(item)));
+    Map<String, PlannedChange> changes = new HashMap<>();
+    snapshot.keySet().stream()
+        .filter(findings::writes)
+        .forEach(key ->
+            changes.put(
+                key,
+                findings.differenceOf(key).asChange(new FullPath(key), Optional.empty(), false)));
+    OnlineSteps steps = new OnlineSteps();
+    steps.add(Phase.DATA, "", changes.keySet(), (_, action) -> readItems(selection, action));
     return new RecoveryPlan(
-        request,
-        Plan.of(List.of(), List.of(), List.of(), 0),
+        new WritePlan(
+            steps.build(findings, changes, () -> OwnAccess.NONE),
+            PauseContent.NOTHING,
+            List.of(),
+            List.of(),
+            0,
+            request.api()::ping),
         findings,
-        new OnlinePlan(List.of(), List.of(), List.of(source), List.of()),
-        PauseContent.NOTHING,
-        Map.of(),
         List.of(),
-        List.of());
+        _ -> true);
   }
 
   private RunResult run(RecoveryPlan plan) throws IOException, InterruptedException {
-    return new Recovery(plan, vault.time()).run(progress::add);
+    return new PlanRunner(plan.writes(), vault.time(), progress::add)
+        .run(PlanRunner.PauseWriter.NONE);
   }
 
   /** The names of some items say what goes wrong. */
-  private void readItems(Selection selection, ItemSource.Action action)
+  private void readItems(Selection selection, OnlineSteps.Action action)
       throws IOException, InterruptedException {
     ParallelCalls.run(calls -> {
       for (Map.Entry<String, String> item : snapshot.entrySet()) {

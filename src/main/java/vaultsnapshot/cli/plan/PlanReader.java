@@ -1,0 +1,146 @@
+package vaultsnapshot.cli.plan;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.recovery.access.AccessChange;
+import vaultsnapshot.recovery.access.SecretId;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Reads what {@link PlanJson} writes back into a {@link Plan}. It takes codes and values, and never
+ * the stored messages.
+ *
+ * <p>People also review the JSON itself. If the file's summary of a fact was edited, the fact is
+ * therefore left out, so that it doesn't count as reviewed.
+ */
+final class PlanReader {
+  private static final Map<String, Note.Code> CODES =
+      Stream.of(Note.Code.class.getPermittedSubclasses())
+          .flatMap(type -> Stream.of(type.getEnumConstants()))
+          .map(Note.Code.class::cast)
+          .collect(Collectors.toMap(PlanJson::label, code -> code));
+
+  private record Document(
+      List<Change> changes,
+      List<Skipped> skipped,
+      List<Noted> notices,
+      Optional<Integer> unchanged) {}
+
+  private record Change(
+      String path,
+      PlannedChange.Action action,
+      boolean access,
+      boolean irreversible,
+      boolean pause,
+      List<JsonObject> fields,
+      List<Noted> notes,
+      List<Instant> writtenOutside,
+      Optional<AccessChange.Attachments> attachments,
+      List<SecretId> secretIds) {
+    @Override
+    public String toString() {
+      return path;
+    }
+  }
+
+  private record Skipped(
+      String path,
+      Skip.Category category,
+      String reason,
+      List<String> paths,
+      List<String> values,
+      List<JsonObject> fields) {
+    @Override
+    public String toString() {
+      return path;
+    }
+  }
+
+  private record Noted(String code, List<String> paths, List<String> values) {}
+
+  private PlanReader() {}
+
+  /**
+   * @throws JsonParseException if a field is missing or invalid
+   */
+  static Plan plan(JsonObject json) {
+    Document document = RecordJson.read(json, Document.class);
+    return new Plan(
+        document.changes().stream().map(PlanReader::change).toList(),
+        skips(document.skipped()),
+        notes(document.notices()),
+        document.unchanged().orElse(0));
+  }
+
+  private static PlannedChange change(Change change) {
+    return new PlannedChange(
+        new FullPath(change.path()),
+        change.action(),
+        fields(change.fields()),
+        notes(change.notes()).stream()
+            .filter(note ->
+                change.irreversible()
+                    || !(note.code() instanceof SideEffect effect && effect.isIrreversible()))
+            .toList(),
+        Optional.of(new AccessChange(change.attachments(), change.secretIds()))
+            .filter(_ -> change.access()),
+        change.pause(),
+        change.writtenOutside(),
+        0);
+  }
+
+  private static List<Skip> skips(List<Skipped> entries) {
+    return Skip.join(
+        entries.stream()
+            .map(entry ->
+                new Skip(
+                    new FullPath(entry.path()),
+                    entry.category(),
+                    List.of(note(new Noted(entry.reason(), entry.paths(), entry.values()))),
+                    fields(entry.fields())))
+            .toList());
+  }
+
+  private static List<FieldDiff> fields(List<JsonObject> entries) {
+    return entries.stream()
+        .flatMap(json -> Stream.of(field(json)).filter(field -> PlanJson.field(field).equals(json)))
+        .toList();
+  }
+
+  private static FieldDiff field(JsonObject json) {
+    if (json.has("sensitive")) {
+      return RecordJson.read(json, FieldDiff.Sensitive.class);
+    }
+    if (json.has("diff")) {
+      return RecordJson.read(json, FieldDiff.Document.class);
+    }
+    return json.has("added")
+        ? RecordJson.read(json, FieldDiff.Members.class)
+        : RecordJson.read(json, FieldDiff.Value.class);
+  }
+
+  private static List<Note> notes(List<Noted> entries) {
+    return entries.stream().map(PlanReader::note).toList();
+  }
+
+  private static Note note(Noted entry) {
+    Note.Code code = CODES.get(entry.code());
+    if (code == null) {
+      throw new JsonParseException("a note has an unknown code");
+    }
+    return new Note(code, entry.paths().stream().map(FullPath::new).toList(), entry.values());
+  }
+}

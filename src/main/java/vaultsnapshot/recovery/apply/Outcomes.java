@@ -1,0 +1,111 @@
+package vaultsnapshot.recovery.apply;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/** What is known about each path of a running plan. Several threads of a step report to it. */
+final class Outcomes {
+  private final IntConsumer progress;
+
+  /** For each path that isn't written yet, how many successes it still needs. */
+  private final Map<FullPath, Integer> open = new HashMap<>();
+
+  private final List<FullPath> written = new ArrayList<>();
+  private final Map<FullPath, Note> failures = new HashMap<>();
+  private final Map<FullPath, Remedy> remedies = new HashMap<>();
+  private final Set<FullPath> touched = new HashSet<>();
+
+  /** How many requests were sent for a path whose effect no read has shown. */
+  private final Map<FullPath, Integer> unverified = new HashMap<>();
+
+  private final List<Skip> remarks = new ArrayList<>();
+
+  record Remedy(Note note, boolean evenIfUntouched) {}
+
+  Outcomes(List<WriteStep> steps, IntConsumer progress) {
+    this.progress = progress;
+    steps.forEach(step -> step.paths().forEach(path -> open.merge(path, 1, Integer::sum)));
+  }
+
+  synchronized void sending(List<FullPath> paths) {
+    paths.forEach(path -> unverified.merge(path, 1, Integer::sum));
+  }
+
+  synchronized void readBack(List<FullPath> paths, boolean hasEffect) {
+    paths.forEach(path -> countDown(unverified, path));
+    if (hasEffect) {
+      touched.addAll(paths);
+    }
+  }
+
+  synchronized void succeed(List<FullPath> paths) {
+    for (FullPath path : paths) {
+      countDown(open, path);
+      if (!open.containsKey(path)) {
+        written.add(path);
+        progress.accept(written.size());
+      }
+    }
+  }
+
+  private static void countDown(Map<FullPath, Integer> counts, FullPath path) {
+    counts.merge(path, -1, Integer::sum);
+    counts.remove(path, 0);
+  }
+
+  /** Keeps the first reason, from which the later ones follow. */
+  synchronized void fail(Collection<FullPath> paths, Note reason) {
+    paths.forEach(path -> failures.putIfAbsent(path, reason));
+  }
+
+  synchronized boolean hasFailed(FullPath path) {
+    return failures.containsKey(path);
+  }
+
+  synchronized int failureCount() {
+    return failures.size();
+  }
+
+  synchronized void remedy(FullPath path, Remedy remedy) {
+    remedies.put(path, remedy);
+  }
+
+  synchronized void remark(Skip skip) {
+    remarks.add(skip);
+  }
+
+  synchronized RunResult result() {
+    List<Skip> remaining = new ArrayList<>(remarks);
+    for (FullPath path : open.keySet()) {
+      remaining.add(new Skip(path, Skip.Category.FAILED, reasonsOf(path)));
+    }
+    return RunResult.of(written, remaining, List.of());
+  }
+
+  private List<Note> reasonsOf(FullPath path) {
+    Problem state =
+        unverified.containsKey(path)
+            ? Problem.STATE_UNKNOWN
+            : touched.contains(path) ? Problem.PARTLY_WRITTEN : Problem.UNTOUCHED;
+    Optional<Note> remedy =
+        Optional.ofNullable(remedies.get(path))
+            .filter(each -> each.evenIfUntouched() || state != Problem.UNTOUCHED)
+            .map(Remedy::note);
+    return Stream.of(Optional.ofNullable(failures.get(path)), Optional.of(state.note()), remedy)
+        .flatMap(Optional::stream)
+        .toList();
+  }
+}

@@ -1,0 +1,40 @@
+package vaultsnapshot.recovery.apply;
+
+/**
+ * The order of writes. Access is taken away first and granted last, so wherever a run stops, nobody
+ * has access that they have neither before nor after it. No order can guarantee that for every deny
+ * rule or overlapping glob.
+ */
+public enum Phase {
+  /** Changes all its records atomically, so they need no order. */
+  PAUSE,
+  /** Only reads: checks that the targets of the access phases are still as planned. */
+  CHECK,
+  /** Disables entities, removes members and aliases, and detaches policies whose text changes. */
+  REVOKE,
+  /** Roles that change only their policies, and gain none whose text changes. */
+  ROLE_POLICIES,
+  /** Mounts, settings, secrets, keys, CAs and repairs, at the paths that their mounts have now. */
+  DATA,
+  /** Policies name paths, so mounts must be back at theirs before any grant returns. */
+  MOVES,
+  /** Quotas, which need their mounts at the old paths, and the rest of {@code sys/}. */
+  SYSTEM,
+  POLICIES,
+  /** Creates entities and groups, and writes their names, metadata and final policies. */
+  IDENTITIES,
+  MEMBERS,
+  ROLES,
+  /** Adds or moves aliases, and enables entities. */
+  LOGINS,
+  /** Writes that could lock out the command itself. See {@link WriteOrder}. */
+  OWN_ACCESS;
+
+  /** Returns whether it is only safe after all earlier access changes have succeeded. */
+  boolean canBeBlocked() {
+    return switch (this) {
+      case PAUSE, CHECK, DATA, MOVES, SYSTEM -> false;
+      case REVOKE, ROLE_POLICIES, POLICIES, IDENTITIES, MEMBERS, ROLES, LOGINS, OWN_ACCESS -> true;
+    };
+  }
+}

@@ -1,0 +1,142 @@
+package vaultsnapshot.recovery.apply;
+
+import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntConsumer;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Runs the steps of an approved plan, phase by phase. A failed access change or mount move blocks
+ * the later access phases of its namespace, but never data. A failed pause ends the run.
+ */
+public final class PlanRunner {
+  private final WritePlan plan;
+  private final Polling polling;
+  private final Outcomes outcomes;
+
+  /** By namespace: the failed paths that block its later access phases. */
+  private final Map<String, NavigableSet<FullPath>> blockers = new HashMap<>();
+
+  private final Set<String> namespacesWithBlockedSteps = new TreeSet<>();
+  private RunResult ofPause = RunResult.of(RunResult.Status.COMPLETE);
+
+  /** Writes {@link WritePlan#pause}. */
+  @FunctionalInterface
+  public interface PauseWriter {
+    PauseWriter NONE =
+        _ -> {
+          throw new IllegalStateException("This plan must not pause");
+        };
+
+    /**
+     * Returns what doesn't work afterwards.
+     *
+     * @param onSent must run once if the cluster may have received the records, even after a
+     *     failure
+     */
+    RunResult write(Runnable onSent) throws IOException, InterruptedException;
+  }
+
+  /**
+   * @param progress receives the number of written paths
+   */
+  public PlanRunner(WritePlan plan, Polling polling, IntConsumer progress) {
+    this.plan = plan;
+    this.polling = polling;
+    this.outcomes = new Outcomes(plan.steps(), progress);
+  }
+
+  /**
+   * Returns what became of the plan's changes. If it throws, {@link #result} tells how far it got.
+   */
+  public RunResult run(PauseWriter pause) throws IOException, InterruptedException {
+    for (WriteStep step : stepsIn(Phase.PAUSE)) {
+      ofPause = pause.write(() -> outcomes.sending(step.paths()));
+      outcomes.readBack(step.paths(), true);
+    }
+    try {
+      for (Phase phase : Phase.values()) {
+        run(phase);
+      }
+    } catch (ExplainedException outage) {
+      Note reason = Problem.ERROR.note(outage.getMessage());
+      plan.steps().forEach(step -> outcomes.fail(step.paths(), reason));
+    } catch (InterruptedException | ClosedByInterruptException interrupted) {
+      throw new InterruptedException(
+          "Interrupted after writing %d of %d items. Run the same command again, with the same snapshots, to write the rest."
+              .formatted(result().written().size(), plan.plan().changes().size()));
+    }
+    return result();
+  }
+
+  public RunResult result() {
+    List<FullPath> causes =
+        namespacesWithBlockedSteps.stream().flatMap(each -> blockersIn(each).stream()).toList();
+    List<Note> notices =
+        causes.isEmpty() ? List.of() : List.of(Notice.ACCESS_CHANGES_BLOCKED.about(causes));
+    return outcomes.result().and(ofPause).and(RunResult.of(List.of(), List.of(), notices));
+  }
+
+  private List<WriteStep> stepsIn(Phase phase) {
+    return plan.steps().stream().filter(step -> step.phase() == phase).toList();
+  }
+
+  private NavigableSet<FullPath> blockersIn(String namespace) {
+    return blockers.computeIfAbsent(namespace, _ -> new TreeSet<>());
+  }
+
+  /** The steps of one phase are safe in any combination, so they don't block each other. */
+  private void run(Phase phase) throws IOException, InterruptedException {
+    List<WriteStep> attempted = new ArrayList<>();
+    for (WriteStep step : stepsIn(phase)) {
+      if (phase.canBeBlocked() && !blockersIn(step.namespace()).isEmpty()) {
+        block(step);
+      } else {
+        run(step);
+        attempted.add(step);
+      }
+    }
+    for (WriteStep step : attempted) {
+      step.changes().stream()
+          .filter(change ->
+              phase == Phase.MOVES || (change.access().isPresent() && !change.isFollowUp()))
+          .map(PlannedChange::path)
+          .filter(outcomes::hasFailed)
+          .forEach(blockersIn(step.namespace())::add);
+    }
+  }
+
+  private void block(WriteStep step) {
+    NavigableSet<FullPath> causes = blockersIn(step.namespace());
+    outcomes.fail(step.paths(), Problem.BLOCKED.about(causes.first()));
+    if (!causes.containsAll(step.paths())) {
+      namespacesWithBlockedSteps.add(step.namespace());
+    }
+  }
+
+  private void run(WriteStep step) throws IOException, InterruptedException {
+    WriteLog log = new WriteLog(step, outcomes, plan.ping(), polling);
+    try {
+      step.body().accept(log);
+      // A step that streams its items may no longer have found one.
+      log.failRest(Problem.ERROR.note(ChangedSincePlan.MESSAGE));
+    } catch (ExplainedException failure) {
+      log.failRest(Problem.ERROR.note(failure.getMessage()));
+      plan.ping().run();
+    }
+  }
+}

@@ -1,0 +1,32 @@
+package vaultsnapshot.recovery.plan;
+
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * The exact paths of changes that were taken out of a plan.
+ *
+ * @param excluded by the user. Nothing that involves these items is written
+ * @param unlisted by a saved plan. Their records stay, but listed changes can still involve them
+ */
+public record Withheld(Set<FullPath> excluded, Set<FullPath> unlisted) {
+  public static final Withheld NOTHING = excluding(Set.of());
+
+  public static Withheld excluding(Set<FullPath> paths) {
+    return new Withheld(paths, Set.of());
+  }
+
+  public boolean contains(FullPath path) {
+    return excluded.contains(path) || unlisted.contains(path);
+  }
+
+  public Withheld and(Withheld other) {
+    return new Withheld(union(excluded, other.excluded), union(unlisted, other.unlisted));
+  }
+
+  private static Set<FullPath> union(Set<FullPath> one, Set<FullPath> other) {
+    return Stream.concat(one.stream(), other.stream()).collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,199 @@
+package vaultsnapshot.recovery.recover;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.access.AccessChange;
+import vaultsnapshot.recovery.access.AccessChanges;
+import vaultsnapshot.recovery.access.LiveHolders;
+import vaultsnapshot.recovery.access.PolicyHolders;
+import vaultsnapshot.recovery.apply.WritePlan;
+import vaultsnapshot.recovery.apply.WriteStep;
+import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.recover.identity.PlannedIdentities;
+import vaultsnapshot.recovery.recover.online.OnlinePlanner;
+import vaultsnapshot.recovery.recover.plan.Decision;
+import vaultsnapshot.recovery.recover.plan.Findings;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.records.PausePlanner;
+import vaultsnapshot.recovery.recover.records.PolicyRecords;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.write.Obstacles;
+import vaultsnapshot.recovery.write.OwnToken;
+import vaultsnapshot.recovery.write.Repairs;
+import vaultsnapshot.recovery.write.api.OwnAccess;
+import vaultsnapshot.recovery.write.pause.PauseContent;
+import vaultsnapshot.recovery.write.pause.PresentCluster;
+import vaultsnapshot.recovery.write.roles.RoleWrites;
+
+/** Turns the planner's final findings into the steps of a {@link WritePlan}. */
+record RecoverySteps(
+    RecoveryRequest request,
+    Engines older,
+    Findings findings,
+    PausePlanner pausePlanner,
+    OnlinePlanner online,
+    List<PlannedIdentities> identities) {
+
+  /**
+   * @param absent the paths that the snapshot doesn't have
+   * @param ofRoutes notices about the ways that the paths take
+   */
+  WritePlan build(List<Wanted.Repair> repairs, List<Skip> absent, List<Note> ofRoutes)
+      throws IOException, InterruptedException {
+    RoleWrites roles = settlePause();
+    PauseContent pause = roles.isEmpty() ? findings.pause() : PauseContent.NOTHING;
+    List<Skip> skipped = new ArrayList<>(online.skipped());
+    findings
+        .decisions()
+        .forEach((key, decision) -> skipped.addAll(decision.skipsAt(Findings.pathOf(key))));
+    skipped.addAll(absent);
+    if (!pause.isEmpty() || !roles.isEmpty()) {
+      skipped.addAll(findObstacles(pause));
+    }
+
+    Map<String, PlannedChange> changes = describe(pause);
+    List<PlannedChange> withRecords =
+        changes.keySet().stream().filter(findings::isInPause).map(changes::get).toList();
+    changes.keySet().removeIf(findings::isInPause);
+    List<WriteStep> steps = new ArrayList<>();
+    if (!pause.isEmpty()) {
+      steps.add(WriteStep.pause(withRecords));
+    } else {
+      withRecords.forEach(role -> steps.addAll(roles.steps(role)));
+    }
+    for (Wanted.Repair repair : repairs) {
+      steps.add(
+          Repairs.step(
+              repair,
+              Repairs.describe(repair).asChange(repair.item().path(), Optional.empty(), false),
+              request::api));
+    }
+    Task<OwnAccess> own = Task.once(() -> OwnAccess.read(request.api()));
+    steps.addAll(online.steps().build(findings, changes, own));
+    for (PlannedIdentities each : identities) {
+      if (!each.writes().isEmpty() && !each.isInPause(findings)) {
+        steps.addAll(each.steps(changes, own.run(), request.api()));
+        skipped.addAll(Obstacles.among(each.writes(), own.run()));
+      }
+    }
+    WritePlan plan =
+        new WritePlan(
+            steps, pause, skipped, notices(ofRoutes, pause), findings.same(), request.api()::ping);
+    if (!plan.plan().paths().collect(Collectors.toSet()).containsAll(writtenPaths())) {
+      throw new IllegalStateException("A difference has no step that writes it");
+    }
+    return plan;
+  }
+
+  /**
+   * Returns the API writes that replace the pause. If it stays, policies and identities join it.
+   */
+  private RoleWrites settlePause() throws IOException, InterruptedException {
+    if (findings.pause().isEmpty()) {
+      return RoleWrites.NONE;
+    }
+    PresentCluster cluster = pausePlanner.present();
+    RoleWrites roles =
+        request.may(Permission.EXACT)
+            ? RoleWrites.NONE
+            : RoleWrites.insteadOf(
+                findings.pauseParts(),
+                cluster,
+                older,
+                path ->
+                    Optional.of(path.text()).filter(findings::writes).map(findings::differenceOf));
+    if (roles.isEmpty() && cluster.takesAccessInPause(older.snapshot())) {
+      // Each keeps the difference that the API has shown, on which the MACs of saved plans depend.
+      new PolicyRecords(older, cluster.engines())
+          .inPause(writtenPaths())
+          .forEach((path, content) -> findings.putInPause(path.text(), content, true));
+      for (PlannedIdentities each : identities) {
+        each.putInPause(findings, older);
+      }
+    }
+    return roles;
+  }
+
+  private Set<FullPath> writtenPaths() {
+    return findings.decisions().keySet().stream()
+        .filter(findings::writes)
+        .map(Findings::pathOf)
+        .collect(Collectors.toSet());
+  }
+
+  private List<Note> notices(List<Note> ofRoutes, PauseContent pause) {
+    List<Note> notices = new ArrayList<>(ofRoutes);
+    notices.addAll(online.notices(findings));
+    notices.addAll(Notice.ofWholeMounts(pause.engines()));
+    if (findings.decisions().values().stream()
+        .anyMatch(each -> each.writes() && each.difference().has(SideEffect.NEW_ID))) {
+      notices.add(Notice.NEW_IDS.note());
+    }
+    return notices;
+  }
+
+  /** Returns the changes by their keys in the findings. */
+  private Map<String, PlannedChange> describe(PauseContent pause)
+      throws IOException, InterruptedException {
+    Map<FullPath, AccessChange> access =
+        AccessChanges.of(
+            writtenPaths(),
+            List.of(older),
+            namespace ->
+                pausePlanner.hasReadCluster() || request.may(Permission.EXACT)
+                    ? PolicyHolders.in(pausePlanner.presentEngines(), namespace)
+                    : LiveHolders.read(request.api().in(namespace)),
+            pause.secretIdsFrom(older));
+    Map<String, PlannedChange> changes = new LinkedHashMap<>();
+    findings
+        .decisions()
+        .forEach((key, decision) -> {
+          if (decision.writes()) {
+            FullPath path = Findings.pathOf(key);
+            changes.put(
+                key,
+                decision
+                    .difference()
+                    .asChange(
+                        path,
+                        Optional.ofNullable(access.get(path)),
+                        !pause.isEmpty() && findings.isInPause(key))
+                    .noting(
+                        key.endsWith(Findings.TWIN)
+                            ? List.of(SideEffect.SHARED_PATH.note())
+                            : List.of()));
+          }
+        });
+    return changes;
+  }
+
+  private List<Skip> findObstacles(PauseContent content) throws IOException, InterruptedException {
+    // A login method is moved back to its old path, or gives way to the one that had its path.
+    Predicate<Engine> losesTokens =
+        method -> findings.writes(older.byUuid(method.uuid()).orElse(method).fullPath());
+    Predicate<String> isReplaced =
+        path ->
+            Optional.ofNullable(findings.decisions().get(path))
+                .filter(decision -> decision.action() == Decision.Action.REPLACE)
+                .isPresent();
+    PresentCluster cluster = pausePlanner.present();
+    return Obstacles.find(
+        cluster, content, new OwnToken(cluster, content.identities(), losesTokens), isReplaced);
+  }
+}

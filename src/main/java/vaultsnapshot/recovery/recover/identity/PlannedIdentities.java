@@ -1,0 +1,73 @@
+package vaultsnapshot.recovery.recover.identity;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.apply.WriteStep;
+import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.recover.plan.Findings;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.write.IdentityRecords;
+import vaultsnapshot.recovery.write.api.OwnAccess;
+import vaultsnapshot.recovery.write.identity.IdentitySteps;
+import vaultsnapshot.recovery.write.pause.PauseContent;
+
+/**
+ * The writes to the entities and groups of one namespace.
+ *
+ * @param lines the IDs that each decision describes, by its key in the findings
+ * @param fresh a snapshot of the cluster, if they can be written in a pause
+ */
+public record PlannedIdentities(
+    Engine engine,
+    List<Wanted.EntityOrGroup> writes,
+    Map<String, Set<String>> lines,
+    Optional<Engines> fresh) {
+
+  public boolean needsPause() {
+    return writes.stream().anyMatch(IdentityRecords::needsPause);
+  }
+
+  public boolean isInPause(Findings findings) {
+    return lines.keySet().stream().anyMatch(findings::isInPause);
+  }
+
+  /** Moves them into the pause, if they can be written there. */
+  public void putInPause(Findings findings, Engines older) throws IOException {
+    if (fresh.isEmpty() || isInPause(findings)) {
+      return;
+    }
+    // They name each other, so the first line stands for all records.
+    IdentityRecords records = new IdentityRecords(older, fresh.get(), List.copyOf(writes), true);
+    PauseContent content = PauseContent.join(writes.stream().map(records::inPause).toList());
+    for (String key : lines.keySet().stream().filter(findings::writes).toList()) {
+      findings.putInPause(key, content, true);
+      content = PauseContent.NOTHING;
+    }
+  }
+
+  /**
+   * Returns the steps that write them through the API.
+   *
+   * @param changes by their keys in the findings
+   */
+  public List<WriteStep> steps(Map<String, PlannedChange> changes, OwnAccess own, DataApi api) {
+    Map<String, List<PlannedChange>> byId = new HashMap<>();
+    lines.forEach((key, ids) -> {
+      PlannedChange change = changes.get(key);
+      if (change != null) {
+        ids.forEach(id -> byId.computeIfAbsent(id, _ -> new ArrayList<>()).add(change));
+      }
+    });
+    return new IdentitySteps(
+            engine, writes, byId, path -> changes.containsKey(path.text()), own, () -> api)
+        .build();
+  }
+}

@@ -1,0 +1,52 @@
+package vaultsnapshot.recovery.saved;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * A saved plan as its reviewer has seen it. It limits what a later run may write, and is never a
+ * source of values.
+ *
+ * @param macs they stand for the states of the changes, which the file doesn't have
+ * @param excludedInRequest those exclusions that the planner itself applies
+ */
+public record ApprovedPlan(
+    Plan plan,
+    Map<FullPath, String> macs,
+    Set<FullPath> excluded,
+    Set<FullPath> excludedInRequest,
+    Optional<String> excludedMac) {
+
+  /** Returns whether version 0.3.0 saved it, which had no MAC for exclusions, and fewer notes. */
+  public boolean isLegacy() {
+    return excludedMac.isEmpty();
+  }
+
+  /**
+   * Fails if someone has edited the exclusions: the file would show as excluded what is written.
+   */
+  void requireIntactExclusions(PlanMacs keyed) throws InvalidInputException {
+    if (isLegacy()
+        ? excludesListedChange()
+        : !excludedMac.orElseThrow().equals(keyed.ofExclusions(excluded))) {
+      throw new InvalidInputException(
+          "--plan",
+          "the file's 'excluded' list or its 'request' was edited, which can't change what the plan writes. To leave out a path, create a new plan with --exclude PATH --out FILE. Nothing was changed.");
+    }
+  }
+
+  private boolean excludesListedChange() {
+    return plan.changes().stream()
+        .anyMatch(change ->
+            change.path().withFolders().stream().anyMatch(excluded::contains)
+                || (change.has(SideEffect.WHOLE_MOUNT)
+                    && excluded.stream()
+                        .anyMatch(path ->
+                            change.path().contains(path) && !excludedInRequest.contains(path))));
+  }
+}

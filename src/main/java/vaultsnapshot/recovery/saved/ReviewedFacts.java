@@ -1,0 +1,133 @@
+package vaultsnapshot.recovery.saved;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.recovery.access.AccessChange;
+import vaultsnapshot.recovery.access.SecretId;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.write.compare.Difference;
+
+/**
+ * Answers whether the reviewer of a saved plan has seen a fact of a fresh plan. The answer is no,
+ * unless the file has the fact with its values, or this class makes an exception. A fresh plan may
+ * have fewer facts, as after an interrupted run.
+ */
+final class ReviewedFacts {
+  /** These follow from the state, which the MAC covers. */
+  private static final Set<Note.Code> IGNORED =
+      Set.of(SideEffect.KEEPS_VERSION, SideEffect.RENUMBERED, SideEffect.HAS_NO_VERSION);
+
+  /** Their values are wording, or counts that change all the time. */
+  private static final Set<Note.Code> WITH_ANY_VALUES =
+      Set.of(
+          SideEffect.REVOKES_LEASES,
+          SideEffect.WITH_SECRET_IDS,
+          SideEffect.INVALIDATES_SECRET_IDS,
+          Problem.ERROR);
+
+  private final ApprovedPlan saved;
+  private final PlanMacs macs;
+  private final Set<Note.Code> ignored = new HashSet<>(IGNORED);
+  private final Map<FullPath, List<Note>> notes = new HashMap<>();
+
+  ReviewedFacts(ApprovedPlan saved, PlanMacs macs, boolean isUndo) {
+    this.saved = saved;
+    this.macs = macs;
+    saved.plan().changes().forEach(change -> add(change.path(), change.notes()));
+    saved.plan().skipped().forEach(skip -> add(skip.path(), skip.reasons()));
+    if (saved.isLegacy()) {
+      ignored.addAll(
+          Set.of(
+              SideEffect.FROM_DESTROYED_VERSION,
+              SideEffect.GAINS_ALIAS_MEMBERS,
+              SideEffect.LOSES_ALIAS_MEMBERS));
+      if (isUndo) {
+        ignored.add(SideEffect.IN_MOVED_MOUNT);
+      }
+    }
+  }
+
+  private void add(FullPath path, List<Note> more) {
+    notes.computeIfAbsent(path, _ -> new ArrayList<>()).addAll(more);
+  }
+
+  boolean cover(PlannedChange listed, PlannedChange fresh) {
+    return hasListedState(listed, fresh)
+        && listed.access().isPresent() == fresh.access().isPresent()
+        && secretIds(listed).containsAll(secretIds(fresh))
+        // Even a legacy file shows this much: it approves no new version.
+        && (fresh.has(SideEffect.UNDELETES) || !listed.has(SideEffect.UNDELETES))
+        && coversFields(listed, fresh)
+        && fresh.notes().stream().allMatch(note -> cover(fresh.path(), note));
+  }
+
+  /** A secret with the wanted metadata and no version also counts as missing. */
+  private boolean hasListedState(PlannedChange listed, PlannedChange fresh) {
+    String mac = saved.macs().get(listed.path());
+    boolean isSame = macs.ofChange(fresh.path(), fresh.state()).equals(mac);
+    return fresh.has(SideEffect.HAS_NO_VERSION)
+        ? isSame || macs.ofChange(fresh.path(), Difference.MISSING.seen()).equals(mac)
+        : isSame && listed.action() == fresh.action();
+  }
+
+  private static Set<SecretId> secretIds(PlannedChange change) {
+    return Set.copyOf(change.access().map(AccessChange::secretIds).orElse(List.of()));
+  }
+
+  private static boolean coversFields(PlannedChange listed, PlannedChange fresh) {
+    Map<String, List<FieldDiff>> byName =
+        listed.fields().stream().collect(Collectors.groupingBy(FieldDiff::name));
+    return fresh.fields().stream()
+        .allMatch(field ->
+            byName.getOrDefault(field.name(), List.of()).stream()
+                .anyMatch(seen -> includes(seen, field)));
+  }
+
+  private static boolean includes(FieldDiff listed, FieldDiff fresh) {
+    return listed instanceof FieldDiff.Members all && fresh instanceof FieldDiff.Members some
+        ? includes(all.added(), some.added()) && includes(all.removed(), some.removed())
+        : listed.equals(fresh);
+  }
+
+  private static <T> boolean includes(List<T> all, List<T> some) {
+    return Set.copyOf(all).containsAll(some);
+  }
+
+  boolean cover(Skip fresh) {
+    return fresh.reasons().stream().allMatch(note -> cover(fresh.path(), note));
+  }
+
+  boolean cover(FullPath path, Note fresh) {
+    return ignored.contains(fresh.code())
+        || notes.getOrDefault(path, List.of()).stream()
+            .anyMatch(listed ->
+                listed.is(fresh.code())
+                    && includes(listed.paths(), fresh.paths())
+                    && (WITH_ANY_VALUES.contains(fresh.code())
+                        || includes(listed.values(), fresh.values())));
+  }
+
+  /**
+   * A different mount at the same path can have different readers. An interrupted run can have
+   * enabled it.
+   */
+  boolean coverNotice(Note fresh) {
+    return !(fresh.is(Notice.ENABLES_ENGINE) || fresh.is(Notice.DIFFERENT_ENGINE))
+        || saved.plan().notices().stream()
+            .anyMatch(listed ->
+                (listed.is(fresh.code()) || listed.is(Notice.ENABLES_ENGINE))
+                    && listed.paths().equals(fresh.paths()));
+  }
+}

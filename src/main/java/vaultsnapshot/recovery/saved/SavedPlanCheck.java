@@ -1,0 +1,208 @@
+package vaultsnapshot.recovery.saved;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.recovery.plan.Coverage;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.PlannedChange.Action;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.plan.Skip.Category;
+import vaultsnapshot.recovery.plan.Withheld;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/** Compares a fresh plan with the saved one that a reviewer has approved. */
+public final class SavedPlanCheck {
+  private final ApprovedPlan saved;
+  private final ReviewedFacts reviewed;
+  private final Map<FullPath, PlannedChange> listed = new HashMap<>();
+
+  /**
+   * @throws InvalidInputException if the file's exclusions were edited
+   */
+  public SavedPlanCheck(ApprovedPlan saved, PlanMacs macs, boolean isUndo)
+      throws InvalidInputException {
+    saved.requireIntactExclusions(macs);
+    this.saved = saved;
+    this.reviewed = new ReviewedFacts(saved, macs, isUndo);
+    saved.plan().changes().forEach(change -> listed.put(change.path(), change));
+  }
+
+  /** Returns the differences that the saved plan doesn't cover. The run must leave them alone. */
+  public Withheld findUnlisted(Plan fresh) {
+    Set<FullPath> unlisted = differences(fresh, Skip::isFailure);
+    unlisted.removeAll(listed.keySet());
+    Set<FullPath> excluded = new HashSet<>(unlisted);
+    excluded.retainAll(saved.excluded());
+    unlisted.removeAll(excluded);
+    return new Withheld(excluded, unlisted);
+  }
+
+  /**
+   * Returns why the saved plan can't be applied.
+   *
+   * @param fresh the plan for the whole request
+   * @param coverage that of the fresh plan
+   * @param limited the plan without the unlisted paths
+   */
+  public List<Skip> findOutdated(Plan fresh, Coverage coverage, Plan limited)
+      throws IOException, InterruptedException {
+    Map<FullPath, Problem> found = new TreeMap<>();
+    Map<FullPath, PlannedChange> vanished = new HashMap<>(listed);
+    boolean mayPause = saved.plan().changes().stream().anyMatch(PlannedChange::pause);
+    for (PlannedChange change : limited.changes()) {
+      vanished.remove(change.path());
+      if (!isFollowUp(change)) {
+        compare(change, mayPause).ifPresent(problem -> found.put(change.path(), problem));
+      }
+    }
+    findUnverified(vanished.values(), fresh, coverage)
+        .forEach(path -> found.put(path, Problem.NEEDS_UNLISTED_CHANGE));
+    Set<FullPath> pending = differences(fresh, _ -> false);
+    for (Skip skip : limited.skipped()) {
+      if (listed.containsKey(skip.path())
+          && skip.category() != Category.BLOCKER
+          && !isExpected(skip)) {
+        // A change that only the limited plan has lost keeps its more precise reason.
+        found.merge(
+            skip.path(),
+            Problem.CHANGED_SINCE_SAVED,
+            (first, changed) -> pending.contains(skip.path()) ? first : changed);
+      }
+    }
+    limited.notices().stream()
+        .filter(notice -> !reviewed.coverNotice(notice))
+        .forEach(notice -> found.put(notice.paths().getFirst(), Problem.CHANGED_SINCE_SAVED));
+    return found.entrySet().stream()
+        .map(each -> new Skip(each.getKey(), Category.BLOCKER, each.getValue().note()))
+        .toList();
+  }
+
+  private Optional<Problem> compare(PlannedChange change, boolean mayPause) {
+    PlannedChange approved = listed.get(change.path());
+    if (approved == null) {
+      return Optional.of(Problem.NOT_IN_SAVED_PLAN);
+    }
+    if (!reviewed.cover(approved, change)) {
+      return Optional.of(Problem.CHANGED_SINCE_SAVED);
+    }
+    return change.pause() && !mayPause ? Optional.of(Problem.NEEDS_NEW_PAUSE) : Optional.empty();
+  }
+
+  /** A vanished change is done only if the planner has compared it, and found no difference. */
+  private List<FullPath> findUnverified(
+      Collection<PlannedChange> vanished, Plan fresh, Coverage coverage)
+      throws IOException, InterruptedException {
+    Set<FullPath> differing =
+        differences(fresh, skip -> skip.isFailure() || skip.category() == Category.KEPT);
+    Set<FullPath> failing =
+        fresh.failures().stream()
+            .filter(skip -> !reviewed.cover(skip))
+            .map(Skip::path)
+            .collect(Collectors.toSet());
+    Set<FullPath> aboveUnreviewed =
+        differing.stream()
+            .filter(path -> !listed.containsKey(path) && !saved.excluded().contains(path))
+            .flatMap(path -> path.withFolders().stream())
+            .collect(Collectors.toSet());
+    List<PlannedChange> moves =
+        vanished.stream().filter(change -> change.action() == Action.MOVE).toList();
+    List<FullPath> unverified = new ArrayList<>();
+    for (PlannedChange change : vanished) {
+      FullPath path = afterMoves(change.path(), moves);
+      // Moving or tuning a mount promises nothing about its contents.
+      boolean promisesContents =
+          change.action() == Action.CREATE || change.action() == Action.REPLACE;
+      if (differing.contains(path)
+          || differing.contains(change.path())
+          || (promisesContents && aboveUnreviewed.contains(path))
+          || path.withFolders().stream().anyMatch(failing::contains)
+          || !coverage.hasCompared(path)) {
+        unverified.add(change.path());
+      }
+    }
+    return unverified;
+  }
+
+  /** {@code recover} lists an item under the path that its mount has before it moves back. */
+  private static FullPath afterMoves(FullPath path, List<PlannedChange> moves) {
+    for (PlannedChange move : moves) {
+      for (Note note : move.notes()) {
+        if (note.is(SideEffect.MOVES_MOUNT)
+            && note.paths().size() == 1
+            && note.paths().getFirst().contains(path)) {
+          return move.path()
+              .resolve(path.text().substring(note.paths().getFirst().text().length()));
+        }
+      }
+    }
+    return path;
+  }
+
+  /** Returns the paths that a plan writes, or skips for a new reason. */
+  private Set<FullPath> differences(Plan plan, Predicate<Skip> counts) {
+    return Stream.concat(
+            plan.changes().stream().filter(change -> !isFollowUp(change)).map(PlannedChange::path),
+            plan.skipped().stream()
+                .filter(skip ->
+                    counts.test(skip)
+                        && skip.category() != Category.BLOCKER
+                        && !reviewed.cover(skip))
+                .map(Skip::path))
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  /** Returns whether a skip of a listed path was reviewed, or is what its finished write leaves. */
+  private boolean isExpected(Skip skip) {
+    PlannedChange change = Objects.requireNonNull(listed.get(skip.path()));
+    return skip.reasons().stream()
+        .allMatch(note ->
+            reviewed.cover(skip.path(), note)
+                || switch (note.code()) {
+                  case Omission.ID_OF_COPY, Omission.ID_IN_OTHER_CLUSTER ->
+                      change.has(SideEffect.NEW_ID);
+                  case Omission.ALIAS_IDS -> change.changes("aliases");
+                  case Omission.SCHEDULED_DELETION -> change.has(SideEffect.DELETED_AFTER);
+                  case Reason.KEPT_CREDENTIALS -> change.has(SideEffect.ROTATES_PASSWORD);
+                  // These only show once the item exists.
+                  case Omission.UNSUPPORTED_FIELDS, Omission.UNREADABLE_TUNING ->
+                      change.action() == Action.CREATE;
+                  default -> false;
+                });
+  }
+
+  /** Returns whether a change only completes a listed one. */
+  private boolean isFollowUp(PlannedChange change) {
+    if (saved.excluded().contains(change.path())) {
+      return false;
+    }
+    if (change.isFollowUp()) {
+      return change.path().withFolders().stream().anyMatch(listed::containsKey);
+    }
+    // A bad delete_version_after goes on scheduling deletions while its revert is reviewed.
+    return change.action() == Action.UPDATE
+        && change.fields().isEmpty()
+        && change.sideEffects().toList().equals(List.of(SideEffect.UNDELETES_VERSIONS))
+        && change.path().withFolders().stream()
+            .map(path -> listed.get(path.isFolder() ? path.resolve("config") : path))
+            .anyMatch(limit -> limit != null && limit.changes("delete_version_after"));
+  }
+}

@@ -1,0 +1,63 @@
+package vaultsnapshot.recovery.write.identity;
+
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.recovery.merge.Membership;
+import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.snapshot.items.Alias;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+
+/**
+ * What the API does to one entity or group.
+ *
+ * @param expected empty if it is created
+ */
+record IdentityEdit(Optional<Identity> expected, Identity wanted) {
+  static final Fields RULES = Fields.ofApi().shows("policies aliases");
+
+  /** The fields that a write replaces. Memberships are added and removed one by one. */
+  static final List<String> REPLACED =
+      List.of("name", "disabled", "policies", "metadata", "aliases", "custom_metadata");
+
+  /** The API can't see all that needs an entity, so one that gives way loses only its alias. */
+  static IdentityEdit of(Wanted.EntityOrGroup write) {
+    return new IdentityEdit(
+        write.expected(),
+        write.wanted().orElseGet(() -> write.expected().orElseThrow().withoutLinks()));
+  }
+
+  String id() {
+    return wanted.id();
+  }
+
+  JsonObject expectedFields() {
+    return expected.map(Identity::fields).orElseGet(JsonObject::new);
+  }
+
+  List<String> changedFields() {
+    return RULES.differing(REPLACED, expectedFields(), wanted.fields());
+  }
+
+  JsonObject changedSettings() {
+    JsonObject settings = wanted.settings();
+    settings.keySet().retainAll(changedFields());
+    return settings;
+  }
+
+  List<Alias> currentAliases() {
+    return expected.map(Identity::aliases).orElse(List.of());
+  }
+
+  /** Returns the memberships that it has only afterwards, or only now. */
+  Set<Membership> links(boolean gained) {
+    Set<Membership> before =
+        expected.stream().flatMap(Membership::storedIn).collect(Collectors.toSet());
+    Set<Membership> after = Membership.storedIn(wanted).collect(Collectors.toSet());
+    (gained ? after : before).removeAll(gained ? before : after);
+    return gained ? after : before;
+  }
+}

@@ -1,0 +1,224 @@
+package vaultsnapshot.recovery.write.identity;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.apply.ChangedSincePlan;
+import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.apply.WriteLog;
+import vaultsnapshot.recovery.merge.Membership;
+import vaultsnapshot.recovery.snapshot.items.Alias;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+
+/**
+ * The requests for the entities and groups of one namespace. A recreated one gets a new ID, which
+ * all later requests use.
+ */
+final class IdentityRequests {
+  private static final String ENTITIES = "member_entity_ids";
+
+  private final Task<LiveEngine> engine;
+
+  /** The IDs of those that were created, by their old IDs. */
+  private final Map<String, String> newIds = new HashMap<>();
+
+  /** The settings that earlier steps have written, by ID. */
+  private final Map<String, JsonObject> interim = new HashMap<>();
+
+  IdentityRequests(Task<LiveEngine> engine) {
+    this.engine = engine;
+  }
+
+  Probe.Reading check(IdentityEdit edit) throws IOException, InterruptedException {
+    // Taking an alias from an entity that was disabled meanwhile would let its user in.
+    List<String> fields =
+        edit.changedFields().contains("aliases") ? IdentityEdit.REPLACED : edit.changedFields();
+    return edit.expected().isEmpty() || has(read(edit), fields, edit.expectedFields())
+        ? Probe.DONE
+        : Probe.CHANGED;
+  }
+
+  /**
+   * Returns the creation of an entity or group, without its links.
+   *
+   * @param onCreated receives its path below the engine, once it may exist
+   */
+  Probe creation(IdentityEdit edit, Consumer<String> onCreated) {
+    Identity wanted = edit.wanted();
+    AtomicBoolean isSent = new AtomicBoolean();
+    Step create =
+        () -> {
+          isSent.set(true);
+          onCreated.accept(wanted.path());
+          engine
+              .run()
+              .write(
+                  wanted.isEntity() ? "entity" : "group", withType(wanted, edit.changedSettings()));
+        };
+    return () -> {
+      // By its name, because a lost response takes the new ID with it.
+      Optional<Identity> live = engine.run().read(wanted.path()).map(Identity::fromApi);
+      if (live.isEmpty()) {
+        return new Probe.Pending(create);
+      }
+      if (!isSent.get() || !has(live.get(), wanted.settings().keySet(), wanted.settings())) {
+        return Probe.CHANGED;
+      }
+      newIds.put(wanted.id(), live.get().id());
+      onCreated.accept(live.get().idPath());
+      return Probe.DONE;
+    };
+  }
+
+  Probe.Reading settings(IdentityEdit edit, JsonObject settings)
+      throws IOException, InterruptedException {
+    Identity live = read(edit);
+    JsonObject expected =
+        interim.computeIfAbsent(edit.id(), _ -> edit.expected().orElseThrow().settings());
+    Set<String> fields = settings.keySet();
+    if (has(live, fields, settings) || has(live, fields, edit.wanted().settings())) {
+      expected.asMap().putAll(settings.asMap());
+      return Probe.DONE;
+    }
+    return has(live, fields, expected)
+        ? new Probe.Pending(() -> update(live.idPath(), withType(live, settings.deepCopy())))
+        : Probe.CHANGED;
+  }
+
+  Probe.Reading removeAlias(IdentityEdit owner, Alias alias)
+      throws IOException, InterruptedException {
+    Optional<String> path = pathOf(alias, read(owner));
+    LiveEngine live = engine.run();
+    return path.isEmpty()
+        ? Probe.DONE
+        : new Probe.Pending(() -> live.api().delete(live.path() + path.get()));
+  }
+
+  /** Creates or updates an alias, or takes it from its current owner. */
+  Probe.Reading putAlias(IdentityEdit edit, Alias alias, Optional<IdentityEdit> from)
+      throws IOException, InterruptedException {
+    Identity owner = read(edit);
+    if (owner.aliases().stream()
+        .anyMatch(now ->
+            now.login().equals(alias.login())
+                && now.customMetadata().equals(alias.customMetadata()))) {
+      return Probe.DONE;
+    }
+    Identity holder = from.isPresent() ? read(from.get()) : owner;
+    if (from.isPresent()
+        && holder.isDisabled()
+        && !from.get().wanted().isDisabled()
+        && !from.get().expected().orElseThrow().isDisabled()) {
+      return Probe.CHANGED;
+    }
+    JsonObject body =
+        Json.of(
+            "name", alias.name(), "mount_accessor", alias.accessor(), "canonical_id", owner.id());
+    if (owner.isEntity()) {
+      body.add("custom_metadata", alias.customMetadata());
+    }
+    LiveEngine live = engine.run();
+    String path = live.path() + pathOf(alias, holder).orElse(aliasFolder(owner));
+    return new Probe.Pending(() -> live.api().write(path, body, Json.of("name", alias.name())));
+  }
+
+  /** Adds or removes members of one group. The API takes only the whole list. */
+  Probe.Reading members(List<Membership> links, boolean gained)
+      throws IOException, InterruptedException {
+    JsonObject live = read("group", links.getFirst().group());
+    Map<String, Set<String>> members = new HashMap<>();
+    boolean differs = false;
+    for (Membership link : links) {
+      Set<String> ids =
+          members.computeIfAbsent(
+              link.isNested() ? "member_group_ids" : ENTITIES,
+              field -> new LinkedHashSet<>(Json.texts(live, field)));
+      String member = link.withIds(newIds).member();
+      differs |= gained ? ids.add(member) : ids.remove(member);
+    }
+    JsonObject body = new JsonObject();
+    // As a list, a thousand members are more texts than OpenBao accepts in a request.
+    members.forEach((field, ids) -> body.addProperty(field, String.join(",", ids)));
+    return differs
+        ? new Probe.Pending(() -> update(Identity.fromApi(live).idPath(), body))
+        : Probe.DONE;
+  }
+
+  /**
+   * After a merge of entities, Vault can keep a deleted one in a group, and then refuses each write
+   * that leaves it there.
+   */
+  private void update(String path, JsonObject body) throws IOException, InterruptedException {
+    LiveEngine live = engine.run();
+    try {
+      live.write(path, body);
+    } catch (VaultException refused) {
+      Set<String> members =
+          new LinkedHashSet<>(
+              body.has(ENTITIES)
+                  ? List.of(body.get(ENTITIES).getAsString().split(",", -1))
+                  : Json.texts(live.read(path).orElse(Json.of()), ENTITIES));
+      members.remove("");
+      Optional<List<String>> existing =
+          members.isEmpty()
+              ? Optional.empty()
+              : Task.unlessRefused(() -> live.api().list(live.path() + "entity/id"));
+      if (existing.isEmpty() || !members.retainAll(Set.copyOf(existing.get()))) {
+        throw refused;
+      }
+      body.addProperty(ENTITIES, String.join(",", members));
+      live.write(path, body);
+    }
+  }
+
+  private Identity read(IdentityEdit edit) throws IOException, InterruptedException {
+    return Identity.fromApi(read(edit.wanted().isEntity() ? "entity" : "group", edit.id()));
+  }
+
+  private JsonObject read(String kind, String oldId) throws IOException, InterruptedException {
+    String path = kind + "/id/" + newIds.getOrDefault(oldId, oldId);
+    Optional<JsonObject> found = engine.run().read(path);
+    if (found.isEmpty() && newIds.containsKey(oldId)) {
+      // A load balancer can have chosen a standby that doesn't have it yet.
+      Thread.sleep(WriteLog.STANDBY_DELAY);
+      found = engine.run().read(path);
+    }
+    return found.orElseThrow(ChangedSincePlan::new);
+  }
+
+  private static boolean has(Identity live, Collection<String> fields, JsonObject values) {
+    return IdentityEdit.RULES.differing(List.copyOf(fields), values, live.fields()).isEmpty();
+  }
+
+  private static Optional<String> pathOf(Alias alias, Identity owner) {
+    return owner.aliases().stream()
+        .filter(now -> owner.loginKey(now).equals(owner.loginKey(alias)))
+        .findFirst()
+        .map(now -> aliasFolder(owner) + "/id/" + now.id());
+  }
+
+  /** Without its type, the server takes a group for an internal one. */
+  private static JsonObject withType(Identity identity, JsonObject body) {
+    if (!identity.isEntity()) {
+      body.addProperty("type", identity.type());
+    }
+    return body;
+  }
+
+  private static String aliasFolder(Identity owner) {
+    return owner.isEntity() ? "entity-alias" : "group-alias";
+  }
+}

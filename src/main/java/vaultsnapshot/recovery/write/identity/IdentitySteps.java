@@ -1,0 +1,291 @@
+package vaultsnapshot.recovery.write.identity;
+
+import com.google.gson.JsonObject;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.apply.Grants;
+import vaultsnapshot.recovery.apply.Phase;
+import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.apply.WriteStep;
+import vaultsnapshot.recovery.merge.Membership;
+import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.items.Alias;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.OwnAccess;
+import vaultsnapshot.recovery.write.api.Policies;
+
+/**
+ * Splits the entities and groups of a namespace into single requests, each in its {@link Phase}.
+ */
+public final class IdentitySteps {
+  private final Engine engine;
+  private final Map<String, IdentityEdit> edits = new LinkedHashMap<>();
+  private final Map<String, List<PlannedChange>> changes;
+  private final Predicate<FullPath> isWritten;
+  private final OwnAccess own;
+  private final IdentityRequests requests;
+  private final List<WriteStep> steps = new ArrayList<>();
+
+  /**
+   * @param changes by the IDs of the identities that they describe. In {@code recover}, a group
+   *     that only gains a member has none, because the member's change shows that
+   * @param isWritten whether the run writes the policy at a path
+   */
+  public IdentitySteps(
+      Engine engine,
+      List<Wanted.EntityOrGroup> writes,
+      Map<String, List<PlannedChange>> changes,
+      Predicate<FullPath> isWritten,
+      OwnAccess own,
+      Task<DataApi> api) {
+    this.engine = engine;
+    writes.stream().map(IdentityEdit::of).forEach(edit -> edits.put(edit.id(), edit));
+    this.changes = changes;
+    this.isWritten = isWritten;
+    this.own = own;
+    this.requests = new IdentityRequests(() -> LiveEngine.of(api.run(), engine));
+  }
+
+  public List<WriteStep> build() {
+    edits.values().forEach(this::addCheck);
+    addTemporaryNames();
+    for (IdentityEdit edit : edits.values()) {
+      if (edit.expected().isEmpty()) {
+        addCreation(edit);
+      } else {
+        addSettings(edit);
+      }
+    }
+    addAliases();
+    // Lost links come first, or a group could contain itself for a moment, which Vault refuses.
+    linksByGroup(false).forEach(this::addRemovals);
+    linksByGroup(true).forEach(this::addMembers);
+    return steps;
+  }
+
+  private void addCheck(IdentityEdit edit) {
+    List<PlannedChange> shown =
+        changes.containsKey(edit.id()) ? changesOf(edit.id()) : changesOf(edit.links(true));
+    if (!shown.isEmpty()) {
+      steps.add(step(Phase.CHECK, shown, () -> requests.check(edit)));
+    }
+  }
+
+  /** Frees the names that others get. */
+  private void addTemporaryNames() {
+    Map<String, IdentityEdit> takers = new HashMap<>();
+    edits.values().forEach(edit -> takers.put(edit.wanted().nameKey(), edit));
+    for (IdentityEdit edit : edits.values()) {
+      Identity now = edit.expected().orElse(edit.wanted());
+      IdentityEdit taker = takers.get(now.nameKey());
+      if (taker != null && !now.nameKey().equals(edit.wanted().nameKey())) {
+        steps.add(
+            settings(
+                taker.wanted().isDisabled() ? Phase.REVOKE : Phase.IDENTITIES,
+                edit,
+                Json.of("name", now.name() + "-" + now.id())));
+      }
+    }
+  }
+
+  private void addCreation(IdentityEdit edit) {
+    List<PlannedChange> shown = changesOf(edit.id());
+    steps.add(
+        new WriteStep(
+            Phase.IDENTITIES,
+            engine.namespace(),
+            shown,
+            log ->
+                log.attempt(
+                    requests.creation(
+                        edit,
+                        created ->
+                            log.ifPartlyWritten(
+                                shown.getFirst().path(),
+                                Problem.DELETE_AND_RETRY.about(engine.path().resolve(created)))))));
+  }
+
+  private void addSettings(IdentityEdit edit) {
+    JsonObject settings = edit.changedSettings();
+    if (settings.has("disabled")) {
+      // The merge counts both as one field, so a second run would take only one of them for a
+      // conflict.
+      JsonObject both =
+          Json.of(
+              "disabled",
+              settings.remove("disabled"),
+              "name",
+              Optional.ofNullable(settings.remove("name")));
+      steps.add(
+          edit.wanted().isDisabled()
+              ? settings(Phase.REVOKE, edit, both)
+              : settings(Phase.LOGINS, edit, both).granting(Grants.ANY_POLICY));
+    }
+    List<String> current = edit.expected().orElseThrow().policies();
+    Set<String> gained = Policies.onlyIn(edit.wanted().policies(), current);
+    Set<String> lost = Policies.onlyIn(current, edit.wanted().policies());
+    Set<String> detached =
+        lost.stream()
+            .filter(policy -> isWritten.test(Policies.pathOf(engine.namespace(), policy)))
+            .collect(Collectors.toSet());
+    if (!detached.isEmpty()) {
+      List<String> kept =
+          current.stream()
+              .filter(policy -> !detached.contains(policy.toLowerCase(Locale.ROOT)))
+              .toList();
+      steps.add(
+          settings(Phase.REVOKE, edit, Json.of("policies", kept))
+              .lockingOutIf(own.includes(edit.id()), new Grants(detached, detached)));
+      if (gained.isEmpty() && detached.equals(lost)) {
+        settings.remove("policies");
+      }
+    }
+    if (!settings.isEmpty()) {
+      // Policy templates can use names and metadata.
+      boolean takesAway = !lost.isEmpty() || settings.has("name") || settings.has("metadata");
+      steps.add(
+          settings(Phase.IDENTITIES, edit, settings)
+              .granting(
+                  Grants.attaching(gained)
+                      .widening(gained.isEmpty() ? Set.of() : Set.of(edit.id())))
+              .lockingOutIf(own.includes(edit.id()) && takesAway, Grants.attaching(lost)));
+    }
+  }
+
+  private void addAliases() {
+    Set<String> wanted =
+        edits.values().stream()
+            .flatMap(edit -> edit.wanted().loginKeys().stream())
+            .collect(Collectors.toSet());
+    Map<String, IdentityEdit> moving = new HashMap<>();
+    for (IdentityEdit edit : edits.values()) {
+      List<String> kept = edit.wanted().loginKeys();
+      for (Alias alias : edit.currentAliases()) {
+        String login = edit.wanted().loginKey(alias);
+        if (kept.isEmpty() && wanted.contains(login)) {
+          moving.put(login, edit);
+        } else if (!kept.contains(login)) {
+          steps.add(
+              step(Phase.REVOKE, changesOf(edit.id()), () -> requests.removeAlias(edit, alias)));
+        }
+      }
+    }
+    for (IdentityEdit edit : edits.values()) {
+      for (Alias alias : edit.wanted().aliases()) {
+        if (edit.currentAliases().stream().noneMatch(alias::isSame)) {
+          Optional<IdentityEdit> from =
+              Optional.ofNullable(moving.get(edit.wanted().loginKey(alias)));
+          List<PlannedChange> shown =
+              changesOf(Stream.concat(Stream.of(edit), from.stream()).map(IdentityEdit::id));
+          steps.add(
+              step(Phase.LOGINS, shown, () -> requests.putAlias(edit, alias, from))
+                  .granting(Grants.ANY_POLICY));
+        }
+      }
+    }
+  }
+
+  /** A link to a deleted parent can't be removed, and doesn't lead to that parent's copy. */
+  private Collection<List<Membership>> linksByGroup(boolean gained) {
+    return edits.values().stream()
+        .flatMap(edit -> edit.links(gained).stream())
+        .filter(link ->
+            gained || editOf(link.other()).filter(other -> other.expected().isEmpty()).isEmpty())
+        .collect(Collectors.groupingBy(Membership::group, LinkedHashMap::new, Collectors.toList()))
+        .values();
+  }
+
+  /** The command's own membership gets a separate request, so that only this one is delayed. */
+  private void addRemovals(List<Membership> ofGroup) {
+    String group = ofGroup.getFirst().group();
+    Grants toGroup =
+        Grants.NONE
+            .widening(policiesOf(group).orElse(own.policies()))
+            .widening(own.groups())
+            .widening(Set.of(group));
+    ofGroup.stream()
+        .collect(Collectors.groupingBy(link -> own.includes(link.member())))
+        .forEach((isOwn, links) ->
+            steps.add(
+                step(Phase.REVOKE, changesOf(links), () -> requests.members(links, false))
+                    .lockingOutIf(isOwn, toGroup)));
+  }
+
+  private void addMembers(List<Membership> links) {
+    Grants grants =
+        policiesOf(links.getFirst().group())
+            .map(Grants::attaching)
+            .orElse(Grants.ANY_POLICY)
+            .widening(links.stream().filter(Membership::isNested).map(Membership::member).toList());
+    steps.add(
+        step(Phase.MEMBERS, changesOf(links), () -> requests.members(links, true))
+            .granting(grants));
+  }
+
+  /** Returns all policies that a group gives to its members during the run, if they are known. */
+  private Optional<Set<String>> policiesOf(String group) {
+    return editOf(group)
+        .map(edit -> List.of(edit.expected().orElse(edit.wanted()), edit.wanted()))
+        .filter(states -> states.stream().allMatch(state -> state.parents().isEmpty()))
+        .map(states ->
+            Policies.onlyIn(
+                states.stream().flatMap(state -> state.policies().stream()).toList(), List.of()));
+  }
+
+  private Optional<IdentityEdit> editOf(String id) {
+    return Optional.ofNullable(edits.get(id));
+  }
+
+  /**
+   * A membership appears on the group that stores it, and in {@code recover} also on its other end.
+   */
+  private List<PlannedChange> changesOf(Collection<Membership> links) {
+    return changesOf(
+        links.stream()
+            .flatMap(link ->
+                showsLinks(link.other()) || !changes.containsKey(link.holder())
+                    ? Stream.of(link.holder(), link.other())
+                    : Stream.of(link.holder())));
+  }
+
+  private boolean showsLinks(String id) {
+    return changesOf(id).stream()
+        .anyMatch(change ->
+            change.has(SideEffect.JOINS_GROUPS) || change.has(SideEffect.REGAINS_SUBGROUPS));
+  }
+
+  private List<PlannedChange> changesOf(Stream<String> ids) {
+    return ids.distinct().flatMap(id -> changesOf(id).stream()).toList();
+  }
+
+  private List<PlannedChange> changesOf(String id) {
+    return changes.getOrDefault(id, List.of());
+  }
+
+  private WriteStep settings(Phase phase, IdentityEdit edit, JsonObject settings) {
+    return step(phase, changesOf(edit.id()), () -> requests.settings(edit, settings));
+  }
+
+  private WriteStep step(Phase phase, List<PlannedChange> shown, Probe probe) {
+    return WriteStep.of(phase, engine.namespace(), shown, probe);
+  }
+}

@@ -1,0 +1,296 @@
+package vaultsnapshot.cli.recover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.support.servers.LocalIssuer;
+
+/** What is written is what the reviewer approved, whatever has happened since. */
+final class ApprovedPlanIT {
+  @AutoClose private static OperatedCluster vault;
+  private static int tests;
+  private final String name = "t" + ++tests;
+  private final Path file = vault.file(name + ".json");
+
+  @BeforeAll
+  static void start() {
+    vault = new OperatedCluster(1);
+    vault.enable("auth/approle", "approle");
+  }
+
+  private String snapshotWithSecrets() {
+    vault.enable(name, "kv2");
+    vault.write(name + "/metadata/a", "{'custom_metadata':{'team':'a'}}");
+    Stream.of("a", "b").forEach(secret -> put(secret, "right"));
+    return vault.snapshot();
+  }
+
+  private void put(String secret, String value) {
+    vault.write(name + "/data/" + secret, "{'data':{'password':'%s'}}", value);
+  }
+
+  /** The arguments are for {@code recover}. An undo reverts everything. */
+  private void save(String command, String snapshot, String... arguments) {
+    output(
+        command.equals("undo")
+            ? vault.undo(snapshot, "--out=" + file)
+            : vault.recover(
+                snapshot,
+                Stream.concat(Stream.of(arguments), Stream.of("--out=" + file))
+                    .toArray(String[]::new)),
+        0);
+  }
+
+  private Result apply(TestCommandLine cli, String command) {
+    return vault.run(
+        cli, List.of(), command, "--plan=" + file, "--json", "--yes", "--confirm=127.0.0.1");
+  }
+
+  private JsonPlan apply(String command, int exitCode) {
+    return JsonPlan.of(apply(new TestCommandLine(vault.variables()), command), exitCode);
+  }
+
+  private void assertOutOfDate(String command) {
+    assertThat(apply(command, 3).status()).isEqualTo("out-of-date");
+  }
+
+  private void edit(Consumer<JsonObject> change) throws IOException {
+    JsonObject plan = Json.object(Files.readString(file)).orElseThrow();
+    change.accept(plan);
+    Files.writeString(file, plan.toString());
+  }
+
+  @Test
+  void anotherDestroyedSecretIdStaysDestroyed() {
+    String role = "auth/approle/role/" + name;
+    vault.write(role, "{}");
+    List<JsonElement> ids =
+        Stream.generate(() -> vault.write(role + "/secret-id", "{}").get("secret_id"))
+            .limit(2)
+            .toList();
+    String snapshot = vault.snapshot();
+    vault.write(role + "/secret-id/destroy", "{'secret_id':%s}", ids.getFirst());
+    save("recover", snapshot, role, "--overwrite", "--old-credentials");
+    vault.write(role + "/secret-id/destroy", "{'secret_id':%s}", ids.getLast());
+
+    assertOutOfDate("recover");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"recover,/a", "recover,/", "undo,/"})
+  void destroyedVersionStaysDestroyed(String command, String path) {
+    String snapshot = snapshotWithSecrets();
+    vault.delete(name + "/data/a");
+    save(command, snapshot, name + path);
+    vault.write(name + "/destroy/a", "{'versions':[1]}");
+
+    assertOutOfDate(command);
+  }
+
+  @Test
+  void undoDoesNotFollowAMovedMount() {
+    String snapshot = snapshotWithSecrets();
+    put("a", "wrong");
+    output(vault.undo(snapshot, vault.snapshot(), "--out=" + file), 0);
+    vault.move(name, name + "-public");
+
+    assertOutOfDate("undo");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void mountWithOneOfItsSecretsIsNotDone(boolean byLine) throws IOException {
+    String snapshot = snapshotWithSecrets();
+    vault.delete("sys/mounts/" + name);
+    output(
+        vault.undo(
+            snapshot,
+            byLine
+                ? "--paths=" + Files.writeString(vault.file("lines"), name + "/")
+                : vault.snapshot(),
+            "--out=" + file),
+        0);
+    output(vault.undo(snapshot, "--path", name + "/a"), 0);
+
+    assertOutOfDate("undo");
+  }
+
+  @Test
+  void deletionsScheduledDuringTheReviewAreCancelled() {
+    String snapshot = snapshotWithSecrets();
+    vault.write(name + "/config", "{'delete_version_after':'1h'}");
+    save("undo", snapshot);
+    Stream.of("a", "new").forEach(secret -> put(secret, "later"));
+
+    apply("undo", 0);
+
+    assertThat(List.of("a", "new"))
+        .allSatisfy(secret ->
+            assertThat(vault.read(name + "/data/" + secret).toString())
+                .contains("later", "\"deletion_time\":\"\""));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void editedExclusionsAreRejected(String command) throws IOException {
+    String snapshot = snapshotWithSecrets();
+    vault.delete(name + "/metadata/a");
+    save(command, snapshot, name + "/");
+
+    edit(plan -> plan.getAsJsonArray("excluded").add(name));
+    assertThat(apply(command, 2).status()).isEqualTo("not-started");
+    edit(plan -> plan.remove("excludedMac"));
+    assertOutOfDate(command);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void planResumesAfterASecretsMetadata(String command) {
+    String snapshot = snapshotWithSecrets();
+    vault.delete(name + "/metadata/a");
+    save(command, snapshot, name + "/");
+    try (FaultyConnection connection = new FaultyConnection(vault)) {
+      connection.failOnce((name + "/data/a")::equals, FaultyConnection.Fault.UNAVAILABLE);
+      assertThat(JsonPlan.of(apply(connection.cli(), command), 3).codes(name + "/a"))
+          .contains(Problem.PARTLY_WRITTEN);
+    }
+
+    assertThat(apply(command, 0).written()).containsExactly(name + "/a");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void unlistedEditOfAnEntityDoesNotBlockItsMembership(String command) {
+    String id = vault.identity("entity", name, "{}");
+    vault.identity("group", name, "{}");
+    String snapshot = vault.snapshot();
+    vault.identity("group", name, "{'member_entity_ids':'%s'}", id);
+    save(command, snapshot, "identity/", "--overwrite");
+    vault.identity("entity", name, "{'policies':'later'}");
+
+    assertThat(apply(command, 0).written()).containsExactly("identity/group/name/" + name);
+    assertThat(vault.read("identity/entity/name/" + name).toString())
+        .contains("later", "\"group_ids\":[]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void limitLoweredAtThePromptDestroysNothing(String command) {
+    String snapshot = snapshotWithSecrets();
+    put("a", "wrong");
+    TestCommandLine cli = new TestCommandLine(vault.variables());
+    cli.when("Plan:", () -> vault.write(name + "/config", "{'max_versions':1}"));
+
+    output(
+        command.equals("undo")
+            ? vault.undo(cli, snapshot)
+            : vault.recover(cli, snapshot, name + "/a"),
+        3);
+
+    assertThat(vault.has(name + "/data/a?version=1")).isTrue();
+  }
+
+  @Test
+  void membersWhoFollowAGroupAliasAreAPartOfThePlan() throws IOException {
+    LocalIssuer provider = new LocalIssuer();
+    String accessor = vault.enable("auth/jwt", "jwt");
+    vault.write("auth/jwt/config", "{'jwt_validation_pubkeys':['%s']}", provider.publicKeyPem());
+    vault.write(
+        "auth/jwt/role/sso",
+        "{'role_type':'jwt','user_claim':'sub','groups_claim':'sub','bound_audiences':'%s'}",
+        LocalIssuer.AUDIENCE);
+    vault.alias(vault.identity("entity", "ann", "{}"), accessor, "ann");
+    String guests = vault.identity("group", "guests", "{'type':'external'}");
+    String alias = "{'name':'ann','canonical_id':'%s','mount_accessor':'%s'}";
+    String id =
+        vault
+            .write(
+                "identity/group-alias",
+                alias,
+                vault.identity("group", "admins", "{'type':'external'}"),
+                accessor)
+            .get("id")
+            .getAsString();
+    String snapshot = vault.snapshot();
+    vault.write("identity/group-alias/id/" + id, alias, guests, accessor);
+    save("undo", snapshot);
+    vault.logIn(
+        "auth/jwt/login", "{'role':'sso','jwt':'%s'}", provider.token("ann", Duration.ofHours(1)));
+
+    assertOutOfDate("undo");
+    save("undo", snapshot);
+    JsonPlan plan = JsonPlan.parse(Files.readString(file));
+    assertThat(plan.notes("identity/group/name/admins"))
+        .contains(SideEffect.GAINS_ALIAS_MEMBERS.note("ann"));
+    assertThat(plan.notes("identity/group/name/guests"))
+        .contains(SideEffect.LOSES_ALIAS_MEMBERS.note("ann"));
+  }
+
+  @Test
+  void groupsExcludedAtThePromptGainNoMember() {
+    vault.identity(
+        "group", name, "{'member_entity_ids':'%s'}", vault.identity("entity", name, "{}"));
+    vault.identity("group", name + "-edited", "{}");
+    String snapshot = vault.snapshot();
+    vault.delete("identity/entity/name/" + name, "identity/group/name/" + name + "-edited");
+
+    output(
+        vault.run(
+            TestCommandLine.onTerminal(vault.variables()),
+            List.of("n", "e identity/group/", "y"),
+            "recover",
+            "identity/",
+            "--snapshot",
+            snapshot),
+        0);
+
+    assertThat(Json.texts(vault.read("identity/entity/name/" + name), "group_ids")).isEmpty();
+  }
+
+  @Test
+  void offerToOverwriteCoversOnlyTheNamedItems() {
+    String policy = "sys/policies/acl/" + name;
+    String entity = "identity/entity/name/" + name;
+    vault.write(policy, "{'policy':'# right'}");
+    vault.write(entity, "{'policies':'right'}");
+    String snapshot = snapshotWithSecrets();
+    vault.write(policy, "{'policy':'# wrong'}");
+    vault.write(entity, "{'policies':'wrong'}");
+    put("a", "rotated");
+    output(
+        vault.run(
+            TestCommandLine.onTerminal(vault.variables()),
+            List.of("s " + file, "q"),
+            "recover",
+            name + "/",
+            policy,
+            entity,
+            "--snapshot",
+            snapshot),
+        3);
+
+    assertThat(apply("recover", 0).written()).containsExactly(entity, policy);
+    assertThat(vault.read(name + "/data/a").toString()).contains("rotated");
+  }
+}

@@ -1,0 +1,86 @@
+package vaultsnapshot.cli.recover;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import mockwebserver3.MockResponse;
+import mockwebserver3.RecordedRequest;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.FaultProxy;
+import vaultsnapshot.support.fakes.LoopbackServer;
+import vaultsnapshot.support.servers.LocalCa;
+
+/** Reaches a real cluster through a proxy that can fail single writes. */
+final class FaultyConnection implements AutoCloseable {
+  private final OperatedCluster vault;
+  private final FaultProxy proxy;
+
+  enum Fault {
+    UNAVAILABLE,
+    DENIED,
+    LOST_RESPONSE
+  }
+
+  FaultyConnection(OperatedCluster vault) {
+    LocalCa ca = vault.cluster().ca();
+    this.vault = vault;
+    this.proxy =
+        new FaultProxy(
+            vault.cluster().leader().address(),
+            ca.sslContext(),
+            ca.sslContext(ca.serverCertificate()));
+  }
+
+  TestCommandLine cli() {
+    Map<String, String> variables = new HashMap<>(vault.variables());
+    variables.put("VAULT_ADDR", "https://127.0.0.1:" + proxy.address().getPort());
+    return new TestCommandLine(variables);
+  }
+
+  /** Fails the first write whose path matches. The result drops to 0 when that happens. */
+  AtomicInteger failOnce(Predicate<String> path, Fault fault) {
+    proxy.reset();
+    return proxy.fault(
+        1,
+        request -> isWrite(request) && path.test(pathOf(request)),
+        request ->
+            switch (fault) {
+              case UNAVAILABLE -> FakeVault.json(503, "{\"errors\":[\"unavailable\"]}");
+              case DENIED -> FakeVault.json(403, "{\"errors\":[\"permission denied\"]}");
+              case LOST_RESPONSE -> {
+                proxy.forward(request);
+                yield LoopbackServer.lostAnswer();
+              }
+            });
+  }
+
+  /** Passes on the path of each write, after Vault has applied it and before the CLI goes on. */
+  void afterEachWrite(Consumer<String> observer) {
+    proxy.reset();
+    proxy.fault(
+        Integer.MAX_VALUE,
+        FaultyConnection::isWrite,
+        request -> {
+          MockResponse response = proxy.forward(request);
+          observer.accept(pathOf(request));
+          return response;
+        });
+  }
+
+  private static String pathOf(RecordedRequest request) {
+    return request.getTarget().substring("/v1/".length());
+  }
+
+  private static boolean isWrite(RecordedRequest request) {
+    return !request.getMethod().equals("GET")
+        && !pathOf(request).matches("sys/capabilities-self|identity/lookup/.*");
+  }
+
+  @Override
+  public void close() {
+    proxy.close();
+  }
+}

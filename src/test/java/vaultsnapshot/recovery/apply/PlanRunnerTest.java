@@ -1,0 +1,383 @@
+package vaultsnapshot.recovery.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static vaultsnapshot.recovery.apply.Phase.DATA;
+import static vaultsnapshot.recovery.apply.Phase.IDENTITIES;
+import static vaultsnapshot.recovery.apply.Phase.LOGINS;
+import static vaultsnapshot.recovery.apply.Phase.MEMBERS;
+import static vaultsnapshot.recovery.apply.Phase.MOVES;
+import static vaultsnapshot.recovery.apply.Phase.POLICIES;
+import static vaultsnapshot.recovery.apply.Phase.REVOKE;
+import static vaultsnapshot.recovery.apply.Phase.ROLES;
+import static vaultsnapshot.recovery.apply.Phase.ROLE_POLICIES;
+import static vaultsnapshot.recovery.apply.Phase.SYSTEM;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.access.AccessChange;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.pause.PauseContent;
+
+/** Runs steps whose items are in memory. Paths that begin with {@code kv/} don't concern access. */
+final class PlanRunnerTest {
+  private static final Grants ADMIN_HOLDERS = Grants.attaching(Set.of("admin"));
+  private static final Grants ADMIN_RIGHTS = Grants.NONE.widening(Set.of("admin"));
+
+  private final Map<String, PlannedChange> changes = new HashMap<>();
+  private final List<String> sent = new ArrayList<>();
+  private final List<Integer> progress = new ArrayList<>();
+  private Instant now = Instant.EPOCH;
+  private Step ping = () -> {};
+
+  private enum Fault {
+    NONE,
+    REJECTED,
+    LOST_RESPONSE,
+    IGNORED,
+    HALF_DONE,
+    UNREADABLE,
+    FOLLOW_UP,
+    CTRL_C
+  }
+
+  private List<PlannedChange> change(String path) {
+    return List.of(
+        changes.computeIfAbsent(
+            path,
+            _ ->
+                Difference.MISSING.asChange(
+                    new FullPath(path),
+                    Optional.of(AccessChange.PLAIN).filter(_ -> !path.startsWith("kv/")),
+                    false)));
+  }
+
+  private WriteStep step(Phase phase, String path) {
+    return step(phase, path, Fault.NONE);
+  }
+
+  private WriteStep step(Phase phase, String path, Fault fault) {
+    return WriteStep.of(
+        phase, path.startsWith("team/") ? "team" : "", change(path), item(path, fault));
+  }
+
+  private Probe item(String path, Fault fault) {
+    AtomicBoolean isSent = new AtomicBoolean();
+    Probe.Reading pending =
+        new Probe.Pending(() -> {
+          sent.add(path);
+          isSent.set(true);
+          switch (fault) {
+            case REJECTED, LOST_RESPONSE, HALF_DONE -> throw VaultException.temporary("503");
+            case FOLLOW_UP -> throw new FollowUpFailed("Unlock it.");
+            case CTRL_C -> throw new InterruptedException();
+            case NONE, IGNORED, UNREADABLE -> {}
+          }
+        });
+    return () ->
+        !isSent.get()
+            ? pending
+            : switch (fault) {
+              case REJECTED, IGNORED -> pending;
+              case HALF_DONE -> Probe.CHANGED;
+              case UNREADABLE -> throw new VaultException("403");
+              case NONE, LOST_RESPONSE, FOLLOW_UP, CTRL_C -> Probe.DONE;
+            };
+  }
+
+  private WritePlan plan(WriteStep... steps) {
+    return new WritePlan(List.of(steps), PauseContent.NOTHING, List.of(), List.of(), 0, ping);
+  }
+
+  private PlanRunner runner(WriteStep... steps) {
+    return new PlanRunner(
+        plan(steps), new Polling(() -> now, time -> now = now.plus(time)), progress::add);
+  }
+
+  private RunResult run(WriteStep... steps) throws Exception {
+    return runner(steps).run(PlanRunner.PauseWriter.NONE);
+  }
+
+  /** Returns a line for each path, with "written" or its reasons. */
+  private static List<String> lines(RunResult result) {
+    return Stream.concat(
+            result.written().stream().map(path -> path.text() + " written"),
+            result.remaining().stream()
+                .map(skip ->
+                    skip.path().text()
+                        + " "
+                        + skip.reasons().stream()
+                            .map(note -> note.code().name())
+                            .collect(Collectors.joining(" "))))
+        .toList();
+  }
+
+  @Test
+  void accessIsTakenFirstAndGrantedLast() throws Exception {
+    List<Phase> order =
+        List.of(
+            REVOKE,
+            ROLE_POLICIES,
+            DATA,
+            MOVES,
+            SYSTEM,
+            POLICIES,
+            IDENTITIES,
+            MEMBERS,
+            ROLES,
+            LOGINS);
+
+    run(
+        order.reversed().stream()
+            .map(phase -> step(phase, phase.name()))
+            .toArray(WriteStep[]::new));
+
+    assertThat(sent).isEqualTo(order.stream().map(Phase::name).toList());
+  }
+
+  @Test
+  void changeWithSeveralStepsIsShownAndCountedOnce() throws Exception {
+    PlannedChange group =
+        Difference.MISSING.seeing("state").asChange(new FullPath("group"), Optional.empty(), false);
+    changes.put("group", group);
+    WriteStep[] steps = {step(REVOKE, "group"), step(MEMBERS, "group")};
+
+    assertThat(plan(steps).plan()).isEqualTo(new Plan(List.of(group), List.of(), List.of(), 0));
+    assertThat(lines(run(steps))).containsExactly("group written");
+    assertThat(progress).containsExactly(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "LOST_RESPONSE, written, written",
+    "FOLLOW_UP, ERROR, written",
+    "REJECTED, ERROR UNTOUCHED, BLOCKED UNTOUCHED",
+    "IGNORED, ERROR UNTOUCHED, BLOCKED UNTOUCHED",
+    "HALF_DONE, ERROR PARTLY_WRITTEN, BLOCKED UNTOUCHED",
+    "UNREADABLE, ERROR STATE_UNKNOWN, BLOCKED UNTOUCHED"
+  })
+  void readDecidesTheResultAndWhatFollows(String fault, String policy, String role)
+      throws Exception {
+    assertThat(lines(run(step(POLICIES, "policy", Fault.valueOf(fault)), step(ROLES, "role"))))
+        .containsExactlyInAnyOrder("policy " + policy, "role " + role);
+  }
+
+  @Test
+  void failedAccessWriteBlocksOnlyLaterAccessInItsNamespace() throws Exception {
+    RunResult result =
+        run(
+            step(REVOKE, "bob", Fault.REJECTED),
+            step(REVOKE, "group"),
+            step(DATA, "kv/a"),
+            step(MOVES, "kv/"),
+            step(SYSTEM, "quota"),
+            step(MEMBERS, "group"),
+            step(POLICIES, "team/policy"));
+
+    assertThat(sent).containsExactly("bob", "group", "kv/a", "kv/", "quota", "team/policy");
+    assertThat(lines(result)).contains("group BLOCKED PARTLY_WRITTEN");
+    assertThat(result.notices())
+        .containsExactly(Notice.ACCESS_CHANGES_BLOCKED.about(new FullPath("bob")));
+  }
+
+  @Test
+  void failedMoveBlocksGrantsButASecretOrARepairDoesNot() throws Exception {
+    changes.put(
+        "db/role",
+        Difference.of(Difference.State.DIFFERENT, List.of(SideEffect.ROTATES_PASSWORD.note()))
+            .asChange(new FullPath("db/role"), Optional.of(AccessChange.PLAIN), false));
+
+    assertThat(
+            lines(
+                run(
+                    step(DATA, "kv/a", Fault.REJECTED),
+                    step(DATA, "db/role", Fault.REJECTED),
+                    step(POLICIES, "policy"))))
+        .contains("policy written");
+    assertThat(lines(run(step(MOVES, "kv/", Fault.REJECTED), step(POLICIES, "policy"))))
+        .contains("policy BLOCKED UNTOUCHED");
+  }
+
+  @Test
+  void preconditionsAreCheckedBeforeAnyAccessIsWritten() throws Exception {
+    RunResult result =
+        run(
+            WriteStep.check("", change("bob"), item("bob", Fault.NONE)),
+            step(REVOKE, "bob"),
+            step(DATA, "kv/a"),
+            WriteStep.check("", change("role"), () -> Probe.CHANGED),
+            step(ROLES, "role"));
+
+    assertThat(sent).containsExactly("kv/a");
+    assertThat(lines(result)).contains("bob BLOCKED UNTOUCHED", "role ERROR UNTOUCHED");
+  }
+
+  @Test
+  void ownAccessGoesLastIfNoGrantDependsOnIt() throws Exception {
+    WriteStep own = step(POLICIES, "admin").lockingOutIf(true, ADMIN_HOLDERS);
+
+    run(
+        own,
+        step(REVOKE, "early").granting(ADMIN_HOLDERS),
+        step(POLICIES, "web").lockingOutIf(false, ADMIN_HOLDERS),
+        step(ROLES, "team/role").granting(ADMIN_HOLDERS),
+        step(LOGINS, "ann").granting(Grants.attaching(Set.of("web"))));
+
+    assertThat(sent).containsExactly("early", "web", "team/role", "ann", "admin");
+    assertThat(plan(own).plan().notices())
+        .containsExactly(Notice.AFFECTS_OWN_TOKEN.about(new FullPath("admin")));
+  }
+
+  @Test
+  void ownAccessStillPrecedesTheGrantsThatDependOnIt() throws Exception {
+    run(
+        step(REVOKE, "membership").lockingOutIf(true, ADMIN_RIGHTS),
+        step(POLICIES, "admin").granting(ADMIN_RIGHTS).lockingOutIf(true, ADMIN_HOLDERS),
+        step(IDENTITIES, "entity"),
+        step(MEMBERS, "group"),
+        step(ROLES, "role").granting(Grants.ANY_POLICY));
+
+    assertThat(sent).containsExactly("entity", "membership", "group", "admin", "role");
+  }
+
+  @Test
+  void delayedWriteStillBlocksItsGrants() throws Exception {
+    run(
+        step(POLICIES, "admin", Fault.REJECTED).lockingOutIf(true, ADMIN_HOLDERS),
+        step(ROLES, "role").granting(ADMIN_HOLDERS));
+
+    assertThat(sent).containsExactly("admin");
+  }
+
+  @Test
+  void stepCannotWriteWhatItDoesNotList() {
+    assertThatThrownBy(() ->
+            run(
+                new WriteStep(
+                    DATA,
+                    "",
+                    change("kv/a"),
+                    log -> log.attempt(new FullPath("kv/b"), item("kv/b", Fault.NONE)))))
+        .isInstanceOf(IllegalArgumentException.class);
+    assertThat(sent).isEmpty();
+  }
+
+  @Test
+  void changeThatItsStepDoesNotReportHasFailed() throws Exception {
+    RunResult result =
+        run(
+            new WriteStep(
+                DATA,
+                "",
+                change("kv/a"),
+                _ -> {
+                  throw new ChangedSincePlan();
+                }),
+            new WriteStep(DATA, "", change("kv/b"), _ -> {}),
+            new WriteStep(
+                DATA,
+                "",
+                change("kv/c"),
+                log -> assertThat(log.isBlockedBy(new FullPath("kv/a"))).isTrue()));
+
+    assertThat(lines(result))
+        .containsExactly("kv/a ERROR UNTOUCHED", "kv/b ERROR UNTOUCHED", "kv/c BLOCKED UNTOUCHED");
+  }
+
+  @Test
+  void remedyForAPartialWriteIsNotShownForAnUntouchedItem() throws Exception {
+    BiFunction<String, Fault, WriteStep> creation =
+        (path, fault) ->
+            new WriteStep(
+                IDENTITIES,
+                "",
+                change(path),
+                log -> {
+                  log.ifPartlyWritten(new FullPath(path), Problem.DELETE_AND_RETRY.note());
+                  log.attempt(item(path, fault));
+                });
+
+    assertThat(
+            lines(
+                run(
+                    creation.apply("ann", Fault.NONE),
+                    creation.apply("bob", Fault.REJECTED),
+                    step(LOGINS, "ann"))))
+        .containsExactly("ann BLOCKED PARTLY_WRITTEN DELETE_AND_RETRY", "bob ERROR UNTOUCHED");
+  }
+
+  @Test
+  void requestWithoutAReadIsKnownOnlyByItsSuccess() throws Exception {
+    RunResult result =
+        run(
+            WriteStep.of(DATA, "", change("kv/a"), Probe.blind(() -> sent.add("a"))),
+            WriteStep.of(
+                DATA,
+                "",
+                change("kv/b"),
+                Probe.blind(() -> {
+                  throw VaultException.temporary("503");
+                })));
+
+    assertThat(sent).containsExactly("a");
+    assertThat(lines(result)).containsExactly("kv/a written", "kv/b ERROR STATE_UNKNOWN");
+  }
+
+  @Test
+  void outageEndsTheRun() throws Exception {
+    ping =
+        () -> {
+          throw VaultException.temporary("Sealed.");
+        };
+
+    assertThat(
+            lines(run(step(DATA, "kv/a"), step(DATA, "kv/b", Fault.REJECTED), step(DATA, "kv/c"))))
+        .containsExactly("kv/a written", "kv/b ERROR UNTOUCHED", "kv/c ERROR UNTOUCHED");
+  }
+
+  @Test
+  void interruptedRunKnowsWhatItHasWritten() {
+    PlanRunner runner =
+        runner(step(DATA, "kv/a"), step(DATA, "kv/b", Fault.CTRL_C), step(DATA, "kv/c"));
+
+    assertThatThrownBy(() -> runner.run(PlanRunner.PauseWriter.NONE))
+        .hasMessageContaining("1 of 3");
+    assertThat(lines(runner.result()))
+        .containsExactly("kv/a written", "kv/b STATE_UNKNOWN", "kv/c UNTOUCHED");
+  }
+
+  @Test
+  void failedPauseEndsTheRun() {
+    PlanRunner runner = runner(step(DATA, "kv/a"), WriteStep.pause(change("user")));
+
+    assertThatThrownBy(() ->
+            runner.run(onSent -> {
+              onSent.run();
+              throw new VaultException("No leader.");
+            }))
+        .hasMessage("No leader.");
+    assertThat(lines(runner.result())).containsExactly("kv/a UNTOUCHED", "user STATE_UNKNOWN");
+  }
+}

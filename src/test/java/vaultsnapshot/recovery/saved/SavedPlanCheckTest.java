@@ -1,0 +1,323 @@
+package vaultsnapshot.recovery.saved;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.recovery.access.AccessChange;
+import vaultsnapshot.recovery.access.SecretId;
+import vaultsnapshot.recovery.plan.Coverage;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.PlannedChange.Action;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.plan.Skip.Category;
+import vaultsnapshot.recovery.plan.Withheld;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+final class SavedPlanCheckTest {
+  private static final PlanMacs MACS = new PlanMacs(new byte[32]);
+  private static final FullPath KV = new FullPath("kv/");
+  private static final FieldDiff LIFETIME = new FieldDiff.Value("delete_version_after", "1h", "0s");
+
+  private boolean isLegacy;
+  private boolean isUndo = true;
+  private Set<FullPath> excluded = Set.of();
+  private Set<FullPath> excludedInRequest = Set.of();
+  private Coverage coverage = _ -> true;
+
+  private static PlannedChange change(Action action, String path, long state, FieldDiff... fields) {
+    return new PlannedChange(
+        new FullPath(path),
+        action,
+        List.of(fields),
+        List.of(),
+        Optional.empty(),
+        false,
+        List.of(),
+        state);
+  }
+
+  private static PlannedChange create(String path, Note... notes) {
+    return change(Action.CREATE, path, 0).noting(List.of(notes));
+  }
+
+  private static PlannedChange update(String path, Note... notes) {
+    return change(Action.UPDATE, path, 1).noting(List.of(notes));
+  }
+
+  private static PlannedChange role(String name, boolean pause, String... secretIds) {
+    List<SecretId> returning =
+        Stream.of(secretIds).map(accessor -> new SecretId(name, accessor, "", "")).toList();
+    return new PlannedChange(
+        new FullPath(name),
+        Action.UPDATE,
+        List.of(),
+        List.of(),
+        Optional.of(new AccessChange(Optional.empty(), returning)),
+        pause,
+        List.of(),
+        1);
+  }
+
+  private static Plan plan(PlannedChange... changes) {
+    return Plan.of(List.of(changes), List.of(), List.of(), 0);
+  }
+
+  private static Plan skipping(
+      String path, Category category, Note reason, PlannedChange... changes) {
+    return Plan.of(
+        List.of(changes), List.of(new Skip(new FullPath(path), category, reason)), List.of(), 0);
+  }
+
+  private SavedPlanCheck check(Plan saved) throws InvalidInputException {
+    Map<FullPath, String> macs =
+        saved.changes().stream()
+            .collect(
+                Collectors.toMap(
+                    PlannedChange::path, each -> MACS.ofChange(each.path(), each.state())));
+    return new SavedPlanCheck(
+        new ApprovedPlan(
+            saved,
+            macs,
+            excluded,
+            excludedInRequest,
+            Optional.of(MACS.ofExclusions(excluded)).filter(_ -> !isLegacy)),
+        MACS,
+        isUndo);
+  }
+
+  /** Plans again as a planner would whose items are independent. */
+  private List<Note.Code> outdated(Plan saved, Plan fresh) throws Exception {
+    Withheld withheld = check(saved).findUnlisted(fresh);
+    Plan limited =
+        new Plan(
+            fresh.changes().stream().filter(each -> !withheld.contains(each.path())).toList(),
+            fresh.skipped().stream().filter(each -> !withheld.contains(each.path())).toList(),
+            fresh.notices(),
+            0);
+    return check(saved).findOutdated(fresh, coverage, limited).stream()
+        .map(skip -> skip.reasons().getFirst().code())
+        .toList();
+  }
+
+  private boolean covers(PlannedChange saved, PlannedChange fresh) throws Exception {
+    return outdated(plan(saved), plan(fresh)).isEmpty();
+  }
+
+  @Test
+  void stateActionAndAccessMustMatch() throws Exception {
+    assertThat(covers(update("a"), update("a"))).isTrue();
+    assertThat(covers(update("a"), change(Action.UPDATE, "a", 2))).isFalse();
+    assertThat(covers(update("a"), change(Action.REPLACE, "a", 1))).isFalse();
+    assertThat(covers(update("a"), role("a", false))).isFalse();
+  }
+
+  @Test
+  void everyFieldAndListElementMustBeListed() throws Exception {
+    BiFunction<List<String>, List<String>, PlannedChange> members =
+        (removed, added) ->
+            change(Action.UPDATE, "a", 1, new FieldDiff.Members("members", removed, added));
+    PlannedChange saved = members.apply(List.of("bob"), List.of("ann", "eve"));
+
+    assertThat(covers(saved, members.apply(List.of(), List.of("eve")))).isTrue();
+    assertThat(covers(saved, members.apply(List.of(), List.of("bob")))).isFalse();
+    assertThat(covers(saved, members.apply(List.of("ann"), List.of()))).isFalse();
+    assertThat(covers(saved, change(Action.UPDATE, "a", 1, LIFETIME))).isFalse();
+    assertThat(
+            covers(
+                change(Action.UPDATE, "a", 1, LIFETIME),
+                change(Action.UPDATE, "a", 1, new FieldDiff.Value(LIFETIME.name(), "1h", "2h"))))
+        .isFalse();
+  }
+
+  @Test
+  void everySecretIdMustBeListed() throws Exception {
+    assertThat(covers(role("web", true, "1", "2"), role("web", true, "2"))).isTrue();
+    assertThat(covers(role("web", true, "1"), role("web", true, "1", "2"))).isFalse();
+  }
+
+  @Test
+  void everyNoteMustBeListedWithItsValues() throws Exception {
+    assertThat(covers(update("a"), update("a", Omission.MFA_SECRETS.note()))).isFalse();
+    assertThat(
+            covers(
+                update("a", SideEffect.EVICTS_VERSIONS.note(1)),
+                update("a", SideEffect.EVICTS_VERSIONS.note(1, 2))))
+        .isFalse();
+    assertThat(
+            covers(
+                update("a", SideEffect.IN_MOVED_MOUNT.about(KV)),
+                update("a", SideEffect.IN_MOVED_MOUNT.about(KV.resolve("b/")))))
+        .isFalse();
+    assertThat(
+            covers(
+                update("a", SideEffect.REVOKES_LEASES.note(1)),
+                update("a", SideEffect.REVOKES_LEASES.note(2), SideEffect.KEEPS_VERSION.note(3))))
+        .isTrue();
+    assertThat(covers(update("a"), update("a", SideEffect.REVOKES_LEASES.note(2)))).isFalse();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FROM_DESTROYED_VERSION", "IN_MOVED_MOUNT", "GAINS_ALIAS_MEMBERS"})
+  void onlyLegacyFilesMayLackTheNewerNotes(SideEffect code) throws Exception {
+    assertThat(covers(update("a"), update("a", code.note()))).isFalse();
+    isLegacy = true;
+    assertThat(covers(update("a"), update("a", code.note()))).isTrue();
+    assertThat(covers(create("a", SideEffect.UNDELETES.note(1)), create("a", code.note())))
+        .isFalse();
+    isUndo = false;
+    assertThat(covers(update("a"), update("a", code.note())))
+        .isEqualTo(code != SideEffect.IN_MOVED_MOUNT);
+  }
+
+  @Test
+  void pauseCountsForTheWholePlan() throws Exception {
+    assertThat(outdated(plan(role("a", false)), plan(role("a", true))))
+        .containsExactly(Problem.NEEDS_NEW_PAUSE);
+    assertThat(
+            outdated(
+                plan(role("a", true), role("b", false)), plan(role("a", false), role("b", true))))
+        .isEmpty();
+  }
+
+  @Test
+  void secretWithOnlyItsMetadataCountsAsMissing() throws Exception {
+    PlannedChange bare =
+        change(Action.CREATE, "a", 7).noting(List.of(SideEffect.HAS_NO_VERSION.note()));
+
+    assertThat(covers(create("a"), bare)).isTrue();
+    assertThat(covers(bare, bare)).isTrue();
+    assertThat(covers(update("a"), bare)).isFalse();
+  }
+
+  @Test
+  void vanishedChangeIsDoneOnlyIfItWasCompared() throws Exception {
+    assertThat(outdated(plan(create("kv/a")), plan())).isEmpty();
+    assertThat(
+            outdated(
+                plan(create("kv/a")),
+                skipping("kv/", Category.CONFLICT, Reason.DELETED_LATER.note())))
+        .isNotEmpty();
+    coverage = _ -> false;
+    assertThat(outdated(plan(create("kv/a")), plan()))
+        .containsExactly(Problem.NEEDS_UNLISTED_CHANGE);
+  }
+
+  @Test
+  void mountIsDoneOnlyWithItsContents() throws Exception {
+    assertThat(covers(create("kv/"), create("kv/a"))).isFalse();
+    assertThat(
+            outdated(plan(create("kv/")), skipping("kv/a", Category.KEPT, Omission.DIFFERS.note())))
+        .isNotEmpty();
+    assertThat(outdated(plan(create("kv/"), create("kv/a")), plan(create("kv/a")))).isEmpty();
+    assertThat(covers(update("kv/"), create("kv/a"))).isTrue();
+    excluded = Set.of(KV.resolve("a"));
+    assertThat(covers(create("kv/"), create("kv/a"))).isTrue();
+  }
+
+  @Test
+  void itemIsVerifiedWhereItsMountHasMoved() throws Exception {
+    Plan saved =
+        plan(
+            update("moved/a"),
+            change(Action.MOVE, "kv/", 1)
+                .noting(List.of(SideEffect.MOVES_MOUNT.about(new FullPath("moved/")))));
+    coverage = KV::contains;
+
+    assertThat(outdated(saved, plan())).isEmpty();
+    assertThat(outdated(saved, plan(update("kv/a")))).isNotEmpty();
+  }
+
+  @Test
+  void skipOfAListedPathMustBeListedOrFollowFromItsWrite() throws Exception {
+    Plan conflict = skipping("a", Category.CONFLICT, Reason.EDITED_LATER.note("ttl"), update("a"));
+    Plan otherPassword = skipping("a", Category.OMITTED, Reason.KEPT_CREDENTIALS.note("password"));
+
+    assertThat(outdated(conflict, conflict)).isEmpty();
+    assertThat(
+            outdated(
+                conflict,
+                skipping("a", Category.CONFLICT, Reason.EDITED_LATER.note("ttl", "policies"))))
+        .containsExactly(Problem.CHANGED_SINCE_SAVED);
+    assertThat(outdated(plan(create("a")), otherPassword)).isNotEmpty();
+    assertThat(outdated(plan(create("a", SideEffect.ROTATES_PASSWORD.note())), otherPassword))
+        .isEmpty();
+  }
+
+  @Test
+  void changeThatOnlyTheLimitedPlanHasIsRefused() throws Exception {
+    assertThat(check(plan()).findOutdated(plan(), coverage, plan(create("a"))))
+        .singleElement()
+        .matches(skip -> skip.has(Problem.NOT_IN_SAVED_PLAN));
+  }
+
+  @Test
+  void replacedMountMustBeListed() throws Exception {
+    Plan plan = plan(create("kv/a"));
+    Plan replaced = plan.withNotices(List.of(Notice.DIFFERENT_ENGINE.about(KV)));
+    Plan enabling = plan.withNotices(List.of(Notice.ENABLES_ENGINE.about(KV, "command")));
+
+    assertThat(outdated(plan, replaced)).containsExactly(Problem.CHANGED_SINCE_SAVED);
+    assertThat(outdated(replaced, enabling)).isNotEmpty();
+    assertThat(outdated(enabling, replaced)).isEmpty();
+    assertThat(outdated(plan, plan.withNotices(List.of(Notice.AFFECTS_OWN_TOKEN.about(KV)))))
+        .isEmpty();
+  }
+
+  @Test
+  void followUpsNeedTheChangeThatTheyComplete() throws Exception {
+    Plan fresh =
+        plan(
+            update("kv/a/b", SideEffect.UNDELETES_VERSIONS.note(1)),
+            update("pki/issuer/root", SideEffect.REBUILDS_CRL.note()));
+    Plan saved = plan(change(Action.UPDATE, "kv/config", 1, LIFETIME), create("pki/"));
+
+    assertThat(check(saved).findUnlisted(fresh)).isEqualTo(Withheld.NOTHING);
+    assertThat(outdated(saved, fresh)).isEmpty();
+    assertThat(check(plan(update("kv/config"))).findUnlisted(fresh).unlisted()).hasSize(2);
+    excluded = Set.of(KV.resolve("a/b"));
+    assertThat(check(saved).findUnlisted(fresh)).isEqualTo(Withheld.excluding(excluded));
+  }
+
+  @Test
+  void editedExclusionsAreRejected() {
+    ApprovedPlan edited =
+        new ApprovedPlan(
+            plan(), Map.of(), Set.of(KV), Set.of(), Optional.of(MACS.ofExclusions(Set.of())));
+
+    assertThatThrownBy(() -> new SavedPlanCheck(edited, MACS, true))
+        .hasMessageContaining("--exclude");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"k/app/db", "k/app/", "whole/b"})
+  void legacyFileMustNotExcludeWhatItWrites(String added) throws Exception {
+    Plan saved = plan(create("k/app/db"), create("whole/", SideEffect.WHOLE_MOUNT.note("kv")));
+    isLegacy = true;
+    excludedInRequest = Set.of(new FullPath("whole/a"));
+    excluded = Set.of(new FullPath("whole/a"), new FullPath("k/app"));
+    assertThat(outdated(saved, saved)).isEmpty();
+
+    excluded = Set.of(new FullPath(added));
+    assertThatThrownBy(() -> check(saved)).hasMessageContaining("--exclude");
+  }
+}
