@@ -37,6 +37,8 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.PermissionCheck;
+import vaultsnapshot.recovery.cluster.Permissions;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -168,6 +170,8 @@ public final class DiffCommand implements Callable<Integer> {
         SelectedSnapshot selected = SnapshotSelector.select(context, first);
         StagedFile file = StagedFile.createIn(context.temporaryFolder())) {
       VaultSession cluster = ClusterLogin.logIn(context, vault);
+      new PermissionCheck(cluster, Permissions.DIFF)
+          .requireIfKnown("read", PermissionCheck.SNAPSHOT);
       String address = cluster.node().address().toString();
       context.note("From: " + selected.location());
       context.note("To:   the running cluster at " + address);

@@ -11,6 +11,8 @@ import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.PermissionCheck;
+import vaultsnapshot.recovery.cluster.Permissions;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.Engines;
@@ -44,10 +46,12 @@ final class PresentClusterReader implements Task<PresentCluster>, AutoCloseable 
       return cluster.get();
     }
     VaultSession session = access.logIn();
-    TargetCluster target = TargetCluster.read(session);
-    RateLimits limits = RateLimits.read(session.data(""));
+    PermissionCheck check =
+        new PermissionCheck(session, mustPause ? Permissions.PAUSE : Permissions.UNDO);
+    TargetCluster target = check.run(() -> TargetCluster.read(session));
+    RateLimits limits = check.run(() -> RateLimits.read(session.data("")));
     if (mustPause) {
-      ClientPause.checkToken(session, limits);
+      check.run(() -> ClientPause.checkToken(session, limits));
     }
     // A plan reads the snapshot many times, so it is unpacked, with an index.
     CommandContext context = access.context();

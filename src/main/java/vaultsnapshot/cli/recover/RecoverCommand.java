@@ -27,15 +27,11 @@ import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.ScriptInput;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.vault.VaultClient;
-import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.recovery.cluster.ClientPause;
-import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
-import vaultsnapshot.recovery.write.api.LiveEngine;
 
 /** Writes secrets, keys, CAs and policies from a snapshot back to Vault. */
 @Command(
@@ -169,12 +165,7 @@ public final class RecoverCommand implements Callable<Integer> {
     ClusterAccess access = dialog.access();
     PlanReport.Cluster cluster = dialog.checkCluster();
     RecoveryRequest request = arguments.toRequest(access.api());
-    // An expired token must show before the user enters unseal keys.
-    LiveEngine.find(access.api(), request.show(arguments.paths().getFirst().target()));
-    if (request.may(Permission.WHOLE) && context.terminal()) {
-      VaultSession session = access.logIn();
-      ClientPause.checkToken(session, RateLimits.read(session.data("")));
-    }
+    new TokenCheck(access).forRecovery(request);
     String source =
         dialog
             .saved()

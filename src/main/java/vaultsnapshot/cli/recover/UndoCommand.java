@@ -165,6 +165,7 @@ public final class UndoCommand implements Callable<Integer> {
   private RunResult pickAndUndo(UndoArguments arguments, PlanDialog dialog)
       throws IOException, InterruptedException {
     dialog.checkCluster();
+    new TokenCheck(dialog.access()).forUndo();
     IncidentPicker picker = new IncidentPicker(dialog.access());
     while (true) {
       Optional<IncidentPicker.Range> range = picker.pick();
@@ -190,6 +191,7 @@ public final class UndoCommand implements Callable<Integer> {
             to.isPresent() ? SnapshotSelector.select(dialog.context(), to.get()) : null) {
       UndoTimes times = UndoTimes.of(from, first, to, Optional.ofNullable(second), typedCommand());
       PlanReport.Cluster cluster = dialog.checkCluster();
+      new TokenCheck(dialog.access()).forUndo();
       context.note("From: " + first.location());
       // Where the end time lies between two snapshots, the dialog says which one it takes.
       if (times.uncovered().isEmpty()) {

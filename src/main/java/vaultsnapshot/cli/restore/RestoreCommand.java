@@ -36,6 +36,8 @@ import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.PermissionCheck;
+import vaultsnapshot.recovery.cluster.Permissions;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.ClusterComparison;
 import vaultsnapshot.recovery.restore.Consequences;
@@ -52,6 +54,7 @@ import vaultsnapshot.recovery.restore.RestoreResult;
 import vaultsnapshot.recovery.restore.Review;
 import vaultsnapshot.recovery.restore.RewrittenRestore;
 import vaultsnapshot.recovery.restore.Rotations;
+import vaultsnapshot.recovery.restore.TargetCheck;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
@@ -150,7 +153,8 @@ public final class RestoreCommand implements Callable<Integer> {
         SelectedSnapshot snapshot = SnapshotSelector.select(context, argument)) {
       ClientPause.requireNone(vault.data(ClusterLogin.token(context), ""));
       VaultSession cluster = ClusterLogin.logIn(context, vault);
-      TargetCluster target = TargetCluster.read(cluster);
+      TargetCluster target =
+          new PermissionCheck(cluster, Permissions.RESTORE).run(() -> TargetCluster.read(cluster));
       if (newCluster) {
         target.requireNew();
       }
@@ -168,6 +172,8 @@ public final class RestoreCommand implements Callable<Integer> {
       OldCluster oldCluster = typedDecision();
       RestoreMethod method =
           RestoreMethod.choose(comparison, oldCluster, unsealer.services()::opens);
+      // A missing permission must show before the key holders are called.
+      TargetCheck.requirePermission(cluster, newCluster && method == RestoreMethod.PLAIN);
       if (method == RestoreMethod.PLAIN) {
         return restorePlain(unsealer, cluster, snapshot, comparison, oldCluster);
       }

@@ -157,31 +157,22 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
           "Your token expires too soon or has a use limit. This command blocks clients briefly, and needs a valid token to unblock them. Use a token with at least %d minutes of TTL left and no use limit."
               .formatted(MIN_TOKEN_LIFE.toMinutes()));
     }
-    require(cluster, "update", "sys/storage/raft/snapshot");
-    require(cluster, "update", RateLimits.CONFIG);
+    PermissionCheck.require(cluster, "update", "sys/storage/raft/snapshot");
+    PermissionCheck.require(cluster, "update", RateLimits.CONFIG);
     for (String path : PauseLimits.lowered(own).keySet()) {
-      require(cluster, "update", path);
+      PermissionCheck.require(cluster, "update", path);
     }
     if (PauseLimits.lowered(own).containsKey(ADDED_LIMIT)) {
-      require(cluster, "delete", ADDED_LIMIT);
+      PermissionCheck.require(cluster, "delete", ADDED_LIMIT);
     }
     // A token that may not add the limits for the way out pauses without them.
     for (String path :
         PauseLimits.raised(own).keySet().stream().filter(PauseLimits::isAdded).limit(1).toList()) {
       if (cluster.may("update", path)) {
-        require(cluster, "delete", path);
+        PermissionCheck.require(cluster, "delete", path);
       }
     }
     return Json.line(token, "display_name").orElse("unknown");
-  }
-
-  private static void require(VaultSession cluster, String capability, String path)
-      throws IOException, InterruptedException {
-    if (!cluster.may(capability, path)) {
-      throw new ExplainedException(
-          "Your token lacks the capability '%s' on %s. Use an administrator's token."
-              .formatted(capability, path));
-    }
   }
 
   /** Begins the pause. Call {@link #end} also if this fails. */

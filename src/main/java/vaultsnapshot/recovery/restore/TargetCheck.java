@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultErrorHints;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.cluster.PermissionCheck;
+import vaultsnapshot.recovery.cluster.Permissions;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.TestedVersions;
@@ -33,7 +34,8 @@ public final class TargetCheck {
       VaultSession cluster, TargetCluster target, Incoming incoming)
       throws IOException, InterruptedException {
     List<TargetWarning> warnings = new ArrayList<>();
-    requirePermission(cluster, incoming);
+    requirePermission(
+        cluster, incoming instanceof Incoming.Unchanged plain && plain.comparison().newCluster());
     requireOnlyActiveNode(cluster, target);
     checkVersion(target, incoming).ifPresent(warnings::add);
     checkTested(target.version(), incoming.version()).ifPresent(warnings::add);
@@ -45,16 +47,10 @@ public final class TargetCheck {
   }
 
   /** Skips the check if the token may not read its capabilities. */
-  private static void requirePermission(VaultSession cluster, Incoming incoming)
+  public static void requirePermission(VaultSession cluster, boolean force)
       throws IOException, InterruptedException {
-    boolean force = incoming instanceof Incoming.Unchanged plain && plain.comparison().newCluster();
-    String path = "sys/storage/raft/snapshot" + (force ? "-force" : "");
-    if (!Task.unlessRefused(() -> cluster.may("update", path)).orElse(true)) {
-      throw new ExplainedException(
-          ("Your token lacks permission to restore snapshots. The cluster was not changed."
-                  + " Add this to the token's policy: path \"%s\" { capabilities = [\"update\"] }")
-              .formatted(path));
-    }
+    new PermissionCheck(cluster, Permissions.RESTORE)
+        .requireIfKnown("update", PermissionCheck.SNAPSHOT + (force ? "-force" : ""));
   }
 
   /** A standby of OpenBao accepts a snapshot, and seals itself. One of Vault redirects. */

@@ -8,6 +8,8 @@ import java.util.function.Predicate;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.PermissionCheck;
+import vaultsnapshot.recovery.cluster.Permissions;
 import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
@@ -53,7 +55,7 @@ public final class Obstacles {
         .conflicts()
         .forEach((library, other) ->
             add.accept(new FullPath(library), Problem.LIBRARY_ACCOUNT_TAKEN.about(other)));
-    (pause.isEmpty() ? token.findRevocation() : findDanger(cluster, token, isReplaced))
+    (pause.isEmpty() ? token.findRevocation() : findDanger(cluster, pause, token, isReplaced))
         .forEach(reason -> add.accept(OWN_TOKEN, reason));
     return obstacles;
   }
@@ -66,10 +68,11 @@ public final class Obstacles {
   }
 
   private static List<Note> findDanger(
-      PresentCluster cluster, OwnToken token, Predicate<String> isReplaced)
+      PresentCluster cluster, PauseContent pause, OwnToken token, Predicate<String> isReplaced)
       throws IOException, InterruptedException {
     try {
-      ClientPause.checkToken(cluster.session(), cluster.limits());
+      new PermissionCheck(cluster.session(), Permissions.PAUSE, pause::mountPaths)
+          .run(() -> ClientPause.checkToken(cluster.session(), cluster.limits()));
     } catch (ExplainedException unfit) {
       return List.of(Problem.ERROR.note(Failures.message(unfit)));
     }

@@ -51,6 +51,15 @@ public record PauseContent(
         parts.stream().flatMap(part -> part.alongside.stream()).toList());
   }
 
+  /** Returns the secrets engines and auth methods that get records. */
+  public List<String> mountPaths() {
+    return Stream.concat(engines.stream(), items.stream().map(MergedItem::engine))
+        .filter(engine -> engine.mount().hasUserData())
+        .map(Engine::fullPath)
+        .distinct()
+        .toList();
+  }
+
   public boolean isEmpty() {
     return engines.isEmpty() && items.isEmpty();
   }

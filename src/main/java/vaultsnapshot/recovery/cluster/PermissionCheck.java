@@ -1,0 +1,114 @@
+package vaultsnapshot.recovery.cluster;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.VaultException;
+
+/**
+ * Turns the first missing permission into a policy with all missing ones. Only a permission that a
+ * run can't do without starts this, so optional rows of {@link Permissions} never refuse a token.
+ *
+ * @param mounts those in which the run may write items
+ */
+public record PermissionCheck(VaultSession cluster, Permissions task, Task<List<String>> mounts) {
+  public static final String SNAPSHOT = "sys/storage/raft/snapshot";
+
+  public PermissionCheck(VaultSession cluster, Permissions task) {
+    this(cluster, task, List::of);
+  }
+
+  /** Fails if the token lacks a capability. */
+  static void require(VaultSession cluster, String capability, String path)
+      throws IOException, InterruptedException {
+    if (!cluster.may(capability, path)) {
+      throw new MissingCapability(capability, path);
+    }
+  }
+
+  /** Passes a token that may not read its own capabilities. */
+  public void requireIfKnown(String capability, String path)
+      throws IOException, InterruptedException {
+    if (!Task.unlessRefused(() -> cluster.may(capability, path)).orElse(true)) {
+      throw explain(new MissingCapability(capability, path));
+    }
+  }
+
+  /** Runs requests or checks that change nothing, and that the run can't do without. */
+  public <T> T run(Task<T> requests) throws IOException, InterruptedException {
+    try {
+      return requests.run();
+    } catch (VaultException.PermissionDenied | MissingCapability denied) {
+      throw explain(denied);
+    }
+  }
+
+  private ExplainedException explain(ExplainedException denied)
+      throws IOException, InterruptedException {
+    Map<String, Set<String>> needed = task.rules(Task.unlessRefused(mounts).orElse(List.of()));
+    if (denied instanceof MissingCapability first) {
+      // A rule for this exact path can be hiding the table's glob.
+      needed
+          .computeIfAbsent(
+              first.path,
+              _ ->
+                  new LinkedHashSet<>(
+                      needed.getOrDefault(first.path.replaceFirst("[^/]*$", "*"), Set.of())))
+          .add(first.capability);
+    }
+    Map<String, Set<String>> missing =
+        Task.unlessRefused(() -> findMissing(needed)).orElse(Map.of());
+    if (missing.isEmpty()) {
+      return denied;
+    }
+    boolean restores =
+        missing.keySet().stream().anyMatch(path -> path.startsWith(SNAPSHOT))
+            && task != Permissions.DIFF;
+    return new ExplainedException(
+        "Your token lacks permissions that this command needs. The cluster was not changed. Add this policy to the token. It has everything that the command could still need, and keeps the capabilities that you already have on these paths:\n%s%s"
+            .formatted(
+                Permissions.policy(missing).indent(2),
+                restores
+                    ? "Warning: The permission to restore snapshots is as powerful as a root token."
+                    : "")
+            .stripTrailing(),
+        denied);
+  }
+
+  /**
+   * Vault applies only the most specific rule, so a new one must repeat what broader ones allow.
+   */
+  private Map<String, Set<String>> findMissing(Map<String, Set<String>> needed)
+      throws IOException, InterruptedException {
+    Map<String, Set<String>> missing = new LinkedHashMap<>();
+    for (Map.Entry<String, Set<String>> rule : needed.entrySet()) {
+      List<String> held = cluster.capabilities(rule.getKey());
+      if (!held.contains("root") && !held.containsAll(rule.getValue())) {
+        Set<String> all = new LinkedHashSet<>(rule.getValue());
+        all.addAll(held);
+        all.remove("deny");
+        missing.put(rule.getKey(), all);
+      }
+    }
+    return missing;
+  }
+
+  private static final class MissingCapability extends ExplainedException {
+    private final String capability;
+    private final String path;
+
+    MissingCapability(String capability, String path) {
+      super(
+          "Your token lacks the capability '%s' on %s. Use an administrator's token."
+              .formatted(capability, path));
+      this.capability = capability;
+      this.path = path;
+    }
+  }
+}

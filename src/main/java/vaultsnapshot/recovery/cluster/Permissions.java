@@ -1,0 +1,103 @@
+package vaultsnapshot.recovery.cluster;
+
+import com.google.gson.JsonPrimitive;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What a token needs for each task, beyond the {@code default} policy. Error messages and the
+ * manual both get their policies from this table.
+ */
+public enum Permissions {
+  DIFF("sys/storage/raft/snapshot: read"),
+
+  /** Also for {@code recover} of a role or user. */
+  PAUSE(
+      """
+      sys/storage/raft/snapshot: read update
+      sys/storage/raft/configuration: read
+      sys/storage/raft/autopilot/state: read
+      sys/ha-status: read
+      sys/config/state/sanitized: read
+      sys/plugins/catalog: read
+      sys/quotas/config: read update
+      sys/quotas/rate-limit/*: create read update delete list
+      sys/in-flight-req: read
+      sys/metrics: read
+      sys/locked-users: read
+      sys/locked-users/*: update
+      sys/mounts/*: read update
+      sys/policies/acl/*: create read update
+      identity/*: create read update delete list
+      """),
+
+  UNDO(
+      PAUSE.rows
+          + """
+          sys/mounts: read
+          sys/auth: read
+          sys/auth/*: read update sudo
+          sys/remount: update sudo
+          sys/remount/status/*: read
+          sys/policies/password/*: create read update
+          sys/workflows/manage/*: create read update
+          sys/storage/raft/autopilot/configuration: read update
+          auth/*: create read update
+          """),
+
+  RESTORE(
+      """
+      sys/storage/raft/snapshot: read update
+      sys/storage/raft/configuration: read
+      sys/storage/raft/autopilot/state: read
+      sys/ha-status: read
+      sys/config/state/sanitized: read
+      sys/plugins/catalog: read
+      sys/plugins/catalog/*: read sudo
+      sys/quotas/config: read update
+      sys/quotas/rate-limit/*: create read update delete list
+      sys/audit: read sudo
+      sys/mounts: read
+      sys/auth: read
+      sys/namespaces/*: read list
+      sys/policy: read
+      sys/policies/acl/*: read list
+      """);
+
+  private final String rows;
+
+  Permissions(String rows) {
+    this.rows = rows;
+  }
+
+  /**
+   * Returns the capabilities by path.
+   *
+   * @param mounts those in which the task may write items
+   */
+  public Map<String, Set<String>> rules(Collection<String> mounts) {
+    Map<String, Set<String>> rules = new LinkedHashMap<>();
+    rows.lines()
+        .map(row -> row.split(": ", 2))
+        .forEach(row -> rules.put(row[0], new LinkedHashSet<>(List.of(row[1].split(" ", -1)))));
+    mounts.forEach(mount ->
+        rules.putIfAbsent(
+            mount + "*", new LinkedHashSet<>(List.of("create", "read", "update", "list"))));
+    return rules;
+  }
+
+  /** Returns rules as HCL, one on each line. */
+  public static String policy(Map<String, Set<String>> rules) {
+    return rules.entrySet().stream()
+        .map(rule ->
+            "path %s { capabilities = [\"%s\"] }\n"
+                .formatted(
+                    new JsonPrimitive(rule.getKey()), String.join("\", \"", rule.getValue())))
+        .collect(Collectors.joining());
+  }
+}
