@@ -185,6 +185,8 @@ public final class SavedPlanCheck {
                   // These only show once the item exists.
                   case Omission.UNSUPPORTED_FIELDS, Omission.UNREADABLE_TUNING ->
                       change.action() == Action.CREATE;
+                  // A plan doesn't list an item as new while it has a change.
+                  case Omission.ADDED -> change.action() != Action.CREATE;
                   default -> false;
                 });
   }

@@ -76,7 +76,7 @@ final class FaultyConnection implements AutoCloseable {
 
   private static boolean isWrite(RecordedRequest request) {
     return !request.getMethod().equals("GET")
-        && !pathOf(request).matches("sys/capabilities-self|identity/lookup/.*");
+        && !pathOf(request).matches("sys/capabilities-self|sys/wrapping/lookup|identity/lookup/.*");
   }
 
   @Override

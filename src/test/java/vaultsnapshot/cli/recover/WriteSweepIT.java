@@ -158,7 +158,7 @@ final class WriteSweepIT {
       return second;
     }
     assertThat(first.out())
-        .as("Only a partial write may outdate a plan: " + first.err() + second.err())
+        .as("Only a partial write may outdate a plan: " + second.err())
         .containsAnyOf("partly-written", "retry-with-overwrite");
     return run(save(incident.command()));
   }
