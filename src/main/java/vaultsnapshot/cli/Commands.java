@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
@@ -31,6 +33,7 @@ import vaultsnapshot.cli.inspect.UsageCommand;
 import vaultsnapshot.cli.options.AwsOptions;
 import vaultsnapshot.cli.recover.EndPauseCommand;
 import vaultsnapshot.cli.recover.RecoverCommand;
+import vaultsnapshot.cli.recover.ShowCommand;
 import vaultsnapshot.cli.recover.UndoCommand;
 import vaultsnapshot.cli.restore.RaftCommand;
 import vaultsnapshot.cli.restore.RestoreCommand;
@@ -42,6 +45,7 @@ import vaultsnapshot.cli.stack.StatusCommand;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.SecretsInArguments;
+import vaultsnapshot.cli.terminal.UnseenOutput;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.backup.BackupException;
 import vaultsnapshot.core.config.StorageSettings;
@@ -68,7 +72,8 @@ import vaultsnapshot.core.errors.InvalidInputException;
       "Exit codes: 0 success; 1 damaged snapshot, missing receipt (backup metadata) or",
       "failed check; 2 wrong arguments or settings; 3 any other failure; 130 Ctrl-C."
     })
-public record Commands(CommandContext context) implements Callable<Integer> {
+public record Commands(CommandContext context, Consumer<String> onFailure)
+    implements Callable<Integer> {
   /**
    * These commands change no cluster, so they run also if VAULT_ADDR and BAO_ADDR differ. All
    * others, and so each new one, refuse to guess which cluster the user means.
@@ -87,6 +92,7 @@ public record Commands(CommandContext context) implements Callable<Integer> {
           "kv get",
           "diff",
           "usage",
+          "show",
           "check",
           "status",
           "backup",
@@ -98,15 +104,25 @@ public record Commands(CommandContext context) implements Callable<Integer> {
 
   /** These commands never contact AWS. All others have --profile and --region. */
   private static final Set<String> WITHOUT_AWS =
-      Set.of("raft", "end-pause", "help", "version", "completion", "generate-completion");
+      Set.of("raft", "show", "end-pause", "help", "version", "completion", "generate-completion");
 
   /** These commands store a backup in the bucket if they have one. */
   private static final Set<String> STORE_BACKUPS = Set.of("snapshot", "restore");
 
+  public Commands(CommandContext context) {
+    this(context, _ -> {});
+  }
+
   /** Runs the command that the arguments name and returns its exit code. */
   public int run(String... arguments) {
     SecretsInArguments secrets = new SecretsInArguments(List.of(arguments));
-    int exitCode = new Commands(context.hiding(secrets)).commandLine(arguments).execute(arguments);
+    JsonOutput json = new JsonOutput();
+    boolean printsJson = JsonOutput.isRequested(List.of(arguments), () -> commandLine(arguments));
+    CommandContext hiding = (printsJson ? context.with(json.stream()) : context).hiding(secrets);
+    int exitCode = new Commands(hiding, json::fail).commandLine(arguments).execute(arguments);
+    if (printsJson) {
+      context.out().print(json.text(exitCode, secrets));
+    }
     if (exitCode != ExitCode.SUCCESS && !secrets.isEmpty()) {
       context.warn(
           "Warning: An argument looks like a token or a key. If it is one, remove it from"
@@ -137,6 +153,7 @@ public record Commands(CommandContext context) implements Callable<Integer> {
     return root.setOut(new PrintWriter(context.out(), true, StandardCharsets.UTF_8))
         .setErr(new PrintWriter(context.err(), true, StandardCharsets.UTF_8))
         .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
+        .registerConverter(Path.class, context::file)
         .registerConverter(Instant.class, new TimeConverter(context.clock()))
         .setExecutionStrategy(arguments -> execute(arguments, aws.or(leading)))
         .setParameterExceptionHandler(this::reportUsageError)
@@ -158,6 +175,7 @@ public record Commands(CommandContext context) implements Callable<Integer> {
         new KvCommand(context),
         new RecoverCommand(context),
         new UndoCommand(context),
+        new ShowCommand(context),
         new DiffCommand(context),
         new EndPauseCommand(context),
         new UsageCommand(context),
@@ -218,6 +236,9 @@ public record Commands(CommandContext context) implements Callable<Integer> {
           command,
           "--cluster requires a cluster name, made of letters, digits, dots, dashes and underscores. 'vault-snapshot status' lists all clusters.");
     }
+    if (mayChangeCluster(command)) {
+      UnseenOutput.startKeeping();
+    }
     try {
       aws.apply();
       if (cluster.isPresent()
@@ -239,6 +260,7 @@ public record Commands(CommandContext context) implements Callable<Integer> {
   private int reportUsageError(ParameterException failure, String... arguments) {
     ArgumentErrorText wrong = new ArgumentErrorText(List.of(arguments), failure);
     context.fail(wrong.message());
+    onFailure.accept(wrong.message());
     context.note(wrong.advice());
     return ExitCode.USAGE;
   }
@@ -246,13 +268,17 @@ public record Commands(CommandContext context) implements Callable<Integer> {
   private int reportFailure(Exception failure) {
     if (failure instanceof InterruptedException || failure instanceof ClosedByInterruptException) {
       String message = Optional.ofNullable(failure.getMessage()).orElse("");
-      context.note(message.matches("|sleep interrupted") ? "Interrupted." : message);
+      message = message.matches("|sleep interrupted") ? "Interrupted." : message;
+      context.note(message);
+      onFailure.accept(message);
     } else if (failure instanceof BackupException backup
         ? backup.isExpected()
         : failure instanceof IOException) {
       context.fail(Failures.message(failure));
+      onFailure.accept(Failures.message(failure));
     } else {
       context.fail("Internal error. Please report it with this stack trace:");
+      onFailure.accept("Internal error. Standard error has its stack trace.");
       failure.printStackTrace(context.err());
     }
     return switch (failure) {

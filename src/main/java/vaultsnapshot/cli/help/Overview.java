@@ -24,7 +24,8 @@ public final class Overview {
           new Group(
               "Back up and monitor", List.of("status", "backup", "snapshot", "list", "verify")),
           new Group("Inspect snapshots", List.of("diff", "kv", "open", "usage")),
-          new Group("Recover data", List.of("recover", "undo", "restore", "end-pause", "raft")),
+          new Group(
+              "Recover data", List.of("recover", "undo", "show", "restore", "end-pause", "raft")),
           new Group("Other commands", List.of("help", "version", "completion")));
 
   private Overview() {}

@@ -3,8 +3,10 @@ package vaultsnapshot.cli.options;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 import vaultsnapshot.cli.selection.RelativeTime;
 import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 
 /** The snapshot of a command that takes it as its argument, and also with {@code --snapshot}. */
@@ -46,6 +48,10 @@ public final class SnapshotArgument {
       throw new InvalidInputException(
           "--snapshot conflicts with the SNAPSHOT argument. Specify only one");
     }
-    return argument.or(() -> option).map(new RelativeTime()::convert);
+    try {
+      return argument.or(() -> option).map(new RelativeTime()::convert);
+    } catch (TypeConversionException invalid) {
+      throw new InvalidInputException("SNAPSHOT", Failures.message(invalid));
+    }
   }
 }

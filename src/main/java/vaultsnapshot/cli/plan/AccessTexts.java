@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.SecretId;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -35,7 +36,7 @@ public final class AccessTexts {
   private static String describe(AccessChange.Attachments attachments) {
     String known =
         attachments.counts().entrySet().stream()
-            .map(kind -> Amounts.count(kind.getValue(), kind.getKey()))
+            .map(kind -> Amounts.count(kind.getValue(), Printable.line(kind.getKey())))
             .collect(Collectors.joining(", "));
     if (attachments.gap().isEmpty()) {
       return "currently attached to "
@@ -57,7 +58,7 @@ public final class AccessTexts {
         .formatted(
             secretId.role().equals(row.text()) ? "" : " of " + SafeText.word(secretId.role()),
             SafeText.word(secretId.accessor()),
-            secretId.createdAt(),
+            Printable.line(secretId.createdAt()),
             secretId.metadata().isEmpty()
                 ? ""
                 : ", metadata " + SafeText.word(secretId.metadata()));

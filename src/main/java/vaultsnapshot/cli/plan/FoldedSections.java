@@ -13,13 +13,13 @@ import vaultsnapshot.cli.terminal.Layout.Colour;
 
 /**
  * Fits sections into a number of lines. Every section keeps its heading and its count, and every
- * group of rows gets one line. The remaining room goes to the risky sections first.
+ * group of rows gets one line. The remaining room goes to small groups and risky sections first.
  */
 final class FoldedSections {
   private static final int MAX_GROUPS = 12;
 
-  /** So few rows get their details before larger groups get their names. */
-  private static final int FEW = 3;
+  /** Groups up to this size are shown by name before the larger ones, in whichever section. */
+  private static final int SMALL = 12;
 
   private final List<Section> sections;
   private final Layout layout;
@@ -33,7 +33,9 @@ final class FoldedSections {
     this.layout = layout;
     this.height = height;
     for (Section section : sections) {
-      groups.add(RowGroup.of(section.rows(), section.isRisky() ? maxGroups : maxGroups / 3));
+      groups.add(
+          RowGrouping.of(
+              section.rows(), section.isRisky() ? maxGroups : Math.ceilDiv(maxGroups, 2)));
       groups.getLast().forEach(group -> shown.put(group, group.cutTo(1, layout)));
     }
   }
@@ -53,7 +55,7 @@ final class FoldedSections {
     FoldedSections folded;
     do {
       folded = new FoldedSections(sections, layout, height - last.size(), maxGroups--);
-    } while (folded.room() < 0 && maxGroups > 0);
+    } while (folded.room() < 0 && maxGroups >= 0);
     folded.useRoom();
     return Stream.concat(folded.lines().stream(), last.stream()).toList();
   }
@@ -61,8 +63,21 @@ final class FoldedSections {
   private void useRoom() {
     List<RowGroup> risky = smallestFirst(true);
     List<RowGroup> others = smallestFirst(false);
-    List<RowGroup> few = risky.stream().filter(group -> group.size() <= FEW).toList();
-    expand(few, Detail.SUMMARIES);
+    List<RowGroup> small =
+        Stream.concat(risky.stream(), others.stream())
+            .filter(group -> group.size() <= SMALL)
+            .toList();
+    List<RowGroup> unusual =
+        small.stream()
+            .filter(group -> group.size() <= RowGrouping.FEW || !group.hasOneEdit())
+            .toList();
+    expand(
+        small.stream().filter(group -> group.size() <= RowGrouping.FEW).toList(), Detail.SUMMARIES);
+    expand(small, Detail.NAMES);
+    expand(unusual, Detail.SUMMARIES);
+    expand(
+        risky.stream().filter(group -> unusual.contains(group) || group.isPolicy()).toList(),
+        Detail.EVERYTHING);
     expand(risky, Detail.NAMES);
     expand(risky, Detail.EVERYTHING);
     fill(risky);

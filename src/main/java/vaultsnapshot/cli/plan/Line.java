@@ -27,9 +27,17 @@ public record Line(String text, Colour colour) {
 
   /** Counts screen rows. The terminal itself breaks long commands and paths. */
   static int height(List<Line> lines, Layout layout) {
-    return lines.stream()
-        .mapToInt(line -> Math.max(1, Math.ceilDiv(line.text.length(), layout.width())))
-        .sum();
+    return lines.stream().mapToInt(line -> layout.window().rowsOf(line.text)).sum();
+  }
+
+  /** Returns the first lines that fit above a question, and at least one. */
+  public static List<Line> page(List<Line> lines, String question, Layout layout) {
+    int room = layout.window().rows() - height(wrap("", question, Colour.NONE, layout), layout);
+    int count = 0;
+    while (count < lines.size() && (room -= layout.window().rowsOf(lines.get(count).text)) >= 0) {
+      count++;
+    }
+    return lines.subList(0, Math.max(1, count));
   }
 
   public static String join(List<Line> lines) {

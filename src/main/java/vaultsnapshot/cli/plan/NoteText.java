@@ -46,7 +46,7 @@ public record NoteText(
   }
 
   FullPath other() {
-    return note.paths().getFirst();
+    return note.path(0);
   }
 
   String otherPath() {
@@ -54,7 +54,7 @@ public record NoteText(
   }
 
   String lastPath() {
-    return suggest.path(note.paths().getLast());
+    return suggest.path(note.lastPath());
   }
 
   String paths() {
@@ -74,10 +74,10 @@ public record NoteText(
   }
 
   String value(int index) {
-    return SafeText.word(note.values().get(index));
+    return SafeText.word(note.text(index));
   }
 
   String count(int index, String noun) {
-    return Amounts.count(Long.parseLong(note.values().get(index)), noun);
+    return Amounts.count(note.number(index), noun);
   }
 }

@@ -1,9 +1,13 @@
 package vaultsnapshot.cli.plan;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 
 /** The wording for caveats about a mount, or about a whole plan or result. */
@@ -16,7 +20,8 @@ final class NoticeTexts {
           "This plan covers more time than you asked for, because 'undo' can only work between snapshots. It may revert intended changes too. Review every path, and use --exclude for changes that you want to keep.\nThe plan marks KV v2 changes made outside your time range, but can't tell when other items changed. A value that no snapshot captured can't be recovered.";
       case SERVER_UPGRADED ->
           "The server was upgraded from %s to %s in this period, so the plan may list changes that the upgrade itself made. Use --exclude to keep those changes."
-              .formatted(note.note().values().getFirst(), note.note().values().getLast());
+              .formatted(
+                  Printable.line(note.note().text(0)), Printable.line(note.note().lastText()));
       case OTHER_CLUSTER ->
           "Warning: The snapshot is from another cluster, %s (ID %s). That is expected if you have rebuilt the cluster. Otherwise, check that VAULT_ADDR and the snapshot are the ones you meant."
               .formatted(note.value(1), note.value(0));
@@ -76,9 +81,27 @@ final class NoticeTexts {
     };
   }
 
+  /** Returns a general caveat in one line, for a plan whose changes need the space. */
+  static Optional<String> brief(Note notice) {
+    return Optional.ofNullable(
+        switch (notice.code()) {
+          case Notice.WIDER_THAN_REQUESTED ->
+              "This plan covers more time than you asked for, and may revert intended changes.";
+          case Notice.NEW_IDS ->
+              "Recreated entities, groups and CAs get new IDs, which breaks references to them.";
+          case Notice.WHOLE_MOUNTS ->
+              "Whole mounts regain revoked users and credentials, but no leases or newer keys.";
+          case Notice.DATABASE_PASSWORDS ->
+              "Databases get the snapshot's root passwords, and static roles are rotated.";
+          default -> null;
+        });
+  }
+
   private static String issued(NoteText note) {
-    return Stream.of(note.count(0, "secret ID"), note.count(1, "token"))
-        .filter(count -> !count.startsWith("0 "))
+    List<String> nouns = List.of("secret ID", "token");
+    return Stream.of(0, 1)
+        .filter(index -> note.note().number(index) > 0)
+        .map(index -> note.count(index, nouns.get(index)))
         .collect(Collectors.joining(" and "));
   }
 

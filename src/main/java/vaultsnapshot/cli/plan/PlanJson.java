@@ -62,7 +62,11 @@ public record PlanJson(PlanReport report) {
             change.pause());
     put(json, "fields", change.fields(), PlanJson::field);
     putIfAny(json, "notes", change.notes(), note -> note("code", change.path(), note));
-    putIfAny(json, "writtenOutside", change.writtenOutside(), Instant::toString);
+    putIfAny(
+        json,
+        change.writeTimes().areOutside() ? "writtenOutside" : "writtenAt",
+        change.writeTimes().all(),
+        Instant::toString);
     change
         .access()
         .ifPresent(access -> {

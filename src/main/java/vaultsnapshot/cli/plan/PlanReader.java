@@ -13,10 +13,13 @@ import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.SecretId;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
@@ -48,6 +51,7 @@ final class PlanReader {
       List<JsonObject> fields,
       List<Noted> notes,
       List<Instant> writtenOutside,
+      List<Instant> writtenAt,
       Optional<AccessChange.Attachments> attachments,
       List<SecretId> secretIds) {
     @Override
@@ -71,6 +75,12 @@ final class PlanReader {
 
   private record Noted(String code, List<String> paths, List<String> values) {}
 
+  private record Result(
+      RunResult.Status status,
+      List<String> written,
+      List<Skipped> remaining,
+      List<Noted> notices) {}
+
   private PlanReader() {}
 
   /**
@@ -81,8 +91,26 @@ final class PlanReader {
     return new Plan(
         document.changes().stream().map(PlanReader::change).toList(),
         skips(document.skipped()),
-        notes(document.notices()),
+        notices(document.notices()),
         document.unchanged().orElse(0));
+  }
+
+  static RunResult result(JsonObject json) {
+    Result result = RecordJson.read(json, Result.class);
+    return new RunResult(
+        result.status(),
+        result.written().stream().map(FullPath::new).toList(),
+        skips(result.remaining()),
+        notices(result.notices()));
+  }
+
+  /** Notices aren't indented, so the free text of an error could pass for lines of the plan. */
+  private static List<Note> notices(List<Noted> entries) {
+    List<Note> notes = notes(entries);
+    if (!notes.stream().allMatch(note -> note.code() instanceof Notice)) {
+      throw new JsonParseException("a notice has the code of another kind of note");
+    }
+    return notes;
   }
 
   private static PlannedChange change(Change change) {
@@ -98,7 +126,9 @@ final class PlanReader {
         Optional.of(new AccessChange(change.attachments(), change.secretIds()))
             .filter(_ -> change.access()),
         change.pause(),
-        change.writtenOutside(),
+        change.writtenOutside().isEmpty()
+            ? new WriteTimes(change.writtenAt(), false)
+            : new WriteTimes(change.writtenOutside(), true),
         0);
   }
 

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Plan;
@@ -20,8 +21,9 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * Renders a plan as text: a header, the sections with the risky ones first, caveats, and totals.
  */
 public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
-  /** A screen has 40 lines, and the prompt needs two. */
-  private static final int LINES = 38;
+
+  private static final int PROMPT_LINES = 2;
+  private static final int PROMPT_WIDTH = 80;
 
   private static final int MAX_SAME_NOTICES = 2;
 
@@ -29,7 +31,7 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
     return join(
         header(),
         Section.unfolded(new Sections(report).ofPlan(_ -> true), layout),
-        notices(Integer.MAX_VALUE),
+        notices(false),
         totals());
   }
 
@@ -44,12 +46,14 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
    * @param howToUnfold completes "To see everything, ..."
    */
   public List<Line> folded(String howToUnfold) {
-    if (report.plan().changes().size() + report.plan().skipped().size() < LINES
-        && Line.height(complete(), layout) <= LINES) {
+    int height =
+        layout.window().rows() - PROMPT_LINES * layout.window().rowsOf(" ".repeat(PROMPT_WIDTH));
+    if (report.plan().changes().size() + report.plan().skipped().size() < height
+        && Line.height(complete(), layout) <= height) {
       return complete();
     }
-    List<Line> footer = join(notices(MAX_SAME_NOTICES), totals());
-    int room = LINES - Line.height(join(header(), footer), layout);
+    List<Line> footer = join(notices(true), totals());
+    int room = height - Line.height(join(header(), footer), layout);
     return join(
         header(),
         FoldedSections.fit(
@@ -66,7 +70,7 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
         "Cluster:  %s (%s)%s\n"
             .formatted(
                 SafeText.word(cluster.name()),
-                cluster.address(),
+                Printable.line(cluster.address()),
                 cluster.namespace().isEmpty()
                     ? ""
                     : ", only namespace " + SafeText.word(cluster.namespace()));
@@ -85,16 +89,19 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
     return join(Line.wrap("", text, Colour.NONE, layout), List.of(Line.EMPTY));
   }
 
-  /**
-   * @param limit how many notices with the same code to show
-   */
-  private List<Line> notices(int limit) {
+  private List<Line> notices(boolean isBrief) {
+    int limit = isBrief ? MAX_SAME_NOTICES : Integer.MAX_VALUE;
     return report.plan().notices().stream()
         .collect(
             Collectors.groupingBy(
                 Note::code,
                 LinkedHashMap::new,
-                Collectors.mapping(note -> NoteText.ofNotice(report, note), Collectors.toList())))
+                Collectors.mapping(
+                    note ->
+                        NoticeTexts.brief(note)
+                            .filter(_ -> isBrief)
+                            .orElseGet(() -> NoteText.ofNotice(report, note)),
+                    Collectors.toList())))
         .values()
         .stream()
         .flatMap(texts -> new Folding(limit).first(texts).stream())
@@ -117,7 +124,9 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
         "Plan: "
             + String.join(", ", counts)
             + "."
-            + (plan.canApply() && report.downtime().isEmpty() ? " No downtime." : "");
+            + (plan.canApply() && plan.changes().stream().noneMatch(PlannedChange::pause)
+                ? " No downtime."
+                : "");
     return join(
         Line.wrap("", text + overlappingRisks(), Colour.BOLD, layout),
         report.downtime().map(this::downtime).orElse(List.of()));
@@ -132,7 +141,7 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
         "affecting access");
     addCount(
         counts,
-        change -> change.isIrreversible() && !change.writtenOutside().isEmpty(),
+        change -> change.isIrreversible() && change.writeTimes().areOutside(),
         "written " + Times.outside(report.window()));
     return counts.isEmpty()
         ? ""

@@ -7,13 +7,18 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
 import vaultsnapshot.core.text.Printable;
 
-/** Compares two policy documents line by line. */
+/** Compares two policy documents: rule by rule for people, and line by line for JSON. */
 public final class PolicyDiff {
   private static final int CONTEXT_LINES = 2;
 
@@ -24,6 +29,8 @@ public final class PolicyDiff {
   private static final int MAX_LINES = 20_000;
 
   private static final Pattern BLOCK = Pattern.compile("\\s*\"?(path|rule)\\b");
+
+  private static final Pattern INDENT = Pattern.compile("\\r?\\n[ \\t]*");
 
   private PolicyDiff() {}
 
@@ -50,6 +57,50 @@ public final class PolicyDiff {
     }
     add(all, "  ", old.subList(next, old.size()));
     return withoutDistantLines(removalsFirst(all));
+  }
+
+  /** Returns only the changed rules, each with its path. */
+  static List<String> rules(String before, String after) {
+    Optional<List<PolicyRules.Rule>> old = PolicyRules.of(before);
+    Optional<List<PolicyRules.Rule>> wanted = PolicyRules.of(after);
+    if (old.isEmpty() || wanted.isEmpty() || old.get().size() + wanted.get().size() > MAX_LINES) {
+      return lines(before, after);
+    }
+    List<String> changed = new ArrayList<>();
+    for (AbstractDelta<String> delta :
+        DiffUtils.diff(linesOf(old.get()), linesOf(wanted.get()), new MyersDiffWithLinearSpace<>())
+            .getDeltas()) {
+      add(changed, "- ", delta.getSource().getLines());
+      add(changed, "+ ", delta.getTarget().getLines());
+    }
+    if (changed.isEmpty()) {
+      return before.equals(after) ? List.of() : List.of("  (only whitespace differs)");
+    }
+    removalsFirst(changed);
+    if (isReformatted(old.get(), wanted.get())) {
+      changed.add("  (whitespace differs too)");
+    }
+    return changed;
+  }
+
+  private static List<String> linesOf(List<PolicyRules.Rule> rules) {
+    return rules.stream().map(rule -> Printable.line(rule.line())).toList();
+  }
+
+  /** Compares the layout of the rules that both have, and the indentation of the others. */
+  private static boolean isReformatted(List<PolicyRules.Rule> old, List<PolicyRules.Rule> wanted) {
+    Set<String> lines = old.stream().map(PolicyRules.Rule::line).collect(Collectors.toSet());
+    Set<PolicyRules.Rule> same = Set.copyOf(old);
+    return wanted.stream().anyMatch(rule -> lines.contains(rule.line()) && !same.contains(rule))
+        || Stream.of(old, wanted)
+                .flatMap(rules ->
+                    rules.stream()
+                        .flatMap(rule -> INDENT.matcher(rule.source()).results())
+                        .limit(1))
+                .map(MatchResult::group)
+                .distinct()
+                .count()
+            > 1;
   }
 
   private static void add(List<String> all, String marker, List<String> lines) {
@@ -96,7 +147,7 @@ public final class PolicyDiff {
     int room =
         layout.isPlain() ? Integer.MAX_VALUE : Math.max(layout.width() - indent.length() - 2, 2);
     List<Line> rendered = new ArrayList<>();
-    for (String line : lines(before, after)) {
+    for (String line : rules(before, after)) {
       Colour colour =
           switch (line.charAt(0)) {
             case '+' -> Colour.GREEN;

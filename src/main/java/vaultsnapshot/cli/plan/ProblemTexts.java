@@ -14,7 +14,7 @@ final class ProblemTexts {
 
   static String of(Problem code, NoteText note) {
     return switch (code) {
-      case ERROR -> note.note().values().getFirst();
+      case ERROR -> note.note().text(0);
       case NOT_IN_SNAPSHOT -> "%s isn't in this snapshot.".formatted(note.ownPath());
       case PATH_SYNTAX ->
           "Type the path as 'vault-snapshot diff' prints it. End it with a slash to select everything below it.";
@@ -22,7 +22,7 @@ final class ProblemTexts {
           "The snapshot has: %s%s"
               .formatted(
                   note.paths(),
-                  note.values().equals("0") ? "" : ", and " + note.values() + " more");
+                  note.note().number(0) == 0 ? "" : ", and " + note.values() + " more");
       case SAME_NAME_ELSEWHERE ->
           "Did you mean %s?"
               .formatted(
@@ -185,7 +185,7 @@ final class ProblemTexts {
     if (note.isUndo()) {
       return "with its original ID";
     }
-    return switch (IdOwner.Kind.valueOf(note.values())) {
+    return switch (note.note().constant(0, IdOwner.Kind.class)) {
       case IDENTITY, OTHER -> "with --exact --overwrite";
       case LOGIN_METHOD -> "with --whole";
       case ROLE -> "with its original role ID (if the role exists, add --old-credentials)";
@@ -196,10 +196,10 @@ final class ProblemTexts {
     return "You may not need the snapshot: Vault still has version %s of this secret, which was written before the snapshot was taken. To get that version back, run the following, then check that the value is the one you want:%s%s"
         .formatted(
             note.value(0),
-            Boolean.parseBoolean(note.value(1))
+            note.note().flag(1)
                 ? note.suggest().vault("kv undelete -versions=" + note.value(0), note.ownPath())
                 : "",
-            Boolean.parseBoolean(note.value(2))
+            note.note().flag(2)
                 ? note.suggest().vault("kv rollback -version=" + note.value(0), note.ownPath())
                 : "");
   }

@@ -170,11 +170,11 @@ final class ReasonTexts {
 
   /** The API replaces all members of a group, so the command reads them first. */
   private static String addMember(NoteText note) {
-    FullPath member = note.note().paths().getLast();
+    FullPath member = note.note().lastPath();
     return "\n  "
         + "vault read -format=json %1$s | jq --arg id \"$(vault read -field=id %2$s)\" '{%3$s: (.data.%3$s + [$id])}' | vault write %1$s -"
             .formatted(
-                note.suggest().path(note.note().paths().get(1)),
+                note.suggest().path(note.note().path(1)),
                 note.suggest().path(member),
                 isEntity(member) ? "member_entity_ids" : "member_group_ids");
   }
@@ -188,6 +188,6 @@ final class ReasonTexts {
   }
 
   private static String readVersion(NoteText note) {
-    return note.suggest().readVersion(note.item(), note.note().values().getLast());
+    return note.suggest().readVersion(note.item(), SafeText.word(note.note().lastText()));
   }
 }

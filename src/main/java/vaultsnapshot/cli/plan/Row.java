@@ -20,6 +20,7 @@ record Row(
     String path,
     boolean pause,
     List<FieldDiff> fields,
+    List<Times.Written> times,
     Supplier<List<String>> notes) {
   static final String DETAILS = "      ";
 
@@ -60,11 +61,7 @@ record Row(
       lines.add(new Line(start, marker.colour));
       details.forEach(detail -> lines.addAll(Line.wrap(DETAILS, detail, Colour.NONE, layout)));
     }
-    for (FieldDiff field : fields) {
-      if (field instanceof FieldDiff.Document policy) {
-        lines.addAll(PolicyDiff.render(DETAILS, policy.before(), policy.after(), layout));
-      }
-    }
+    lines.addAll(policyDiff(layout));
     return lines;
   }
 
@@ -82,9 +79,30 @@ record Row(
   }
 
   private List<String> details() {
-    return Stream.concat(
-            fields.stream().map(Row::describe).filter(text -> !text.isEmpty()),
-            notes.get().stream())
+    return Stream.of(written(), edits(), notes.get().stream()).flatMap(texts -> texts).toList();
+  }
+
+  private Stream<String> written() {
+    return times.isEmpty()
+        ? Stream.empty()
+        : Stream.of(
+            times.stream()
+                .map(Times.Written::text)
+                .distinct()
+                .collect(Collectors.joining(", ", "written ", "")));
+  }
+
+  /** Describes the changed fields, except for a policy's text. */
+  Stream<String> edits() {
+    return fields.stream().map(Row::describe).filter(text -> !text.isEmpty());
+  }
+
+  List<Line> policyDiff(Layout layout) {
+    return fields.stream()
+        .flatMap(field ->
+            field instanceof FieldDiff.Document policy
+                ? PolicyDiff.render(DETAILS, policy.before(), policy.after(), layout).stream()
+                : Stream.empty())
         .toList();
   }
 

@@ -2,13 +2,8 @@ package vaultsnapshot.cli.plan;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.PriorityQueue;
-import java.util.Queue;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.terminal.Layout;
@@ -23,20 +18,6 @@ final class RowGroup {
   /** Nor for more names. */
   private static final int MAX_NAMES = 1_000;
 
-  /** What the items below a prefix are called. */
-  private static final Map<String, String> NOUNS =
-      Map.of(
-          "(.*/)?auth/.+/users/",
-          "user",
-          "(.*/)?auth/.+/roles?/",
-          "role",
-          "(.*/)?sys/policies/(acl|password)/",
-          "policy",
-          "(.*/)?identity/entity/name/",
-          "entity",
-          "(.*/)?identity/group/name/",
-          "group");
-
   enum Detail {
     NAMES,
     SUMMARIES,
@@ -45,8 +26,11 @@ final class RowGroup {
 
   private final List<Row> rows;
   private final String prefix;
+  private final String noun;
+  private final boolean hasOneEdit;
+  private final String shared;
 
-  private RowGroup(List<Row> rows) {
+  RowGroup(List<Row> rows) {
     this.rows = rows;
     String common = parentOf(rows.getFirst().path());
     for (Row row : rows) {
@@ -55,45 +39,50 @@ final class RowGroup {
       }
     }
     this.prefix = common;
+    String first = RowGrouping.kindOf(rows.getFirst());
+    this.noun = rows.stream().map(RowGrouping::kindOf).allMatch(first::equals) ? first : "item";
+    List<String> edit = RowGrouping.editOf(rows.getFirst());
+    this.hasOneEdit = rows.stream().map(RowGrouping::editOf).allMatch(edit::equals);
+    this.shared =
+        Stream.concat(period(rows).stream(), hasOneEdit ? rows.getFirst().edits() : Stream.empty())
+            .collect(Collectors.joining("; "));
+  }
+
+  private static Optional<String> period(List<Row> rows) {
+    if (rows.stream().anyMatch(row -> row.times().isEmpty())) {
+      return Optional.empty();
+    }
+    List<String> times =
+        rows.stream()
+            .flatMap(row -> row.times().stream())
+            .sorted(Comparator.comparing(Times.Written::time))
+            .map(Times.Written::text)
+            .distinct()
+            .toList();
+    return Optional.of(
+        "written " + times.getFirst() + (times.size() == 1 ? "" : " to " + times.getLast()));
   }
 
   private static String parentOf(String path) {
     return path.substring(0, path.lastIndexOf('/', path.length() - 2) + 1);
   }
 
-  /**
-   * Splits rows into at most {@code limit} groups, but at least one for each marker. Small groups
-   * are split first, so that a few policies don't vanish among many users.
-   */
-  static List<RowGroup> of(List<Row> rows, int limit) {
-    Queue<RowGroup> open = new PriorityQueue<>(Comparator.comparingInt(RowGroup::size));
-    open.addAll(groupedBy(rows, Row::marker));
-    List<RowGroup> groups = new ArrayList<>();
-    while (!open.isEmpty()) {
-      RowGroup group = open.remove();
-      List<RowGroup> parts = groupedBy(group.rows, group::nextSegment);
-      if (parts.size() > 1 && groups.size() + open.size() + parts.size() <= limit) {
-        open.addAll(parts);
-      } else {
-        groups.add(group);
-      }
-    }
-    groups.sort(Comparator.comparing(group -> group.rows.getFirst().path()));
-    return groups;
-  }
-
-  private static List<RowGroup> groupedBy(List<Row> rows, Function<Row, Object> key) {
-    return rows.stream()
-        .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()))
-        .values()
-        .stream()
-        .map(RowGroup::new)
-        .toList();
-  }
-
-  private String nextSegment(Row row) {
+  String nextSegment(Row row) {
     String rest = parentOf(row.path()).substring(prefix.length());
     return rest.substring(0, rest.indexOf('/') + 1);
+  }
+
+  List<Row> rows() {
+    return rows;
+  }
+
+  /** Returns whether one description fits all its rows. */
+  boolean hasOneEdit() {
+    return hasOneEdit;
+  }
+
+  boolean isPolicy() {
+    return noun.equals("policy");
   }
 
   int size() {
@@ -110,7 +99,13 @@ final class RowGroup {
           case NAMES ->
               size() == 1 ? List.of(rows.getFirst().summary(layout)) : names(size(), layout);
           case SUMMARIES -> rows.stream().map(row -> row.summary(layout)).toList();
-          case EVERYTHING -> rows.stream().flatMap(row -> row.lines(layout).stream()).toList();
+          case EVERYTHING ->
+              size() > RowGrouping.FEW && hasOneEdit && isPolicy()
+                  ? Stream.concat(
+                          names(size(), layout).stream(),
+                          rows.getFirst().policyDiff(layout).stream())
+                      .toList()
+                  : rows.stream().flatMap(row -> row.lines(layout).stream()).toList();
         });
   }
 
@@ -152,19 +147,20 @@ final class RowGroup {
 
   private List<Line> names(int count, Layout layout) {
     Row.Marker marker = rows.getFirst().marker();
-    String noun =
-        NOUNS.entrySet().stream()
-            .filter(each -> prefix.matches(each.getKey()))
-            .map(Map.Entry::getValue)
-            .findFirst()
-            .orElse("item");
+
     List<Line> lines = new ArrayList<>();
     StringBuilder line =
         new StringBuilder(
             marker.before(
                 prefix.isEmpty() ? "(several mounts)" : SafeText.word(prefix),
                 rows.stream().anyMatch(Row::pause)));
-    line.append("  ").append(Amounts.count(size(), noun)).append(count == 0 ? "" : ":");
+    line.append("  ").append(Amounts.count(size(), noun));
+    int room = layout.width() - line.length() - ", each ...:".length();
+    if (!shared.isEmpty() && room > 0) {
+      line.append(", each ")
+          .append(shared.length() <= room ? shared : shared.substring(0, room) + "...");
+    }
+    line.append(count == 0 ? "" : ":");
     for (int i = 0; i < count; i++) {
       String name = SafeText.word(rows.get(i).path().substring(prefix.length()));
       if (i < size() - 1) {

@@ -2,21 +2,18 @@ package vaultsnapshot.cli.plan;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.terminal.SecretsInArguments;
-import vaultsnapshot.core.config.TextDecoder;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
@@ -37,19 +34,15 @@ public record SavedPlan(
     List<PlanReport.Snapshot> snapshots,
     ApprovedPlan approved,
     JsonObject request) {
-  private static final int MAX_BYTES = 256 << 20;
 
-  private record Header(
-      PlanReport.Operation command,
-      PlanReport.Cluster cluster,
-      List<PlanReport.Snapshot> snapshots,
-      List<Mac> changes,
-      List<String> excluded,
-      Optional<String> excludedMac) {}
+  private static final String OPTION = "--plan";
+
+  private record Macs(List<Mac> changes, Optional<String> excludedMac) {}
 
   private record Mac(String path, String mac) {}
 
-  public static void write(Path file, PlanReport report, JsonObject request, PlanMacs macs)
+  public static void write(
+      Path file, PlanReport report, JsonObject request, PlanMacs macs, Instant now)
       throws ExplainedException {
     requireWritable(file);
     JsonObject json = new PlanJson(report).plan();
@@ -59,6 +52,8 @@ public record SavedPlan(
       entry.addProperty("mac", macs.ofChange(change.path(), change.state()));
     }
     json.addProperty("excludedMac", macs.ofExclusions(report.excluded()));
+    json.addProperty("savedBy", System.getProperty("user.name", ""));
+    json.addProperty("savedAt", now.truncatedTo(ChronoUnit.SECONDS).toString());
     json.add("request", request);
     JsonFile.write(file, json);
   }
@@ -85,7 +80,7 @@ public record SavedPlan(
 
   private static boolean isPlan(Path file) {
     try {
-      return parse(file).has("request");
+      return PlanFile.parse(file, OPTION).has("request");
     } catch (InvalidInputException other) {
       return false;
     }
@@ -93,52 +88,43 @@ public record SavedPlan(
 
   public static SavedPlan read(Path file, PlanReport.Operation expected)
       throws InvalidInputException {
-    JsonObject json = parse(file);
-    if (Json.wholeNumber(json, "formatVersion")
-        .filter(version -> version > PlanJson.FORMAT_VERSION)
-        .isPresent()) {
-      throw invalid(
-          "%s was saved by a newer version of vault-snapshot. Apply it with that version"
-              .formatted(file));
-    }
-    if (!json.has("formatVersion") || !json.has("request") || !json.has("changes")) {
+    PlanFile content = PlanFile.read(file, OPTION);
+    if (!content.json().has("request")) {
       throw invalid(
           "%s is not a saved plan. Create one with --out FILE; the output of --json can't be applied"
               .formatted(file));
     }
-    SavedPlan saved = convert(() -> of(json));
+    SavedPlan saved = PlanFile.convert(OPTION, () -> of(content.report(), content.json()));
     if (saved.command != expected) {
       throw invalid(
           "%s is a plan for '%s'. Apply it with that command"
               .formatted(file, RecordJson.label(saved.command)));
     }
-    if (saved.snapshots.isEmpty()) {
-      throw damaged();
-    }
+
     return saved;
   }
 
-  private static SavedPlan of(JsonObject json) {
-    Header header = RecordJson.read(json, Header.class);
+  private static SavedPlan of(PlanReport report, JsonObject json) {
+    Macs stored = RecordJson.read(json, Macs.class);
     JsonObject request =
         Json.object(json, "request")
             .orElseThrow(() -> new JsonParseException("the request is invalid"));
     Map<FullPath, String> macs = new HashMap<>();
-    for (Mac change : header.changes()) {
+    for (Mac change : stored.changes()) {
       if (macs.put(new FullPath(change.path()), change.mac()) != null) {
         throw new JsonParseException("a path has two changes");
       }
     }
     return new SavedPlan(
-        header.command(),
-        header.cluster(),
-        header.snapshots(),
+        report.operation(),
+        report.cluster(),
+        report.snapshots(),
         new ApprovedPlan(
-            PlanReader.plan(json),
+            report.plan(),
             macs,
-            paths(header.excluded()),
+            Set.copyOf(report.excluded()),
             paths(Json.texts(request, "exclude")),
-            header.excludedMac()),
+            stored.excludedMac()),
         request);
   }
 
@@ -146,45 +132,8 @@ public record SavedPlan(
     return texts.stream().map(FullPath::new).collect(Collectors.toSet());
   }
 
-  private static JsonObject parse(Path file) throws InvalidInputException {
-    byte[] bytes;
-    try (InputStream in = Files.newInputStream(file)) {
-      bytes = in.readNBytes(MAX_BYTES + 1);
-    } catch (IOException unreadable) {
-      throw invalid("%s doesn't exist or can't be read".formatted(file));
-    }
-    if (bytes.length > MAX_BYTES) {
-      throw invalid(
-          "%s is larger than %d MiB. Save several smaller plans, each for some of the paths"
-              .formatted(file, MAX_BYTES >> 20));
-    }
-    String text = TextDecoder.decode(bytes);
-    if (!TextDecoder.isValid(bytes)) {
-      throw invalid(
-          "%s is not UTF-8 text. Copy the original file, or create a new plan with --out"
-              .formatted(file));
-    }
-    return Json.object(text)
-        .orElseThrow(() ->
-            invalid(
-                "%s is truncated or is not valid JSON. Copy it again, or create a new plan with --out"
-                    .formatted(file)));
-  }
-
   public <T extends Record> T request(Class<T> type) throws InvalidInputException {
-    return convert(() -> RecordJson.read(request, type));
-  }
-
-  private static <T> T convert(Supplier<T> reader) throws InvalidInputException {
-    try {
-      return reader.get();
-    } catch (JsonParseException | DateTimeException | UnsupportedOperationException wrong) {
-      throw damaged();
-    }
-  }
-
-  private static InvalidInputException damaged() {
-    return invalid("a field in the file is missing or invalid. Create a new plan with --out");
+    return PlanFile.convert(OPTION, () -> RecordJson.read(request, type));
   }
 
   /**
@@ -221,7 +170,7 @@ public record SavedPlan(
   }
 
   private static InvalidInputException invalid(String problem) {
-    return new InvalidInputException("--plan", problem + ". Nothing was changed.");
+    return PlanFile.invalid(OPTION, problem);
   }
 
   @Override

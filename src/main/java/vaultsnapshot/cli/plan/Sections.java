@@ -75,7 +75,8 @@ record Sections(PlanReport report) {
   List<Section> ofExcluded() {
     List<Row> rows =
         report.excluded().stream()
-            .map(path -> new Row(Marker.UNTOUCHED, typed(path), false, List.of(), List::of))
+            .map(path ->
+                new Row(Marker.UNTOUCHED, typed(path), false, List.of(), List.of(), List::of))
             .toList();
     return rows.isEmpty() ? List.of() : List.of(new Section("Excluded", false, rows));
   }
@@ -98,7 +99,7 @@ record Sections(PlanReport report) {
     if (change.isIrreversible()) {
       return Risk.IRREVERSIBLE;
     }
-    if (!change.writtenOutside().isEmpty()) {
+    if (change.writeTimes().areOutside()) {
       return Risk.OUTSIDE;
     }
     return change.access().isPresent() ? Risk.ACCESS : Risk.NONE;
@@ -113,16 +114,18 @@ record Sections(PlanReport report) {
           case DELETE -> Marker.DELETE;
         };
     return new Row(
-        marker, typed(change.path()), change.pause(), change.fields(), () -> notesOf(change));
+        marker,
+        typed(change.path()),
+        change.pause(),
+        change.fields(),
+        Times.written(change.writeTimes().all(), report),
+        () -> notesOf(change));
   }
 
   private List<String> notesOf(PlannedChange change) {
     List<String> notes = new ArrayList<>();
-    if (!change.writtenOutside().isEmpty()) {
-      notes.add(
-          "written "
-              + Times.list(change.writtenOutside(), report.window())
-              + (change.isIrreversible() ? ", " + Times.outside(report.window()) : ""));
+    if (change.writeTimes().areOutside() && change.isIrreversible()) {
+      notes.add(Times.outside(report.window()));
     }
     if (change.access().isPresent() && change.isIrreversible()) {
       notes.add("access change");
@@ -140,6 +143,7 @@ record Sections(PlanReport report) {
         typed(skip.path()),
         false,
         skip.fields(),
+        List.of(),
         () -> notesOf(skip));
   }
 

@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * @param to one that selects the second, if there is one
  * @param sharedOptions those with which another command finds the same bucket
  * @param differing sorted: the paths that an undo up to now would write. Only conflicts need them
- * @param typed the arguments of the running command
+ * @param typed the arguments of the running command; empty in {@code show}
  */
 public record Suggestions(
     String program,
@@ -78,7 +78,9 @@ public record Suggestions(
 
   /** Returns the running command. Its arguments already have the shared options. */
   String repeat() {
-    return line(typed.stream().map(SafeText::word).collect(Collectors.joining(" ")));
+    return typed.isEmpty()
+        ? ""
+        : line(typed.stream().map(SafeText::word).collect(Collectors.joining(" ")));
   }
 
   String diff() {

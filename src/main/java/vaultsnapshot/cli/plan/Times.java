@@ -7,7 +7,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.plan.TimeWindow;
 
@@ -37,24 +36,34 @@ public final class Times {
 
   /** Returns for example "outside 13:40-13:45". */
   static String outside(TimeWindow window) {
-    Optional<String> start = window.start().map(time -> brief(time, window));
-    Optional<String> end = window.end().map(time -> brief(time, window));
+    Optional<String> start = window.start().map(time -> brief(time, window.start().orElse(time)));
+    Optional<String> end = window.end().map(time -> brief(time, window.start().orElse(time)));
     if (start.isPresent() && end.isPresent()) {
       return "outside " + start.get() + "-" + end.get();
     }
-    return start.map("before "::concat).or(() -> end.map("after "::concat)).orElse("");
+    return start
+        .map("before "::concat)
+        .or(() -> end.map("after "::concat))
+        .orElse("outside the requested times");
   }
 
-  static String list(List<Instant> times, TimeWindow window) {
-    return times.stream()
-        .map(time -> brief(time, window))
-        .distinct()
-        .collect(Collectors.joining(", "));
+  /** A time, and how a plan shows it. */
+  record Written(Instant time, String text) {}
+
+  static List<Written> written(List<Instant> times, PlanReport report) {
+    Instant day =
+        report
+            .window()
+            .start()
+            .or(report.window()::end)
+            .orElse(report.snapshots().getFirst().takenAt());
+    return times.stream().sorted().map(time -> new Written(time, brief(time, day))).toList();
   }
 
-  /** Omits the date if the window starts on that day. */
-  private static String brief(Instant time, TimeWindow window) {
-    String day = FULL.format(window.start().or(window::end).orElse(time)).replaceFirst(" .*", " ");
-    return FULL.format(time).replace(day, "").replaceFirst(":00$", "");
+  /** Omits the date if it is that of the other time. */
+  private static String brief(Instant time, Instant other) {
+    return FULL.format(time)
+        .replace(FULL.format(other).replaceFirst(" .*", " "), "")
+        .replaceFirst(":00$", "");
   }
 }

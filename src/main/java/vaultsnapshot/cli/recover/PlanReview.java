@@ -10,7 +10,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.cli.plan.Line;
@@ -36,7 +35,9 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * save it.
  */
 final class PlanReview {
-  private static final int PAGE_LINES = 38;
+
+  private static final String MORE =
+      "Line %d of %d. Enter for more, q for the menu (where 'd PATH' shows one path): ";
 
   /** A typo shouldn't send for the key holders again. */
   private static final int ATTEMPTS = 3;
@@ -84,7 +85,7 @@ final class PlanReview {
             && !plan.skipped().isEmpty()
             && plan.skipped().stream().allMatch(skip -> skip.category() == Skip.Category.ABSENT)
             && plan.notices().isEmpty();
-    if (!foundNothing && (!dialog.options().json() || prompts())) {
+    if (!foundNothing && (!dialog.options().json() || asks())) {
       print(
           dialog.options().listsAll(context)
               ? renderer().complete()
@@ -100,11 +101,15 @@ final class PlanReview {
     Line.print(lines, context.out(), context.layouts().out());
   }
 
-  private boolean prompts() throws IOException, InterruptedException {
-    return context.terminal()
-        && !dialog.options().dryRun()
+  /** A person can be answering even if the output is redirected. */
+  private boolean asks() throws IOException, InterruptedException {
+    return !dialog.options().dryRun()
         && run.plan().canApply()
-        && (needsYes() || hostToType().isPresent());
+        && (needsYes() || (context.terminal() && hostToType().isPresent()));
+  }
+
+  private boolean prompts() throws IOException, InterruptedException {
+    return context.terminal() && asks();
   }
 
   private boolean needsYes() throws IOException, InterruptedException {
@@ -201,7 +206,7 @@ final class PlanReview {
 
   private Set<FullPath> writtenOutside() {
     return run.plan().changes().stream()
-        .filter(change -> !change.writtenOutside().isEmpty())
+        .filter(change -> change.writeTimes().areOutside())
         .map(PlannedChange::path)
         .collect(Collectors.toSet());
   }
@@ -253,17 +258,16 @@ final class PlanReview {
     if (lines.isEmpty()) {
       context.warn("The plan has nothing at that path.");
     }
-    for (int start = 0; start < lines.size(); start += PAGE_LINES) {
-      if (start > 0
-          && !context
-              .ask(
-                  "Line %d of %d. Enter for more, q for the menu (where 'd PATH' shows one path): "
-                      .formatted(start, lines.size()),
-                  "an answer")
-              .isEmpty()) {
-        return;
-      }
-      print(lines.subList(start, Math.min(lines.size(), start + PAGE_LINES)));
+    // The last page is followed by the menu, which takes two lines.
+    String room = "\n" + MORE.formatted(lines.size(), lines.size());
+    int start = 0;
+    while (start < lines.size()
+        && (start == 0
+            || context.ask(MORE.formatted(start, lines.size()), "an answer").isEmpty())) {
+      List<Line> page =
+          Line.page(lines.subList(start, lines.size()), room, context.layouts().out());
+      print(page);
+      start += page.size();
     }
   }
 
@@ -320,19 +324,15 @@ final class PlanReview {
 
   private void saveAs(String name) {
     try {
-      save(
-          Path.of(
-              name.isEmpty()
-                  ? "plan.json"
-                  : name.replaceFirst(
-                      "^~(?=/)", Matcher.quoteReplacement(System.getProperty("user.home")))));
+      save(context.file(name.isEmpty() ? "plan.json" : name));
     } catch (ExplainedException failure) {
       context.warn(Failures.message(failure));
     }
   }
 
   void save(Path file) throws ExplainedException {
-    SavedPlan.write(file, report, run.request(), run.macs(report, false));
+    SavedPlan.write(
+        file, report, run.request(), run.macs(report, false), context.clock().instant());
     context.printData(
         report.plan().changes().isEmpty()
             ? "Saved the plan, which has no changes."

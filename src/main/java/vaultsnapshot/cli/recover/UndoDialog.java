@@ -2,7 +2,6 @@ package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -17,11 +16,12 @@ import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Withheld;
+import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.undo.Accident;
 import vaultsnapshot.recovery.undo.ChoiceCheck;
-import vaultsnapshot.recovery.undo.WritesOutside;
+import vaultsnapshot.recovery.undo.SecretTimes;
 
 /** Opens the snapshots of an undo, and hands its plan to the {@link PlanDialog}. */
 record UndoDialog(
@@ -31,9 +31,7 @@ record UndoDialog(
    * @param end the second snapshot, unless that is the running cluster
    */
   private record Span(
-      Accident accident,
-      Optional<PlanReport.Snapshot> end,
-      Map<FullPath, List<Instant>> writtenOutside) {}
+      Accident accident, Optional<PlanReport.Snapshot> end, Map<FullPath, WriteTimes> writeTimes) {}
 
   RunResult run() throws IOException, InterruptedException {
     try (PresentClusterReader reader = new PresentClusterReader(access());
@@ -68,7 +66,7 @@ record UndoDialog(
                   fromArgument,
                   Stream.concat(Stream.of(start), span.end().stream()).toList(),
                   span.accident(),
-                  span.writtenOutside(),
+                  span.writeTimes(),
                   reader,
                   later),
               arguments,
@@ -123,7 +121,7 @@ record UndoDialog(
   private Span spanOf(OpenSnapshot from, OpenSnapshot to, Optional<PlanReport.Snapshot> end)
       throws IOException, InterruptedException {
     Accident accident = new Accident(from, to, target.namespace(), end.isEmpty());
-    return new Span(accident, end, WritesOutside.find(accident, to, arguments.window()));
+    return new Span(accident, end, SecretTimes.find(accident, to, arguments.window()));
   }
 
   /** Only a person who reviews the plan may accept changes from after their end time. */

@@ -2,7 +2,6 @@ package vaultsnapshot.cli.recover;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +22,7 @@ import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.plan.Withheld;
+import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.undo.Accident;
@@ -46,7 +46,6 @@ final class UndoRun implements PreparedRun {
   /**
    * @param file the first snapshot
    * @param fromArgument selects that snapshot in a suggested command
-   * @param writtenOutside when secrets were written, if that was outside the user's times
    */
   record Inputs(
       ClusterAccess access,
@@ -55,7 +54,7 @@ final class UndoRun implements PreparedRun {
       String fromArgument,
       List<PlanReport.Snapshot> snapshots,
       Accident accident,
-      Map<FullPath, List<Instant>> writtenOutside,
+      Map<FullPath, WriteTimes> writeTimes,
       PresentClusterReader reader,
       LaterSnapshots later) {}
 
@@ -70,8 +69,7 @@ final class UndoRun implements PreparedRun {
         writes
             .plan()
             .mapChanges(change ->
-                change.withWritesOutside(
-                    inputs.writtenOutside().getOrDefault(change.path(), List.of())))
+                change.with(inputs.writeTimes().getOrDefault(change.path(), WriteTimes.UNKNOWN)))
             .withNotices(writes.plan().changes().isEmpty() ? List.of() : findNotices());
   }
 

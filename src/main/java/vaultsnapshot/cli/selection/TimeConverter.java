@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.LocalDate;
+import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
@@ -18,10 +19,12 @@ import picocli.CommandLine.TypeConversionException;
 public record TimeConverter(InstantSource clock) implements ITypeConverter<Instant> {
   /** The forms, for the help of an option. */
   public static final String FORMS =
-      "30m, 12h, 90d, 2w, or a UTC date or time such as 2026-11-22 or 2026-11-22T02:00Z.";
+      "30m, 12h, 90d, 2w, or a UTC date or time such as 09:13 (today), 2026-11-22 or 2026-11-22T02:00Z.";
 
   /** As for Vault, m means minutes. */
   private static final Pattern AGO = Pattern.compile("(\\d{1,6})([mhdw])");
+
+  private static final Pattern TODAY = Pattern.compile("\\d?\\d:\\d\\d(:\\d\\d)?Z?");
 
   private static final int DATE_LENGTH = "2026-11-22".length();
 
@@ -53,11 +56,14 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
   }
 
   static boolean isRelative(String text) {
-    return AGO.matcher(text).matches();
+    return AGO.matcher(text).matches() || TODAY.matcher(text).matches();
   }
 
   @Override
   public Instant convert(String text) {
+    if (TODAY.matcher(text).matches()) {
+      return today(text);
+    }
     Matcher ago = AGO.matcher(text);
     if (!ago.matches()) {
       return absolute(text);
@@ -73,6 +79,18 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
         .instant()
         .truncatedTo(ChronoUnit.SECONDS)
         .minus(unit.multipliedBy(Long.parseLong(ago.group(1))));
+  }
+
+  /** A future time probably means yesterday or another zone, and neither can be guessed. */
+  private Instant today(String text) {
+    OffsetDateTime now = clock.instant().atOffset(ZoneOffset.UTC);
+    Instant time = absolute(now.toLocalDate() + (text.charAt(1) == ':' ? "T0" : "T") + text);
+    if (time.isAfter(now.toInstant())) {
+      throw new TypeConversionException(
+          "%s is in the future: a time without a date means today in UTC, and it is %s now. Add the date, and the offset for a local time."
+              .formatted(text, now.truncatedTo(ChronoUnit.MINUTES)));
+    }
+    return time;
   }
 
   private static Instant absolute(String text) {

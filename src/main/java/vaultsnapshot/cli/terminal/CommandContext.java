@@ -112,6 +112,7 @@ public record CommandContext(
     StandardInput.discardUnread();
     out.print(layouts.out().wrap(question));
     out.flush();
+    UnseenOutput.showQuestion(out);
     return new String(StandardInput.readText(in, expected), UTF_8).strip();
   }
 
@@ -153,6 +154,12 @@ public record CommandContext(
   /** Returns how to start the CLI again. The launcher sets the property if it isn't on the PATH. */
   public static String program() {
     return Printable.shellWord(System.getProperty("vaultsnapshot.program", "vault-snapshot"));
+  }
+
+  /** Returns the same context with another standard output. */
+  public CommandContext with(PrintStream output) {
+    return new CommandContext(
+        variables, in, output, err, terminal, clock, cluster, layouts, loginToken);
   }
 
   /** Returns the same context with other layouts. */
@@ -212,6 +219,16 @@ public record CommandContext(
     Map<String, String> all = new HashMap<>(environment.variables());
     all.put("VAULT_TOKEN", loginToken.find());
     return new Environment(all, environment.problems());
+  }
+
+  /**
+   * Returns a typed file. No shell expands {@code ~} at a prompt or in {@code --out=~/plan.json}.
+   */
+  public Path file(String name) {
+    String home = variables.getOrDefault("HOME", "");
+    return name.startsWith("~/")
+        ? Path.of(home.isEmpty() ? System.getProperty("user.home") : home, name.substring(2))
+        : Path.of(name);
   }
 
   /** Returns the machine's time zone. */

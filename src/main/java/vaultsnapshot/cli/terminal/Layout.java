@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -13,12 +14,37 @@ import java.util.regex.Pattern;
  * {@code NO_COLOR} get each line as it is.
  *
  * @param width the terminal's columns, or 0 for plain text
+ * @param window the terminal's size, which also limits pages of plain text
  */
-public record Layout(int width) {
+public record Layout(int width, Window window) {
   public static final Layout PLAIN = new Layout(0);
 
-  /** Some terminals don't tell their size. Lines there keep their length. */
-  private static final int UNKNOWN_WIDTH = 10_000;
+  /** The size of a terminal. */
+  public record Window(int rows, int columns) {
+    /** Some terminals don't tell their size. Lines there keep their length. */
+    static final Window UNKNOWN = new Window(40, 10_000);
+
+    /** Reads the output of {@code stty size}. */
+    static Window parse(String size) {
+      Matcher numbers = Pattern.compile("(\\d{1,5}) (\\d{1,5})").matcher(size.strip());
+      if (!numbers.matches()) {
+        return UNKNOWN;
+      }
+      int rows = Integer.parseInt(numbers.group(1));
+      int columns = Integer.parseInt(numbers.group(2));
+      return new Window(rows == 0 ? UNKNOWN.rows : rows, columns < 10 ? UNKNOWN.columns : columns);
+    }
+
+    /** Returns how many rows a line takes. East Asian characters and emoji are twice as wide. */
+    public int rowsOf(String line) {
+      return Math.max(
+          1, Math.ceilDiv(line.codePoints().map(each -> each < 0x1100 ? 1 : 2).sum(), columns));
+    }
+  }
+
+  public Layout(int width) {
+    this(width, width == 0 ? Window.UNKNOWN : new Window(Window.UNKNOWN.rows(), width));
+  }
 
   /** The labels that begin a warning or a failure, in a sentence or in a table. */
   private static final Pattern WARNING = Pattern.compile("[Ww]arning\\b");
@@ -54,10 +80,8 @@ public record Layout(int width) {
 
     /** Asks the terminal that is both standard input and standard output. */
     public static Streams ofTerminal(Map<String, String> variables) {
-      if (!variables.getOrDefault("NO_COLOR", "").isEmpty()
-          || "dumb".equals(variables.get("TERM"))) {
-        return PLAIN;
-      }
+      boolean isPlain =
+          !variables.getOrDefault("NO_COLOR", "").isEmpty() || "dumb".equals(variables.get("TERM"));
       ProcessBuilder ask =
           new ProcessBuilder("sh", "-c", "stty size 2>/dev/null; test -t 2")
               .redirectInput(ProcessBuilder.Redirect.INHERIT)
@@ -66,12 +90,8 @@ public record Layout(int width) {
       ask.environment().keySet().retainAll(Set.of("PATH"));
       try {
         Process shell = ask.start();
-        String size = new String(shell.getInputStream().readAllBytes(), UTF_8).strip();
-        Layout layout =
-            new Layout(
-                size.matches("\\d+ [1-9]\\d{1,3}")
-                    ? Integer.parseInt(size.substring(size.indexOf(' ') + 1))
-                    : UNKNOWN_WIDTH);
+        Window window = Window.parse(new String(shell.getInputStream().readAllBytes(), UTF_8));
+        Layout layout = new Layout(isPlain ? 0 : window.columns(), window);
         boolean errorsOnTerminal = shell.onExit().join().exitValue() == 0;
         return new Streams(layout, errorsOnTerminal ? layout : Layout.PLAIN);
       } catch (IOException noShell) {
@@ -104,10 +124,7 @@ public record Layout(int width) {
    * Returns how many lines of the terminal a text takes. The terminal itself breaks long commands.
    */
   int height(String text) {
-    return wrap(text)
-        .lines()
-        .mapToInt(line -> Math.max(1, Math.ceilDiv(line.length(), width)))
-        .sum();
+    return wrap(text).lines().mapToInt(window::rowsOf).sum();
   }
 
   public String wrap(String text) {

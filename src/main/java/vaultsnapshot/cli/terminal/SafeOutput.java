@@ -33,6 +33,10 @@ public final class SafeOutput extends PrintStream {
     return test.start().waitFor() == 0;
   }
 
+  OutputStream target() {
+    return out;
+  }
+
   @Override
   public void print(@Nullable String text) {
     super.print(Printable.lines(secrets.hideIn(String.valueOf(text))));

@@ -95,7 +95,7 @@ public final class SecretsInArguments {
     return patterns.isEmpty();
   }
 
-  String hideIn(String message) {
+  public String hideIn(String message) {
     String hidden = message;
     for (Pattern pattern : patterns) {
       hidden = pattern.matcher(hidden).replaceAll("(hidden: looks like a secret)");

@@ -2,6 +2,8 @@ package vaultsnapshot.recovery.plan;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
+import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
@@ -36,6 +38,62 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
     default List<Note> ifAny(Collection<?> values) {
       return values.isEmpty() ? List.of() : List.of(listing(values));
     }
+  }
+
+  /**
+   * An argument is missing or has the wrong type. Only a note from an edited file can have that.
+   */
+  public static final class InvalidArgument extends IllegalArgumentException {
+    InvalidArgument(Code code) {
+      super(
+          "the note '%s' has a missing or invalid value"
+              .formatted(RecordJson.label((Enum<?>) code)));
+    }
+  }
+
+  public FullPath path(int index) {
+    return argument(paths, index);
+  }
+
+  public FullPath lastPath() {
+    return path(paths.size() - 1);
+  }
+
+  public String text(int index) {
+    return argument(values, index);
+  }
+
+  public String lastText() {
+    return text(values.size() - 1);
+  }
+
+  public long number(int index) {
+    return Long.parseLong(matching(index, "\\d{1,18}"));
+  }
+
+  public boolean flag(int index) {
+    return Boolean.parseBoolean(matching(index, "true|false"));
+  }
+
+  public <T extends Enum<T>> T constant(int index, Class<T> type) {
+    return Stream.of(type.getEnumConstants())
+        .filter(each -> each.name().equals(text(index)))
+        .findFirst()
+        .orElseThrow(() -> new InvalidArgument(code));
+  }
+
+  private String matching(int index, String pattern) {
+    if (!text(index).matches(pattern)) {
+      throw new InvalidArgument(code);
+    }
+    return text(index);
+  }
+
+  private <T> T argument(List<T> all, int index) {
+    if (index < 0 || index >= all.size()) {
+      throw new InvalidArgument(code);
+    }
+    return all.get(index);
   }
 
   public boolean is(Code other) {

@@ -1,6 +1,5 @@
 package vaultsnapshot.recovery.plan;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -13,7 +12,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * @param notes what the write does beyond its fields, and what it leaves out
  * @param access present if the change affects who can log in, or what they can do
  * @param pause whether the write needs downtime
- * @param writtenOutside when the reverted writes were made, if all are outside the requested times
+ * @param writeTimes when the writes that it reverts were made
  * @param state a hash of the current values that the write replaces. It has no salt, so never print
  *     it
  */
@@ -24,7 +23,7 @@ public record PlannedChange(
     List<Note> notes,
     Optional<AccessChange> access,
     boolean pause,
-    List<Instant> writtenOutside,
+    WriteTimes writeTimes,
     long state) {
 
   public enum Action {
@@ -75,12 +74,12 @@ public record PlannedChange(
             Stream.concat(notes.stream(), more.stream()).distinct().toList(),
             access,
             pause,
-            writtenOutside,
+            writeTimes,
             state);
   }
 
-  public PlannedChange withWritesOutside(List<Instant> times) {
-    return times.isEmpty()
+  public PlannedChange with(WriteTimes times) {
+    return times.equals(writeTimes)
         ? this
         : new PlannedChange(path, action, fields, notes, access, pause, times, state);
   }
@@ -94,7 +93,7 @@ public record PlannedChange(
             notes,
             access.or(other::access),
             pause || other.pause,
-            writtenOutside,
+            writeTimes,
             state + other.state)
         .noting(other.notes);
   }

@@ -70,7 +70,11 @@ final class ReviewedFacts {
         // Even a legacy file shows this much: it approves no new version.
         && (fresh.has(SideEffect.UNDELETES) || !listed.has(SideEffect.UNDELETES))
         && coversFields(listed, fresh)
-        && fresh.notes().stream().allMatch(note -> cover(fresh.path(), note));
+        && fresh.notes().stream()
+            .allMatch(note ->
+                note.code() instanceof SideEffect
+                    ? isAmong(listed.notes(), note)
+                    : cover(fresh.path(), note));
   }
 
   /** A secret with the wanted metadata and no version also counts as missing. */
@@ -110,13 +114,23 @@ final class ReviewedFacts {
   }
 
   boolean cover(FullPath path, Note fresh) {
+    return isAmong(notes.getOrDefault(path, List.of()), fresh);
+  }
+
+  private boolean isAmong(List<Note> listed, Note fresh) {
     return ignored.contains(fresh.code())
-        || notes.getOrDefault(path, List.of()).stream()
-            .anyMatch(listed ->
-                listed.is(fresh.code())
-                    && includes(listed.paths(), fresh.paths())
-                    && (WITH_ANY_VALUES.contains(fresh.code())
-                        || includes(listed.values(), fresh.values())));
+        || listed.stream()
+            .anyMatch(each ->
+                each.is(fresh.code())
+                    && includes(each.paths(), fresh.paths())
+                    && hasValues(each, fresh));
+  }
+
+  private static boolean hasValues(Note listed, Note fresh) {
+    // Of this note, a reviewer sees only the first value.
+    return fresh.is(SideEffect.WITHOUT_ITEMS)
+        ? listed.equals(fresh)
+        : WITH_ANY_VALUES.contains(fresh.code()) || includes(listed.values(), fresh.values());
   }
 
   /**

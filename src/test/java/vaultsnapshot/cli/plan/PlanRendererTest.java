@@ -10,11 +10,10 @@ import static vaultsnapshot.cli.plan.SamplePlans.report;
 import com.google.gson.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +23,7 @@ import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
@@ -34,7 +34,7 @@ import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.GoldenFile;
 
 /**
  * Compares screens with the files in {@code src/test/resources/plans}. {@code -Dgolden=update}
@@ -44,11 +44,7 @@ final class PlanRendererTest {
   private static final Layout TERMINAL = new Layout(80);
 
   private static void assertGolden(String name, String actual) throws IOException {
-    Path file = InstalledTools.projectFolder().resolve("src/test/resources/plans/" + name);
-    if ("update".equals(System.getProperty("golden"))) {
-      Files.writeString(file, actual.strip() + "\n");
-    }
-    assertThat(actual.strip()).isEqualTo(Files.readString(file).strip());
+    GoldenFile.assertMatches("src/test/resources/plans/" + name, actual.strip() + "\n");
   }
 
   private static List<Line> screen(PlanReport report) {
@@ -73,6 +69,28 @@ final class PlanRendererTest {
   @Test
   void foldedPlanStillNamesTheRiskyChanges() throws IOException {
     assertGolden("large-undo.txt", Line.join(screen(incident(30))));
+  }
+
+  @Test
+  void unusualChangesStandOutInASmallWindow() throws IOException {
+    Layout window = new Layout(100, new Layout.Window(35, 100));
+    List<Line> lines =
+        new PlanRenderer(SamplePlans.badApply(), window, SamplePlans.NOW).folded("type d");
+
+    assertThat(Line.height(lines, window)).isLessThanOrEqualTo(33);
+    assertThat(Line.join(lines))
+        .contains(
+            "svc-17/db  written 13:36", "svc-58/db  written 13:46", "-'*'", "- path \"secret/*\"");
+    assertGolden("bad-apply.txt", Line.join(lines));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100})
+  void pageCountsWrappedLines(int width) {
+    List<Line> lines = Collections.nCopies(50, new Line("x".repeat(101), Layout.Colour.NONE));
+
+    assertThat(Line.page(lines, "More?", new Layout(width, new Layout.Window(35, 100))))
+        .hasSize(17);
   }
 
   @Test
@@ -111,8 +129,29 @@ final class PlanRendererTest {
 
   @Test
   void everyCodeHasItsWording() throws IOException {
-    StringBuilder text = new StringBuilder();
+    StringBuilder text =
+        new StringBuilder(
+            """
+            # Note codes
+
+            These are the values of `code` and `reason` in [plans and results](../dev/formats.md#plan-and-result). Match on them, because messages
+            can change. In the sample messages, `ITEM` is the path that the note is listed under, `OTHER` stands for its `paths`, and the numbers
+            1 to 3 stand for its `values`. `PlanRendererTest` generates this page.
+            """);
+    Map<Class<?>, String> headings =
+        Map.of(
+            SideEffect.class,
+            "Side effects of a change",
+            Omission.class,
+            "Left out by design",
+            Problem.class,
+            "Problems",
+            Notice.class,
+            "Notices about a mount or a run",
+            Reason.class,
+            "Reasons why a change isn't reverted");
     for (Class<?> type : Note.Code.class.getPermittedSubclasses()) {
+      text.append("\n## %s\n\n```text\n".formatted(headings.get(type)));
       for (Object code : type.getEnumConstants()) {
         FullPath other = new FullPath("OTHER");
         Note note =
@@ -122,14 +161,17 @@ final class PlanRendererTest {
                     ? List.of(
                         new FullPath("identity/entity/name/OTHER"), new FullPath("auth/userpass/"))
                     : Collections.nCopies(code == Reason.LINK_TO_NAMESAKE ? 3 : 1, other),
-                List.of("1", "2", "3"));
+                code == Problem.VERSION_STILL_HELD
+                    ? List.of("1", "true", "true")
+                    : List.of("1", "2", "3"));
         NoteText words = new NoteText(incident(0), new FullPath("ITEM"), note);
         text.append(PlanJson.label(note.code())).append(": ").append(words.text()).append('\n');
         ReasonTexts.remedies(List.of(words))
             .forEach(remedy -> text.append("  ").append(remedy).append('\n'));
       }
+      text.append("```\n");
     }
-    assertGolden("codes.txt", text.toString());
+    GoldenFile.assertMatches("docs/reference/codes.md", text.toString());
   }
 
   @ParameterizedTest

@@ -19,6 +19,7 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.plan.TimeWindow;
+import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /** Plans for the tests that need no server. */
@@ -40,7 +41,7 @@ final class SamplePlans {
         Optional.of(AccessChange.PLAIN)
             .filter(_ -> path.startsWith("auth/") || path.startsWith("sys/")),
         path.startsWith("auth/"),
-        List.of(),
+        WriteTimes.UNKNOWN,
         0);
   }
 
@@ -95,7 +96,7 @@ final class SamplePlans {
                 List.of(),
                 Optional.of(access),
                 false,
-                List.of(),
+                WriteTimes.UNKNOWN,
                 0)));
   }
 
@@ -104,8 +105,8 @@ final class SamplePlans {
     List<PlannedChange> changes =
         new ArrayList<>(
             List.of(
-                rotated("secret/app/stripe").withWritesOutside(List.of(at("13:31"))),
-                rotated("secret/svc-99/api").withWritesOutside(List.of(at("14:02"))),
+                rotated("secret/app/stripe").with(new WriteTimes(List.of(at("13:31")), true)),
+                rotated("secret/svc-99/api").with(new WriteTimes(List.of(at("14:02")), true)),
                 rotated("legacy/db").noting(List.of(SideEffect.LOSES_VALUE.note())),
                 change(
                     Action.UPDATE,
@@ -136,5 +137,33 @@ final class SamplePlans {
                 new Skip(new FullPath("secret/app/new"), Category.ADDED, Omission.ADDED.note())),
             List.of(Notice.WIDER_THAN_REQUESTED.note()),
             0));
+  }
+
+  /** 150 bad changes, and two rotations that were made a few minutes apart from them. */
+  static PlanReport badApply() {
+    List<PlannedChange> changes = new ArrayList<>(policy().plan().changes());
+    for (int i = 0; i < 73; i++) {
+      Instant written =
+          Map.of(17, at("13:36"), 58, at("13:46")).getOrDefault(i, at("13:41").plusSeconds(i));
+      changes.add(rotated("secret/svc-" + i + "/db").with(new WriteTimes(List.of(written), false)));
+    }
+    for (int i = 0; i < 38; i++) {
+      changes.add(change(Action.CREATE, "secret/svc-" + i + "/api"));
+      changes.add(
+          change(
+              Action.UPDATE,
+              "auth/k8s-%d/role/svc-%d".formatted(i % 15, i),
+              new FieldDiff.Value("token_ttl", "24h", "1h")));
+    }
+    for (String name : List.of("auth/k8s-3/role/billing", "auth/k8s-9/role/deploy")) {
+      changes.add(
+          change(
+              Action.UPDATE,
+              name,
+              new FieldDiff.Members("bound_service_account_names", List.of("*"), List.of("app"))));
+    }
+    return report(
+        Operation.UNDO,
+        Plan.of(changes, List.of(), List.of(Notice.WIDER_THAN_REQUESTED.note()), 0));
   }
 }

@@ -41,7 +41,7 @@ final class SavedPlanTest {
 
   private Path save(Plan plan) throws IOException {
     Path file = directory.resolve("plan.json");
-    SavedPlan.write(file, report(Operation.UNDO, plan), Json.of(), MACS);
+    SavedPlan.write(file, report(Operation.UNDO, plan), Json.of(), MACS, SamplePlans.NOW);
     return file;
   }
 

@@ -73,7 +73,7 @@ final class OneScreenIT {
             "stty cols 80; %s %s || echo exit $?"
                 .formatted(CommandLineProcess.inShell(LocalAws.shared()), command),
             screen -> {
-              if (screen.endsWith("[y/N] ")) {
+              if (screen.endsWith("[y/N] ") || screen.endsWith("[y/N]\r\n")) {
                 return "y";
               }
               return screen.endsWith(QUESTION)
@@ -123,6 +123,18 @@ final class OneScreenIT {
         .containsSubsequence("This plan overwrites current values", "Apply?")
         .containsOnlyOnce("[y/N]");
 
+    assertThat(vault.read(POLICY, "policy")).isEqualTo("# right");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--json > out.json", "> out.txt"})
+  void redirectedRunShowsItsPlanAndItsQuestion(String redirection) throws Exception {
+    vault.write(POLICY, "{'policy':'# newer'}");
+
+    assertThat(
+            type("recover --snapshot 2025-12-24T12:30Z --overwrite " + POLICY + " " + redirection))
+        .containsSubsequence("- # newer", "+ # right", "Apply?")
+        .containsOnlyOnce("Apply?");
     assertThat(vault.read(POLICY, "policy")).isEqualTo("# right");
   }
 

@@ -532,9 +532,9 @@ final class RecoverWholeIT {
                 present,
                 "--confirm",
                 "127.0.0.1"))
-        .isEqualTo(ExitCode.FAILED);
+        .isEqualTo(ExitCode.SUCCESS);
 
-    assertThat(cli.err()).contains("auth/userpass/ is already mounted and contains data");
+    assertThat(cli.out()).contains("auth/userpass/ is already mounted", "Nothing was changed");
   }
 
   /** The older snapshot is asked only for the secret, although --whole needs an engine's path. */

@@ -31,6 +31,7 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.plan.Withheld;
+import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 final class SavedPlanCheckTest {
@@ -52,7 +53,7 @@ final class SavedPlanCheckTest {
         List.of(),
         Optional.empty(),
         false,
-        List.of(),
+        WriteTimes.UNKNOWN,
         state);
   }
 
@@ -74,7 +75,7 @@ final class SavedPlanCheckTest {
         List.of(),
         Optional.of(new AccessChange(Optional.empty(), returning)),
         pause,
-        List.of(),
+        WriteTimes.UNKNOWN,
         1);
   }
 
@@ -187,6 +188,18 @@ final class SavedPlanCheckTest {
     isUndo = false;
     assertThat(covers(update("a"), update("a", code.note())))
         .isEqualTo(code != SideEffect.IN_MOVED_MOUNT);
+  }
+
+  @Test
+  void sideEffectCountsOnlyWhereTheReviewerSeesIt() throws Exception {
+    Note loss = SideEffect.LOSES_VALUE.note();
+    assertThat(outdated(skipping("a", Category.KEPT, loss, update("a")), plan(update("a", loss))))
+        .isNotEmpty();
+    assertThat(
+            covers(
+                create("a", SideEffect.WITHOUT_ITEMS.note(99, 1)),
+                create("a", SideEffect.WITHOUT_ITEMS.note(1))))
+        .isFalse();
   }
 
   @Test

@@ -17,6 +17,7 @@ import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
@@ -171,7 +172,7 @@ public record Difference(
         lost.isEmpty() ? remarks : join(remarks, lost),
         has(SideEffect.UNRECOGNIZED_RECORD) ? Optional.of(AccessChange.PLAIN) : access,
         pause,
-        List.of(),
+        WriteTimes.UNKNOWN,
         seen);
   }
 

@@ -7,33 +7,36 @@ import java.util.List;
 import java.util.Map;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.plan.TimeWindow;
+import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 
-/**
- * Finds the changes that were certainly made outside the times of an incident. Only KV v2 dates
- * every write.
- */
-public final class WritesOutside {
-  private WritesOutside() {}
+/** Finds out when the secrets of an incident were written. Only KV v2 dates every write. */
+public final class SecretTimes {
+  private SecretTimes() {}
 
-  /** Returns the times of all changes to each such secret, by its path. */
-  public static Map<FullPath, List<Instant>> find(
+  /** Returns the times by the paths of the secrets. */
+  public static Map<FullPath, WriteTimes> find(
       Accident accident, OpenSnapshot to, TimeWindow window) throws IOException {
+    Map<FullPath, WriteTimes> found = new HashMap<>();
     Map<String, RecordName> candidates = new HashMap<>();
     for (ChangedItem item : accident.changes()) {
       if (item.source().type().form() == RecordType.Form.KV_METADATA
-          && !item.change().createdAgain()
-          && item.change().at().filter(window::excludes).isPresent()) {
-        candidates.put(item.source().key(), item.source());
+          && item.change().at().isPresent()) {
+        // If not every change has a date, the plan still shows the last one.
+        WriteTimes last = new WriteTimes(List.of(item.change().at().get()), false);
+        item.paths().forEach(path -> found.put(new FullPath(path), last));
+        if (!item.change().createdAgain()) {
+          candidates.put(item.source().key(), item.source());
+        }
       }
     }
     Map<String, byte[]> earlier = accident.older().snapshot().getAll(candidates.keySet());
     Instant takenAt = to.takenAt();
-    Map<FullPath, List<Instant>> outside = new HashMap<>();
+
     to.scan(
         earlier.keySet(),
         (key, content) -> {
@@ -42,11 +45,13 @@ public final class WritesOutside {
           if (old != null && name != null) {
             KvMetadata secret = KvMetadata.read(key, content.read());
             List<Instant> times = secret.changeTimesSince(KvMetadata.read(key, old), takenAt);
-            if (!times.isEmpty() && times.stream().allMatch(window::excludes)) {
-              outside.put(new FullPath(name.enginePath() + secret.name()), times);
+            if (!times.isEmpty()) {
+              found.put(
+                  new FullPath(name.enginePath() + secret.name()),
+                  new WriteTimes(times, times.stream().allMatch(window::excludes)));
             }
           }
         });
-    return outside;
+    return found;
   }
 }

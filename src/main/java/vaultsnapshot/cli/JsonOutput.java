@@ -1,0 +1,64 @@
+package vaultsnapshot.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonObject;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.terminal.SafeOutput;
+import vaultsnapshot.cli.terminal.SecretsInArguments;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.RecordJson;
+
+/** Holds back the document of {@code --json}, so that a failure can add its {@code error} to it. */
+final class JsonOutput {
+  private final ByteArrayOutputStream document = new ByteArrayOutputStream();
+  private Optional<String> failure = Optional.empty();
+
+  /**
+   * Returns whether the arguments ask a command for a document. It reads the words itself, because
+   * a usage error leaves no parsed options.
+   */
+  static boolean isRequested(List<String> arguments, Supplier<CommandLine> root) {
+    if (arguments.stream()
+        .takeWhile(word -> !word.equals("--"))
+        .noneMatch(word -> word.matches("--json(=true)?"))) {
+      return false;
+    }
+    CommandLine command = root.get();
+    for (String word : arguments) {
+      command = command.getSubcommands().getOrDefault(word, command);
+    }
+    // A script must never take an error of kv for a secret, or for a complete list.
+    return command.getCommandSpec().findOption("--json") != null
+        && !command.getParent().getCommandName().equals("kv");
+  }
+
+  PrintStream stream() {
+    return new SafeOutput(document);
+  }
+
+  void fail(String message) {
+    failure = Optional.of(message);
+  }
+
+  /** Returns what the command has printed. After a failure, that is always one document. */
+  String text(int exitCode, SecretsInArguments secrets) {
+    if (exitCode == ExitCode.SUCCESS) {
+      return document.toString(UTF_8);
+    }
+    JsonObject json = Json.object(document.toString(UTF_8)).orElseGet(JsonObject::new);
+    String message =
+        failure.orElse(
+            json.isEmpty()
+                ? "The command failed. Standard error says why."
+                : "The command found or left problems, which the other fields describe.");
+    json.add("error", Json.of("message", secrets.hideIn(message)));
+    return RecordJson.print(json);
+  }
+}

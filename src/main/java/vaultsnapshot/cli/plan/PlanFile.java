@@ -1,0 +1,199 @@
+package vaultsnapshot.cli.plan;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.core.config.TextDecoder;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.plan.TimeWindow;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * A saved plan, or the record of a run. {@code show} and {@code --plan} both read it with this
+ * class, so what a reviewer doesn't see isn't approved.
+ *
+ * @param result present in the record of a run
+ */
+public record PlanFile(
+    PlanReport report,
+    Optional<RunResult> result,
+    Optional<String> user,
+    Optional<Instant> time,
+    JsonObject json) {
+  private static final int MAX_BYTES = 256 << 20;
+
+  private record Header(
+      PlanReport.Operation command,
+      PlanReport.Cluster cluster,
+      List<PlanReport.Snapshot> snapshots,
+      List<String> excluded,
+      Optional<PlanReport.Downtime> downtime) {}
+
+  /**
+   * @param subject the option or command that a failure is reported under
+   */
+  public static PlanFile read(Path file, String subject) throws InvalidInputException {
+    JsonObject json = parse(file, subject);
+    if (Json.wholeNumber(json, "formatVersion")
+        .filter(version -> version > PlanJson.FORMAT_VERSION)
+        .isPresent()) {
+      throw invalid(
+          subject,
+          "%s was saved by a newer version of vault-snapshot. Use that version".formatted(file));
+    }
+    if (!json.has("formatVersion") || !json.has("changes")) {
+      throw invalid(
+          subject,
+          "%s is not a saved plan. Create one with 'recover' or 'undo' and --out FILE"
+              .formatted(file));
+    }
+    return convert(subject, () -> of(json));
+  }
+
+  private static PlanFile of(JsonObject json) {
+    Header header = RecordJson.read(json, Header.class);
+    if (header.snapshots().isEmpty()) {
+      throw new JsonParseException("the snapshots are missing");
+    }
+    List<String> snapshots =
+        header.snapshots().stream().map(PlanReport.Snapshot::location).toList();
+    Plan plan = PlanReader.plan(json);
+    PlanReport report =
+        new PlanReport(
+            header.command(),
+            header.cluster(),
+            header.snapshots(),
+            RecordJson.read(
+                Json.objectOrEmpty(Json.objectOrEmpty(json, "request"), "window"),
+                TimeWindow.class),
+            plan,
+            // The warnings are stored messages, which describe the cluster at that time.
+            header
+                .downtime()
+                .map(downtime -> new PlanReport.Downtime(downtime.seconds(), List.of())),
+            header.excluded().stream().map(FullPath::new).toList(),
+            new Suggestions(
+                CommandContext.program(),
+                header.cluster().namespace(),
+                snapshots.getFirst(),
+                snapshots.stream().skip(1).findFirst(),
+                "",
+                plan.paths().sorted().toList(),
+                List.of()));
+    Optional<JsonObject> run = Json.object(json, "result").filter(_ -> !json.has("request"));
+    PlanFile file =
+        new PlanFile(
+            report,
+            run.map(PlanReader::result),
+            Json.text(run.orElse(json), run.isPresent() ? "user" : "savedBy"),
+            Json.text(run.orElse(json), run.isPresent() ? "startedAt" : "savedAt")
+                .map(Instant::parse),
+            json);
+    // A file that can't be shown must not be applied either.
+    file.render(Layout.PLAIN, Instant.EPOCH);
+    return file;
+  }
+
+  public List<Line> render(Layout layout, Instant now) {
+    List<Line> lines = new ArrayList<>();
+    time.ifPresent(at ->
+        lines.addAll(
+            Line.wrap(
+                "",
+                "%s %s%s"
+                    .formatted(
+                        result.isPresent() ? "Started: " : "Saved:   ",
+                        Times.withAge(at, now),
+                        user.map(name -> ", by " + SafeText.word(name)).orElse("")),
+                Layout.Colour.NONE,
+                layout)));
+    lines.addAll(new PlanRenderer(report, layout, now).complete());
+    List<Skip> absent =
+        report.plan().skipped().stream()
+            .filter(skip -> skip.category() == Skip.Category.ABSENT)
+            .toList();
+    lines.addAll(Section.unfolded(new Sections(report).ofSkips(absent), layout));
+    result.ifPresent(end -> {
+      ResultRenderer renderer = new ResultRenderer(report, end, layout, true);
+      boolean wasKilled = end.equals(RunResult.of(RunResult.Status.UNFINISHED));
+      lines.add(Line.EMPTY);
+      lines.add(
+          new Line(
+              "Result: "
+                  + RecordJson.label(end.status())
+                  + (wasKilled ? ". Any part of the plan may have been written." : ""),
+              Layout.Colour.BOLD));
+      lines.addAll(renderer.summary());
+      lines.addAll(renderer.failures());
+    });
+    return lines;
+  }
+
+  static JsonObject parse(Path file, String subject) throws InvalidInputException {
+    byte[] bytes;
+    try (InputStream in = Files.newInputStream(file)) {
+      bytes = in.readNBytes(MAX_BYTES + 1);
+    } catch (IOException unreadable) {
+      throw invalid(subject, "%s doesn't exist or can't be read".formatted(file));
+    }
+    if (bytes.length > MAX_BYTES) {
+      throw invalid(
+          subject,
+          "%s is larger than %d MiB. Save several smaller plans, each for some of the paths"
+              .formatted(file, MAX_BYTES >> 20));
+    }
+    String text = TextDecoder.decode(bytes);
+    if (!TextDecoder.isValid(bytes)) {
+      throw invalid(
+          subject,
+          "%s is not UTF-8 text. Copy the original file, or create a new plan with --out"
+              .formatted(file));
+    }
+    return Json.object(text)
+        .orElseThrow(() ->
+            invalid(
+                subject,
+                "%s is truncated or is not valid JSON. Copy it again, or create a new plan with --out"
+                    .formatted(file)));
+  }
+
+  static <T> T convert(String subject, Supplier<T> reader) throws InvalidInputException {
+    try {
+      return reader.get();
+    } catch (Note.InvalidArgument wrong) {
+      throw invalid(subject, wrong.getMessage() + ". Create a new plan with --out");
+    } catch (JsonParseException
+        | DateTimeException
+        | ArithmeticException
+        | UnsupportedOperationException wrong) {
+      throw invalid(
+          subject, "a field in the file is missing or invalid. Create a new plan with --out");
+    }
+  }
+
+  static InvalidInputException invalid(String subject, String problem) {
+    return new InvalidInputException(subject, problem + ". Nothing was changed.");
+  }
+
+  @Override
+  public String toString() {
+    return "plan file";
+  }
+}

@@ -1,0 +1,81 @@
+package vaultsnapshot.cli.plan;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Lays out a policy in HCL or JSON with one rule on each line, so that a diff shows each change
+ * with its path. It interprets nothing, and drops only whitespace and the commas between rules.
+ */
+final class PolicyRules {
+  private static final Pattern TOKEN =
+      Pattern.compile(
+          "\"(?:\\\\.|[^\"\\\\\\n])*+\"|(?:#|//)[^\\n]*|(?s:/\\*.*?\\*/)|[\\w.+-]++|[^ \\t\\r\\n]");
+
+  /**
+   * @param source the text that it was made from
+   */
+  record Rule(String line, String source) {}
+
+  private final List<Rule> rules = new ArrayList<>();
+  private final StringBuilder line = new StringBuilder();
+  private final String policy;
+  private int start;
+
+  private PolicyRules(String policy) {
+    this.policy = policy;
+  }
+
+  /** Returns nothing for heredocs, interpolations and broken texts, whose whitespace may matter. */
+  static Optional<List<Rule>> of(String policy) {
+    return policy.contains("${") ? Optional.empty() : new PolicyRules(policy).split();
+  }
+
+  private Optional<List<Rule>> split() {
+    // In JSON, the rules are inside the document and its "path" object.
+    int ruleDepth = policy.stripLeading().startsWith("{") ? 2 : 0;
+    int depth = 0;
+    String previous = "";
+    for (Matcher tokens = TOKEN.matcher(policy); tokens.find(); ) {
+      String token = tokens.group();
+      if (Set.of("\"", "<", "/").contains(token)) {
+        return Optional.empty();
+      }
+      if (token.startsWith("#") || token.startsWith("/")) {
+        // Within a line, a comment could pass for a part of its rule, or seem to disable one.
+        rules.add(new Rule(token.strip(), token));
+        start = line.isEmpty() ? tokens.end() : start;
+      } else if (token.equals(",") && line.isEmpty()) {
+        start = tokens.end();
+      } else {
+        append(previous, token);
+        depth += token.equals("{") ? 1 : token.equals("}") ? -1 : 0;
+        if (depth <= ruleDepth
+            && (token.equals("{") || token.equals("}") || previous.equals("="))) {
+          endLine(tokens.end());
+        }
+        previous = token;
+      }
+    }
+    endLine(policy.length());
+    return Optional.of(rules);
+  }
+
+  private void append(String previous, String token) {
+    boolean isTight =
+        line.isEmpty() || previous.equals("[") || Set.of("]", ",", ":").contains(token);
+    line.append(isTight ? "" : " ").append(token);
+  }
+
+  private void endLine(int end) {
+    if (!line.isEmpty()) {
+      rules.add(new Rule(line.toString(), policy.substring(start, end).strip()));
+    }
+    line.setLength(0);
+    start = end;
+  }
+}

@@ -1,0 +1,143 @@
+package vaultsnapshot.cli.plan;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.terminal.Layout;
+
+/**
+ * Sorts the rows of a section into groups, so that the unusual ones don't vanish among the many.
+ */
+final class RowGrouping {
+  /** So few rows are no pattern, and get their details before larger groups get their names. */
+  static final int FEW = 3;
+
+  /** A longer gap between two KV writes starts another burst. */
+  private static final Duration BURST_GAP = Duration.ofMinutes(1);
+
+  /** More bursts or edits than this share one group. */
+  private static final int MAX_PATTERNS = 3;
+
+  private static final Pattern KIND =
+      Pattern.compile(
+          "(?:^|/)(?:auth/.+?/(user|role)s?|sys/policies/(?:acl|password)|identity/(entity|group)/name)/.");
+
+  private List<RowGroup> groups;
+
+  private RowGrouping(List<Row> rows) {
+    this.groups = asGroups(by(rows, Row::marker));
+  }
+
+  /**
+   * Returns the groups, the small ones first.
+   *
+   * @param limit how many there may be. Markers always get their own groups, and so do kinds of
+   *     items and bursts unless the limit is 0
+   */
+  static List<RowGroup> of(List<Row> rows, int limit) {
+    RowGrouping grouping = new RowGrouping(rows);
+    if (limit > 0) {
+      grouping.split(group -> by(group.rows(), RowGrouping::kindOf), Integer.MAX_VALUE);
+      grouping.split(group -> byPattern(group.rows(), burstsOf(group.rows())), Integer.MAX_VALUE);
+      grouping.split(group -> byPattern(group.rows(), RowGrouping::editOf), limit);
+    }
+    for (int before = 0; before != grouping.groups.size(); ) {
+      before = grouping.groups.size();
+      grouping.split(group -> by(group.rows(), group::nextSegment), limit);
+    }
+    return grouping.groups.stream()
+        .sorted(
+            Comparator.comparing((RowGroup group) -> group.size() > FEW)
+                .thenComparing(group -> group.rows().getFirst().path()))
+        .toList();
+  }
+
+  /** Small groups are split first, so that a few policies don't vanish among many users. */
+  private void split(Function<RowGroup, Collection<List<Row>>> splitter, int limit) {
+    List<RowGroup> result = new ArrayList<>();
+    int count = groups.size();
+    for (RowGroup group :
+        groups.stream().sorted(Comparator.comparingInt(RowGroup::size)).toList()) {
+      Collection<List<Row>> parts = splitter.apply(group);
+      if (parts.size() > 1 && count + parts.size() - 1 <= limit) {
+        count += parts.size() - 1;
+        result.addAll(asGroups(parts));
+      } else {
+        result.add(group);
+      }
+    }
+    groups = result;
+  }
+
+  /** Gives the most common keys a group each. Rare keys share one group, and so does the rest. */
+  private static Collection<List<Row>> byPattern(List<Row> rows, Function<Row, Object> key) {
+    List<List<Row>> parts =
+        by(rows, key).stream().sorted(Comparator.comparingInt(part -> -part.size())).toList();
+    Map<Row, Integer> ranks = new IdentityHashMap<>();
+    for (int rank = 0; rank < parts.size(); rank++) {
+      for (Row row : parts.get(rank)) {
+        ranks.put(row, parts.get(rank).size() <= FEW ? -1 : Math.min(rank, MAX_PATTERNS));
+      }
+    }
+    return by(rows, row -> ranks.getOrDefault(row, -1));
+  }
+
+  /** Returns a function that gives the starts of the bursts in which a row was written. */
+  private static Function<Row, Object> burstsOf(List<Row> rows) {
+    NavigableSet<Instant> starts = new TreeSet<>();
+    Instant end = Instant.MIN;
+    for (Instant time :
+        rows.stream()
+            .flatMap(row -> row.times().stream())
+            .map(Times.Written::time)
+            .sorted()
+            .toList()) {
+      if (time.isAfter(end)) {
+        starts.add(time);
+      }
+      end = time.plus(BURST_GAP);
+    }
+    return row ->
+        row.times().stream().map(written -> starts.floor(written.time())).distinct().toList();
+  }
+
+  /** Returns what an item is called. */
+  static String kindOf(Row row) {
+    Matcher kind = KIND.matcher(row.path());
+    return kind.find()
+        ? Stream.of(kind.group(1), kind.group(2))
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse("policy")
+        : "item";
+  }
+
+  static List<String> editOf(Row row) {
+    return Stream.concat(row.edits(), row.policyDiff(Layout.PLAIN).stream().map(Line::text))
+        .toList();
+  }
+
+  private static Collection<List<Row>> by(List<Row> rows, Function<Row, Object> key) {
+    return rows.stream()
+        .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()))
+        .values();
+  }
+
+  private static List<RowGroup> asGroups(Collection<List<Row>> parts) {
+    return parts.stream().map(RowGroup::new).toList();
+  }
+}

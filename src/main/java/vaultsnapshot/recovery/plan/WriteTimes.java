@@ -1,0 +1,13 @@
+package vaultsnapshot.recovery.plan;
+
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * When a KV v2 secret was written or deleted. Other items have no dates.
+ *
+ * @param areOutside whether these are all its changes, and all lie outside the requested times
+ */
+public record WriteTimes(List<Instant> all, boolean areOutside) {
+  public static final WriteTimes UNKNOWN = new WriteTimes(List.of(), false);
+}
