@@ -72,6 +72,10 @@ public record Suggestions(
             .formatted(path(path), version, SafeText.word(from)));
   }
 
+  public String show(Path savedPlan) {
+    return line("show " + SafeText.word(savedPlan.toString()));
+  }
+
   public String apply(PlanReport.Operation operation, Path savedPlan) {
     return command(RecordJson.label(operation) + " --plan " + SafeText.word(savedPlan.toString()));
   }

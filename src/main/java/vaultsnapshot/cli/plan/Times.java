@@ -36,8 +36,8 @@ public final class Times {
 
   /** Returns for example "outside 13:40-13:45". */
   static String outside(TimeWindow window) {
-    Optional<String> start = window.start().map(time -> brief(time, window.start().orElse(time)));
-    Optional<String> end = window.end().map(time -> brief(time, window.start().orElse(time)));
+    Optional<String> start = window.start().map(time -> asTyped(time, window));
+    Optional<String> end = window.end().map(time -> asTyped(time, window));
     if (start.isPresent() && end.isPresent()) {
       return "outside " + start.get() + "-" + end.get();
     }
@@ -45,6 +45,10 @@ public final class Times {
         .map("before "::concat)
         .or(() -> end.map("after "::concat))
         .orElse("outside the requested times");
+  }
+
+  private static String asTyped(Instant time, TimeWindow window) {
+    return brief(time, window.start().orElse(time)).replaceFirst(":00$", "");
   }
 
   /** A time, and how a plan shows it. */
@@ -62,8 +66,6 @@ public final class Times {
 
   /** Omits the date if it is that of the other time. */
   private static String brief(Instant time, Instant other) {
-    return FULL.format(time)
-        .replace(FULL.format(other).replaceFirst(" .*", " "), "")
-        .replaceFirst(":00$", "");
+    return FULL.format(time).replace(FULL.format(other).replaceFirst(" .*", " "), "");
   }
 }

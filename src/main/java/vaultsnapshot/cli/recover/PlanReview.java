@@ -336,7 +336,9 @@ final class PlanReview {
     context.printData(
         report.plan().changes().isEmpty()
             ? "Saved the plan, which has no changes."
-            : "Saved the plan. To apply it later, run:"
+            : "Saved the plan, without any secret values. To review it, run:"
+                + report.suggestions().show(file)
+                + "\nTo apply it later, run:"
                 + report.suggestions().apply(report.operation(), file));
   }
 }

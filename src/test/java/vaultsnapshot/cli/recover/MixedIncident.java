@@ -146,7 +146,12 @@ final class MixedIncident implements AutoCloseable {
     vault.write("moved/a", "{'a':'1'}");
     for (String mount : List.of("limits", "expiring", "disabled")) {
       vault.write(mount + "/config", "{'max_versions':20}");
-      view(mount + "/config", "max_versions", "delete_version_after");
+      // A mount that is enabled again starts with the defaults.
+      views.put(
+          mount + "/config",
+          () ->
+              fields(mount + "/config", "max_versions", "delete_version_after")
+                  .replace("missing", "[0, \"0s\"]"));
     }
     for (String secret :
         List.of("kv/limited", "kv/erased", "limits/a", "expiring/a", "disabled/a")) {
