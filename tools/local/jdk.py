@@ -5,7 +5,6 @@ import os
 import pathlib
 import re
 import shutil
-import subprocess
 
 from . import prerequisites, without_credentials
 
@@ -23,9 +22,9 @@ INSTALL_LOCATIONS = (
     "~/.asdf/installs/java/*",
     "/Library/Java/JavaVirtualMachines/*/Contents/Home",
     "~/Library/Java/JavaVirtualMachines/*/Contents/Home",
-    "/opt/homebrew/opt/openjdk@25/libexec/openjdk.jdk/Contents/Home",
-    "/usr/local/opt/openjdk@25/libexec/openjdk.jdk/Contents/Home",
-    "/home/linuxbrew/.linuxbrew/opt/openjdk@25/libexec",
+    "/opt/homebrew/opt/openjdk*/libexec/openjdk.jdk/Contents/Home",
+    "/usr/local/opt/openjdk*/libexec/openjdk.jdk/Contents/Home",
+    "/home/linuxbrew/.linuxbrew/opt/openjdk*/libexec",
 )
 
 
@@ -76,12 +75,9 @@ def _candidates():
 
 
 def _version(home):
-    """Returns the major version of a JDK, or None if the folder has no working compiler."""
-    if not (home / "bin" / "javac").is_file():
-        return None
+    """Returns the major version of a JDK, or None. Apple's stubs in /usr/bin have no release file, and a JRE has no compiler."""
     try:
-        run = subprocess.run([home / "bin" / "javac", "-version"], capture_output=True, text=True, timeout=60)
-    except (OSError, subprocess.SubprocessError):
+        found = re.search(r'(?m)^JAVA_VERSION="(\d+)', (home / "release").read_text(errors="replace"))
+    except OSError:
         return None
-    found = re.search(r"javac (\d+)", run.stdout + run.stderr)
-    return int(found.group(1)) if found else None
+    return int(found.group(1)) if found and os.access(home / "bin" / "javac", os.X_OK) else None

@@ -50,6 +50,16 @@ class ScriptsTest(unittest.TestCase):
         self.assertIn(warning, result.stderr)
         self.assertIn("Using the old jar", result.stderr)
 
+    def test_jdk_needs_a_release_file_and_a_compiler(self):
+        for missing in ("release", "bin/javac"):
+            home = self.fake_jdk("")
+            write_script(home / "bin/javac", "echo javac 25")
+            with self.subTest(missing), mock.patch.dict(os.environ, JAVA_HOME=str(home)):
+                self.assertEqual(home, jdk.find_jdk())
+                (home / missing).unlink()
+                with mock.patch.object(jdk, "_candidates", return_value=[home]):
+                    self.assertIsNone(jdk._find())
+
     def test_only_the_command_gets_credentials(self):
         project = self.copy_project()
         tools = self.fake_jdk('echo "$VAULT_TOKEN" "$@"')
@@ -146,7 +156,8 @@ class ScriptsTest(unittest.TestCase):
 
     def fake_jdk(self, java):
         home = self.folder / "jdk"
-        write_script(home / "bin/javac", "echo javac 25")
+        write_script(home / "bin/javac", "exit 1")
+        (home / "release").write_text('JAVA_VERSION="25.0.1"\n')
         write_script(home / "bin/java", java)
         return home
 
