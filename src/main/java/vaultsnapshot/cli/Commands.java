@@ -6,6 +6,7 @@ import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -74,6 +75,8 @@ import vaultsnapshot.core.errors.InvalidInputException;
     })
 public record Commands(CommandContext context, Consumer<String> onFailure)
     implements Callable<Integer> {
+  static final Set<String> HELP_OPTIONS = Set.of("-h", "--help", "-V", "--version");
+
   /**
    * These commands change no cluster, so they run also if VAULT_ADDR and BAO_ADDR differ. All
    * others, and so each new one, refuse to guess which cluster the user means.
@@ -139,13 +142,17 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
     return ExitCode.USAGE;
   }
 
-  /** Returns a parser with only the command that the first argument names, or else with all. */
+  /** Returns a parser with only the commands that the arguments need. Without any, it has all. */
   CommandLine commandLine(String... typed) {
     CommandLine root = new CommandLine(this);
-    // Picocli reads each command by reflection. For all of them, that delays the start noticeably.
-    findStandalone(typed).ifPresentOrElse(root::addSubcommand, () -> addAllCommands(root));
     AwsOptions aws = new AwsOptions();
-    addAwsOptions(root, aws);
+    // Picocli reads each command by reflection. For all of them, that delays the start noticeably.
+    if (typed.length == 1 && HELP_OPTIONS.contains(typed[0])) {
+      allCommands().forEach(command -> root.addSubcommand(Overview.headerOf(command)));
+    } else {
+      findStandalone(typed).ifPresentOrElse(root::addSubcommand, () -> addAllCommands(root));
+      addAwsOptions(root, aws);
+    }
     // As with the AWS CLI, these options can also stand before the command.
     AwsOptions leading = new AwsOptions();
     root.addMixin("aws", leading);
@@ -186,6 +193,13 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
         new SpareKeyCommand(context));
   }
 
+  private List<Object> allCommands() {
+    List<Object> all = new ArrayList<>(standaloneCommands());
+    all.addAll(
+        List.of(new HelpCommand(), new VersionCommand(context), new CompletionCommand(context)));
+    return all;
+  }
+
   private Optional<Object> findStandalone(String... typed) {
     String name = typed.length == 0 ? "" : typed[0];
     return standaloneCommands().stream()
@@ -200,12 +214,8 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
     // An early version had this name too.
     CommandLine completion = new CommandLine(new CompletionCommand(context));
     completion.getCommandSpec().name("generate-completion").usageMessage().hidden(true);
-    standaloneCommands().forEach(root::addSubcommand);
-    root.addSubcommand(new HelpCommand())
-        .addSubcommand(new VersionCommand(context))
-        .addSubcommand(new CompletionCommand(context))
-        .addSubcommand("inspect", inspect)
-        .addSubcommand(completion);
+    allCommands().forEach(root::addSubcommand);
+    root.addSubcommand("inspect", inspect).addSubcommand(completion);
   }
 
   private void addAwsOptions(CommandLine command, AwsOptions aws) {

@@ -22,7 +22,6 @@ import vaultsnapshot.core.config.NativeCrypto;
 
 /** Starts the command line. */
 public final class Main {
-  private static final Set<String> HELP_OPTIONS = Set.of("-h", "--help", "-V", "--version");
   private static final Set<String> HELP_COMMANDS = Set.of("help", "version", "completion");
 
   private Main() {}
@@ -59,6 +58,6 @@ public final class Main {
   private static boolean needsCrypto(List<String> arguments) {
     return !arguments.isEmpty()
         && !HELP_COMMANDS.contains(arguments.getFirst())
-        && Collections.disjoint(arguments, HELP_OPTIONS);
+        && Collections.disjoint(arguments, Commands.HELP_OPTIONS);
   }
 }

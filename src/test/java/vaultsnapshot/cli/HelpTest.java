@@ -22,12 +22,12 @@ final class HelpTest {
 
   private final TestCommandLine cli = new TestCommandLine(Map.of());
 
-  static CommandLine commands() {
+  static CommandLine commands(String... typed) {
     PrintStream none = new PrintStream(OutputStream.nullOutputStream(), true, UTF_8);
     return new Commands(
             new CommandContext(
                 Map.of(), InputStream.nullInputStream(), none, none, false, InstantSource.system()))
-        .commandLine();
+        .commandLine(typed);
   }
 
   static Stream<String> names() {
@@ -42,6 +42,15 @@ final class HelpTest {
         command.getSubcommands().values().stream()
             .filter(subcommand -> !subcommand.getCommandSpec().usageMessage().hidden())
             .flatMap(HelpTest::withSubcommands));
+  }
+
+  @Test
+  void overviewNeedsNoOptionsOfTheCommands() {
+    CommandLine overview = commands("--help");
+
+    assertThat(overview.getUsageMessage()).isEqualTo(commands().getUsageMessage());
+    assertThat(overview.getSubcommands().values())
+        .allMatch(command -> command.getCommandSpec().options().isEmpty());
   }
 
   @ParameterizedTest

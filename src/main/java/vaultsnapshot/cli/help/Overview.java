@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import vaultsnapshot.cli.terminal.Layout;
@@ -37,6 +38,14 @@ public final class Overview {
     root.getCommandSpec().usageMessage().descriptionHeading("").commandListHeading("%n");
     root.getHelpSectionMap()
         .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> layout.wrap(list(root)));
+  }
+
+  /** Returns what the overview shows of a command, without the cost of reading its options. */
+  public static CommandSpec headerOf(Object command) {
+    Command annotation = command.getClass().getAnnotation(Command.class);
+    CommandSpec header = CommandSpec.create().name(annotation.name());
+    header.usageMessage().header(annotation.header());
+    return header;
   }
 
   private static void style(CommandLine command) {
