@@ -11,14 +11,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
-import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
 /** Reads two snapshots side by side, and decides what each differing record is. */
@@ -30,7 +28,7 @@ final class Comparison {
   private final Side after;
   private final Scope scope;
   private final boolean findsExpiries;
-  private final List<ChangedItem> expired = new ArrayList<>();
+  private final ExpiredSecrets expired;
   private final Map<String, Long> noise = new TreeMap<>();
   private final ChangedItems items;
   private final Map<String, Long> lockedNamespaces = new HashMap<>();
@@ -45,6 +43,7 @@ final class Comparison {
     this.before = before;
     this.after = after;
     this.scope = scope;
+    this.expired = new ExpiredSecrets(before, after.takenAt, scope);
     this.items = new ChangedItems(before, after, this::countNoise);
   }
 
@@ -61,8 +60,8 @@ final class Comparison {
       rememberSalt(side);
       if (!equal) {
         compare(side, order == 0);
-      } else if (findsExpiries && side.reader.key().contains("/metadata/")) {
-        addIfExpired(side.name());
+      } else if (findsExpiries) {
+        expired.checkRecord();
       }
       side.advance();
       if (order == 0) {
@@ -77,24 +76,6 @@ final class Comparison {
     String key = side.reader.key();
     if (key.endsWith("/salt") && side.name().type().form() == Form.ENGINE_KEY) {
       items.salts.put(key, new String(side.content(), UTF_8));
-    }
-  }
-
-  /** Vault writes nothing when a secret expires, so its record is the same in both snapshots. */
-  private void addIfExpired(RecordName name) throws IOException {
-    if (name.type().form() != Form.KV_METADATA || !scope.touches(name.enginePath())) {
-      return;
-    }
-    KvMetadata secret = KvMetadata.read(name.key(), before.content());
-
-    String path = name.enginePath() + secret.name();
-    if (secret.isDeleted(after.takenAt)
-        && !secret.isDeleted(before.takenAt)
-        && scope.contains(path)) {
-      Change change =
-          Change.of(Change.Kind.DELETED, scope.shorten(path), Change.Subject.EXPIRED_SECRET);
-      expired.add(
-          new ChangedItem(change, name, Set.of(name.folder() + secret.name()), Set.of(path)));
     }
   }
 
@@ -188,7 +169,7 @@ final class Comparison {
   }
 
   private SnapshotDiff result() throws IOException {
-    List<ChangedItem> changes = new ArrayList<>(expired);
+    List<ChangedItem> changes = new ArrayList<>(expired.found());
     long outside = items.describe(scope, changes::add);
     for (Map.Entry<String, Long> locked : lockedNamespaces.entrySet()) {
       if (scope.touches(locked.getKey())) {

@@ -6,8 +6,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
@@ -17,9 +15,6 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 
 /** Finds the namespace, the engine and the row of the {@link ItemTable} for a snapshot's keys. */
 public final class RecordNames {
-  private static final Pattern FOLDERS =
-      Pattern.compile("(?<namespace>(namespaces/[^/]+/)?)(?<engine>((logical|auth)/[^/]+/|sys/)?)");
-
   /** The paths of all namespaces by their folders. */
   private final Map<String, String> namespaces = new HashMap<>(Map.of("", ""));
 
@@ -54,21 +49,17 @@ public final class RecordNames {
   }
 
   public RecordName of(String key) {
-    Matcher folders = FOLDERS.matcher(key);
-    if (!folders.lookingAt()) {
-      throw new IllegalStateException(
-          "Internal error: a storage path pattern must not match the empty string");
-    }
-    String home = folders.group("namespace");
+    String home = key.substring(0, endOfChild(key, 0, "namespaces/"));
+    String engineFolder = key.substring(0, endOfEngine(key, home.length()));
     String namespace = namespaces.getOrDefault(home, "sys/raw/" + home);
     boolean readable = readableFolders.contains(home);
     boolean isWorkflow = key.startsWith(Namespace.WORKFLOWS, home.length());
     // Tokens and leases can be told by their names, also where nothing can be decrypted.
     Owner engine =
-        isWorkflow || folders.group("engine").equals("sys/")
+        isWorkflow || key.startsWith("sys/", home.length())
             ? new Owner(namespace + "sys/", systemKind, true, true)
-            : byFolder.get(folders.group());
-    String folder = engine == null ? home : folders.group();
+            : byFolder.get(engineFolder);
+    String folder = engine == null ? home : engineFolder;
     String name = key.substring(folder.length());
     RecordType type = ItemTable.find(engine == null ? ItemTable.NO_ENGINE : engine.type(), name);
     return new RecordName(
@@ -77,6 +68,22 @@ public final class RecordNames {
         engine == null ? "sys/raw/" + home : engine.path(),
         isWorkflow ? home + "sys/" : folder,
         name);
+  }
+
+  /** Uses no regular expression, because commands look up millions of keys. */
+  private static int endOfEngine(String key, int start) {
+    return key.startsWith("sys/", start)
+        ? start + "sys/".length()
+        : Math.max(endOfChild(key, start, "logical/"), endOfChild(key, start, "auth/"));
+  }
+
+  /**
+   * Returns where {@code parent/ID/} ends, or {@code start} if the key has something else there.
+   */
+  private static int endOfChild(String key, int start, String parent) {
+    int id = start + parent.length();
+    int slash = key.startsWith(parent, start) ? key.indexOf('/', id) : -1;
+    return slash > id ? slash + 1 : start;
   }
 
   /**
