@@ -16,7 +16,6 @@ import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.support.fakes.KvSnapshot;
 import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.Waiting;
 
 /**
@@ -84,22 +83,14 @@ public final class AccidentBench {
     try (BenchCluster cluster = BenchCluster.start()) {
       accident.happen(cluster, items);
       cluster.snapshot("to.snap");
-      Path jar = InstalledTools.commandLineJar();
       String undo = "undo from.snap to.snap --dry-run --all";
       String lastItem = "-" + (items - 1);
-      List<Candidate> candidates =
-          new ArrayList<>(
-              List.of(
-                  new Candidate(
-                      "`diff`",
-                      () -> run(cluster, jar, "diff from.snap to.snap", items + " deleted")),
-                  new Candidate("`undo --dry-run`", () -> run(cluster, jar, undo, lastItem))));
-      Optional.ofNullable(System.getProperty("baseline"))
-          .map(Path::of)
-          .ifPresent(other ->
-              candidates.add(
-                  new Candidate(
-                      "`undo --dry-run`, baseline", () -> run(cluster, other, undo, lastItem))));
+      List<Candidate> candidates = new ArrayList<>();
+      candidates.addAll(
+          Candidate.forEachBuild(
+              "`diff`", jar -> run(cluster, jar, "diff from.snap to.snap", items + " deleted")));
+      candidates.addAll(
+          Candidate.forEachBuild("`undo --dry-run`", jar -> run(cluster, jar, undo, lastItem)));
       return Candidate.measure(candidates);
     }
   }

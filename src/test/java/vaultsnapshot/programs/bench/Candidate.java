@@ -1,6 +1,7 @@
 package vaultsnapshot.programs.bench;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
@@ -17,6 +18,18 @@ record Candidate(String name, Run run, List<Cost> costs) {
 
   Candidate(String name, Run run) {
     this(name, run, new ArrayList<>());
+  }
+
+  /** Like {@link Run}, with one of the CLI's jars. */
+  @FunctionalInterface
+  interface JarRun {
+    Cost measure(Path jar) throws IOException, InterruptedException;
+  }
+
+  static List<Candidate> forEachBuild(String name, JarRun run) {
+    return CliBuild.all().stream()
+        .map(build -> new Candidate(name + build.suffix(), () -> run.measure(build.jar())))
+        .toList();
   }
 
   /** Lets the candidates take turns, so that a disturbance hits all of them. */

@@ -2,15 +2,19 @@ package vaultsnapshot.programs.bench;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.servers.BaoApi;
@@ -73,17 +77,26 @@ public final class PauseBench {
     return Json.of("password", Base64.getEncoder().encodeToString(value));
   }
 
-  /** Returns a row of the table. */
+  /** Returns a row of the table for each build. */
   private static String measure(BenchCluster cluster, String data)
       throws IOException, InterruptedException {
-    List<Round> rounds = new ArrayList<>();
+    Map<String, List<Round>> rows = new LinkedHashMap<>();
     for (int i = 0; i < Candidate.ROUNDS; i++) {
       double curl = saveAndRestore(cluster);
-      double errors = recover(cluster);
-      String output = cluster.output();
-      rounds.add(new Round(curl, errors, seconds(ESTIMATE, output), seconds(REPORT, output)));
-      System.out.println(data + ": " + rounds.getLast());
+      for (CliBuild build : CliBuild.all()) {
+        double errors = recover(cluster, build.jar());
+        String output = cluster.output();
+        Round round = new Round(curl, errors, seconds(ESTIMATE, output), seconds(REPORT, output));
+        rows.computeIfAbsent(data + build.suffix(), _ -> new ArrayList<>()).add(round);
+        System.out.println(data + build.suffix() + ": " + round);
+      }
     }
+    return rows.entrySet().stream()
+        .map(each -> row(each.getKey(), each.getValue()))
+        .collect(Collectors.joining("\n"));
+  }
+
+  private static String row(String data, List<Round> rounds) {
     double curl = Candidate.median(rounds, Round::curl);
     double errors = Candidate.median(rounds, Round::errors);
     return String.format(
@@ -115,11 +128,13 @@ public final class PauseBench {
   }
 
   /** Returns for how many seconds a client got errors. */
-  private static double recover(BenchCluster cluster) throws IOException, InterruptedException {
+  private static double recover(BenchCluster cluster, Path jar)
+      throws IOException, InterruptedException {
     BaoApi api = cluster.api();
     api.delete("sys/mounts/lost");
     try (ReadingClient client = new ReadingClient(api, "kept/app")) {
       cluster.run(
+          jar,
           "recover lost/ --whole --snapshot before.snap --confirm "
               + cluster.server().leader().address().getHost());
       api.get("lost/app");

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.InstalledTools;
@@ -74,17 +75,27 @@ public final class RecoverBench {
       answers = new ArrayList<>(answers.subList(0, openBao.keys().threshold()));
       answers.addAll(List.of("yes", "yes"));
       Path input = Files.write(folder.resolve("answers"), answers);
-      Cost recovery =
-          Cost.ofCommand(
-              "%s recover secret/ --to new/ --snapshot '%s' < '%s' >&2"
-                  .formatted(CommandJvm.command(), snapshot, input),
-              environment);
-      System.out.printf(
-          "The snapshot has %d MB. The command took %.1f s and %.0f MiB of memory.%n",
-          Files.size(snapshot) / 1_000_000, recovery.wallSeconds(), recovery.peakMib());
+      // Each run gets its own mount, so that it has to write every secret.
+      AtomicInteger runs = new AtomicInteger();
+      List<Candidate> recoveries =
+          Candidate.measure(
+              Candidate.forEachBuild(
+                  "recover",
+                  jar ->
+                      Cost.ofCommand(
+                          "%s recover secret/ --to new-%d/ --snapshot '%s' < '%s' >&2"
+                              .formatted(
+                                  CommandJvm.command(jar), runs.incrementAndGet(), snapshot, input),
+                          environment)));
+      System.out.printf("The snapshot has %d MB.%n", Files.size(snapshot) / 1_000_000);
+      for (Candidate recovery : recoveries) {
+        System.out.printf(
+            "%s: %.1f s, %.0f MiB of peak memory%n",
+            recovery.name(), recovery.median(Cost::wallSeconds), recovery.median(Cost::peakMib));
+      }
       Cost loop =
           Cost.ofCommand(
-              "for i in $(seq %d); do '%s' kv put new/loop/$i password=x$i; done > /dev/null"
+              "for i in $(seq %d); do '%s' kv put new-1/loop/$i password=x$i; done > /dev/null"
                   .formatted(loops, InstalledTools.openBao()),
               environment);
       System.out.printf(
