@@ -12,7 +12,7 @@ TARGET = ROOT / "target"
 
 def run(main_class, *arguments, tools=("openbao", "localstack"), java_options=()):
     """Installs the tools, builds the project, and replaces this process with the program."""
-    environment = jdk.environment(with_servers=True)
+    environment = jdk.environment(with_servers=bool(tools))
     console.run_together(lambda: install(*tools), lambda: build_programs(environment))
     java = str(pathlib.Path(environment["JAVA_HOME"]) / "bin" / "java")
     os.chdir(ROOT)
@@ -39,6 +39,9 @@ def options():
 
 
 def install(*tools):
+    # Without a name, tools/install would install everything.
+    if not tools:
+        return
     console.run("Installing local servers", [ROOT / "tools" / "install", *tools], TARGET / "install.log",
                 without_credentials(os.environ), on_line=str.rstrip)
 
