@@ -20,8 +20,12 @@ PIP_INSTALL = ("--disable-pip-version-check", "install", "--quiet", "--no-input"
 
 @contextlib.contextmanager
 def locked(path: pathlib.Path) -> Iterator[None]:
-    path.parent.mkdir(parents=True, exist_ok=True)
-    with open(path, "w") as lock:
+    try:
+        path.parent.mkdir(parents=True, exist_ok=True)
+        lock = open(path, "w")
+    except OSError as error:
+        raise ScriptError(f"Can't install into {path.parent}: {error.strerror}.") from error
+    with lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:

@@ -6,7 +6,7 @@ import pathlib
 import re
 import shutil
 
-from . import prerequisites, without_credentials
+from . import prerequisites, runtimes, without_credentials
 
 JAVA_VERSION = 25
 
@@ -29,36 +29,32 @@ INSTALL_LOCATIONS = (
 
 
 def find_jdk():
-    """Returns the folder of a JDK 25."""
-    home = _find()
-    if not home:
-        raise prerequisites.missing("jdk")
-    return home
+    """Returns the folder of a JDK 25, and installs one if there is none."""
+    return _find() or runtimes.install_jdk(JAVA_VERSION, _is_suitable)
 
 
 def environment(with_servers=False):
-    """Returns the environment variables for Maven. One error names all that is missing.
+    """Returns the environment variables for Maven: JAVA_HOME is a JDK 25, and mvn on PATH is new enough.
 
-    JAVA_HOME is a JDK 25, and mvn on PATH is new enough. with_servers also requires the Python for the local servers.
+    with_servers also provides the Python for the local servers.
     """
-    home = _find()
-    variables = {**os.environ, "JAVA_HOME": str(home or "")}
-    missing = [] if home else ["jdk"]
-    if with_servers and not prerequisites.find_python(prerequisites.PYTHON_3_12_OR_3_13):
-        missing.append("python")
-    # Without a JDK, an installed Maven doesn't start.
-    if not (prerequisites.has_maven(without_credentials(variables)) if home else shutil.which("mvn")):
+    variables = {**os.environ, "JAVA_HOME": str(find_jdk())}
+    if not prerequisites.has_maven(without_credentials(variables)):
         variables["PATH"] = f"{prerequisites.WRAPPER}{os.pathsep}{variables.get('PATH', os.defpath)}"
         # Without unzip, the wrapper downloads another file, and reports that its hash is wrong.
         if not shutil.which("unzip"):
-            missing.append("unzip")
-    if missing:
-        raise prerequisites.missing(*missing)
+            raise prerequisites.missing("unzip")
+    if with_servers:
+        runtimes.provide_python(prerequisites.PYTHON_3_12_OR_3_13)
     return variables
 
 
 def _find():
-    return next((home for home in _candidates() if _version(home) == JAVA_VERSION), None)
+    return next(filter(_is_suitable, _candidates()), None)
+
+
+def _is_suitable(home):
+    return _version(home) == JAVA_VERSION
 
 
 def _candidates():
@@ -72,6 +68,7 @@ def _candidates():
         yield pathlib.Path(java).resolve().parent.parent
     for pattern in INSTALL_LOCATIONS:
         yield from map(pathlib.Path, sorted(glob.glob(os.path.expanduser(pattern)), reverse=True))
+    yield prerequisites.CACHED_JDK
 
 
 def _version(home):

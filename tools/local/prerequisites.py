@@ -11,11 +11,14 @@ import subprocess
 import sys
 from collections.abc import Iterator
 
+from . import INSTALL_FOLDER
 from .console import ScriptError
 
 TOOLS = pathlib.Path(__file__).resolve().parent.parent
 # The folder with the Maven wrapper, under the name mvn.
 WRAPPER = TOOLS / "maven"
+CACHED_JDK = INSTALL_FOLDER / "jdk" / "home"
+CACHED_PYTHON = INSTALL_FOLDER / "python" / "python3"
 # pom.xml requires the same version.
 OLDEST_MAVEN = (3, 8)
 
@@ -38,11 +41,12 @@ def has_maven(environment: dict[str, str]) -> bool:
 
 def find_python(versions: range) -> str | None:
     """Returns a Python that can create virtual environments."""
-    for python in _pythons():
-        minor = _output(python, "-c", "import sys, venv, ensurepip; print(sys.version_info.minor)").strip()
-        if minor.isdigit() and int(minor) in versions:
-            return python
-    return None
+    return next((python for python in _pythons() if is_python(python, versions)), None)
+
+
+def is_python(program: str, versions: range) -> bool:
+    minor = _output(program, "-c", "import sys, venv, ensurepip; print(sys.version_info.minor)").strip()
+    return minor.isdigit() and int(minor) in versions
 
 
 def _pythons() -> Iterator[str]:
@@ -55,6 +59,8 @@ def _pythons() -> Iterator[str]:
         yield from sorted(glob.glob(f"{pyenv}/versions/3.{minor}.*/bin/python3.{minor}"))
         yield from glob.glob(f"/opt/homebrew/bin/python3.{minor}")
     yield sys.executable
+    # A virtual environment looks for the standard library beside the path that created it.
+    yield str(CACHED_PYTHON.resolve())
 
 
 def _output(*command: str, environment: dict[str, str] | None = None) -> str:

@@ -15,7 +15,7 @@ from unittest import mock
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent.parent
 sys.path.insert(0, str(ROOT / "tools"))
 
-from local import INSTALL_FOLDER, console, jdk, prerequisites, python_lint, results  # noqa: E402
+from local import INSTALL_FOLDER, jdk, prerequisites, python_lint, results  # noqa: E402
 
 
 class FreshCloneTest(unittest.TestCase):
@@ -29,12 +29,7 @@ class FreshCloneTest(unittest.TestCase):
             with self.subTest(script):
                 result = self.call(str(ROOT / script), PATH=str(self.folder))
                 self.assertEqual(1, result.returncode)
-                self.assertRegex(result.stderr, "(?s)apt install.* python3 .*dnf install.*brew install")
-
-    def test_one_message_names_all_that_is_missing(self) -> None:
-        with mock.patch.object(jdk, "_candidates", list), mock.patch.object(prerequisites, "_pythons", list):
-            with self.assertRaisesRegex(console.ScriptError, "(?s)JDK 25; Python.*apt install openjdk-25-jdk python3"):
-                jdk.environment(with_servers=True)
+                self.assertRegex(result.stderr, "(?s)apt install python3.*dnf install.*brew install")
 
     def test_only_old_maven_is_replaced_by_the_wrapper(self) -> None:
         for version, folder in (("3.6.3", prerequisites.WRAPPER), ("3.10.0", self.folder)):
