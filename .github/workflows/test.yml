@@ -27,3 +27,22 @@ jobs:
       # The runner has Docker, and its conda installs Vault and PostgreSQL.
       - name: Test
         run: PATH="$PATH:$CONDA/bin" .ci/run
+
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 30
+    # This job has never run, so it must not block a release yet.
+    continue-on-error: true
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@dded0888837ed1f317902acf8a20df0ad188d165 # v5.0.0
+        with:
+          distribution: temurin
+          java-version: "25"
+      - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
+        with:
+          python-version: "3.13"
+      - run: ./demo
+      - run: ./test

@@ -117,7 +117,8 @@ def _stop_group(process):
 def _signal_group(process, number):
     try:
         os.killpg(process.pid, number)
-    except ProcessLookupError:
+    except (ProcessLookupError, PermissionError):
+        # macOS reports EPERM for a group that contains only zombies.
         pass
 
 

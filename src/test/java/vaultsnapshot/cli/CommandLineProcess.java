@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
@@ -130,8 +131,12 @@ public final class CommandLineProcess {
 
   private Running startWith(String cacheOption, String... arguments) {
     LocalAws aws = LocalAws.shared();
-    // A shell ignores SIGINT for background jobs, and the JVM would inherit that.
-    List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
+    List<String> command = new ArrayList<>();
+    if (Machine.isLinux()) {
+      // A shell ignores SIGINT for background jobs, and the JVM would inherit that.
+      // The env of macOS doesn't have this option.
+      command.addAll(List.of("env", "--default-signal=INT"));
+    }
     command.addAll(java(cacheOption, aws));
     command.addAll(List.of(arguments));
     Path out = folder.resolve("out");

@@ -24,6 +24,8 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.Relay;
 import vaultsnapshot.support.servers.function.FunctionOptions;
+import vaultsnapshot.support.servers.function.FunctionProcess;
+import vaultsnapshot.support.servers.function.RuntimeClient;
 
 /**
  * A bucket, a secret and the function's environment. The tests keep Vault's address in the secret,
@@ -123,6 +125,11 @@ final class FunctionSetup {
 
   RunningFunction start() {
     return RunningFunction.start(FunctionOptions.packaged(environment).using(aws()));
+  }
+
+  RunningFunction start(RuntimeClient client) {
+    return new RunningFunction(
+        FunctionProcess.start(FunctionOptions.packaged(environment).using(aws()), client));
   }
 
   void putSecret(String value) {

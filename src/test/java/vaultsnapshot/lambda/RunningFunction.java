@@ -11,7 +11,7 @@ import vaultsnapshot.support.servers.function.FunctionOptions;
 import vaultsnapshot.support.servers.function.FunctionProcess;
 import vaultsnapshot.support.servers.function.InvocationResult;
 
-/** A process that runs the function in AWS's runtime client. */
+/** A process that runs the function. */
 final class RunningFunction implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
@@ -22,7 +22,7 @@ final class RunningFunction implements AutoCloseable {
   private final FunctionProcess process;
   private int calls;
 
-  private RunningFunction(FunctionProcess process) {
+  RunningFunction(FunctionProcess process) {
     this.process = process;
   }
 

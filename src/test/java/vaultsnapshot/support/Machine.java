@@ -33,7 +33,7 @@ public final class Machine {
         "Needs the program " + name);
   }
 
-  private static boolean isLinux() {
+  public static boolean isLinux() {
     return System.getProperty("os.name").equals("Linux");
   }
 }

@@ -37,21 +37,23 @@ final class FunctionJvm {
 
   private FunctionJvm() {}
 
-  static ProcessBuilder builder(FunctionOptions options, WorkFolder folder, String runtimeApi) {
+  static ProcessBuilder builder(
+      FunctionOptions options, RuntimeClient client, WorkFolder folder, String runtimeApi) {
     Path taskRoot = options.taskRoot().toAbsolutePath();
     if (!Files.isDirectory(taskRoot)) {
       throw new TestServerException(
           taskRoot + " doesn't exist. Build it with this command: mvn -Pintegration package");
     }
     ProcessBuilder builder =
-        new ProcessBuilder(command(options, folder)).directory(taskRoot.toFile());
+        new ProcessBuilder(command(options, client, folder)).directory(taskRoot.toFile());
     builder.environment().clear();
     builder.environment().putAll(lambdaEnvironment(options, runtimeApi));
     builder.environment().putAll(options.environment());
     return builder;
   }
 
-  private static List<String> command(FunctionOptions options, WorkFolder folder) {
+  private static List<String> command(
+      FunctionOptions options, RuntimeClient client, WorkFolder folder) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(
@@ -60,16 +62,33 @@ final class FunctionJvm {
     // The initial heap size depends on the machine's memory, which is smaller in Lambda.
     command.add("-XX:MaxRAM=" + options.memoryMegabytes() + "m");
     command.add("-Djava.io.tmpdir=" + folder.folder("tmp"));
-    // By default, all functions would write this library to the same file in /tmp.
-    command.add("-D" + NATIVE_LIBRARY + "=" + extractNativeLibrary(folder));
     options
         .trustStore()
         .ifPresent(store -> {
           command.add("-Djavax.net.ssl.trustStore=" + store);
           command.add("-Djavax.net.ssl.trustStorePassword=" + LocalCa.TRUST_STORE_PASSWORD);
         });
-    command.addAll(List.of("-cp", runtimeClient() + "/*", MAIN, options.handler()));
+    command.addAll(client == RuntimeClient.AWS ? awsClient(folder) : plainClient(options));
+    command.add(options.handler());
     return command;
+  }
+
+  private static List<String> awsClient(WorkFolder folder) {
+    // By default, all functions would write this library to the same file in /tmp.
+    return List.of(
+        "-D" + NATIVE_LIBRARY + "=" + extractNativeLibrary(folder),
+        "-cp",
+        runtimeClient() + "/*",
+        MAIN);
+  }
+
+  private static List<String> plainClient(FunctionOptions options) {
+    Path function = options.taskRoot().toAbsolutePath();
+    Path tests = InstalledTools.projectFolder().resolve("target/test-classes");
+    return List.of(
+        "-cp",
+        "%s:%s/lib/*:%s".formatted(function, function, tests),
+        PlainRuntimeClient.class.getName());
   }
 
   private static Map<String, String> lambdaEnvironment(FunctionOptions options, String runtimeApi) {

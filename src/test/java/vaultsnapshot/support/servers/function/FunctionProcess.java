@@ -21,7 +21,7 @@ import vaultsnapshot.support.servers.TestServerException;
 import vaultsnapshot.support.servers.WorkFolder;
 
 /**
- * Runs a Lambda function in a new JVM, with AWS's Java runtime client and Lambda's JVM flags.
+ * Runs a Lambda function in a new JVM, with a {@link RuntimeClient} and Lambda's JVM flags.
  *
  * <p>Like in Lambda, the process handles one invocation at a time and ends after a timeout.
  */
@@ -42,10 +42,14 @@ public final class FunctionProcess implements AutoCloseable {
 
   /** Starts the JVM. If the function can't start, the first invocation fails. */
   public static FunctionProcess start(FunctionOptions options) {
+    return start(options, RuntimeClient.forThisMachine());
+  }
+
+  public static FunctionProcess start(FunctionOptions options, RuntimeClient client) {
     WorkFolder folder = WorkFolder.temporary("function");
     RuntimeApi api = RuntimeApi.start(FunctionJvm.FUNCTION_ARN);
     try {
-      Process process = folder.start(FunctionJvm.builder(options, folder, api.address()));
+      Process process = folder.start(FunctionJvm.builder(options, client, folder, api.address()));
       return new FunctionProcess(api, process, folder);
     } catch (IOException failure) {
       api.close();

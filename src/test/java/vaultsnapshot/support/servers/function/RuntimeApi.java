@@ -19,7 +19,7 @@ import java.util.concurrent.LinkedBlockingQueue;
  * <p>See 'Using the Lambda runtime API' in the AWS Lambda developer guide.
  */
 final class RuntimeApi implements AutoCloseable {
-  private static final String ROOT = "/2018-06-01/runtime/";
+  static final String ROOT = "/2018-06-01/runtime/";
 
   private final String functionArn;
   private final HttpServer server;
