@@ -15,16 +15,12 @@ from .console import ScriptError, run, say, tail
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 LOGS = ROOT / "target"
 LOCALSTACK_IMAGE = "localstack/localstack:4.14.0"
+# SAM CLI runs the architecture in template.yaml, even on an ARM host.
+LAMBDA_IMAGE = "public.ecr.aws/lambda/java:25-x86_64"
 STAND_IN_LABEL = "vault-snapshot.stand-in"
 START_TIMEOUT_SECONDS = 60
 NO_ENGINE = ("Can't connect to the Docker engine. Start Docker Desktop, or run 'sudo systemctl start docker'. "
              "If it isn't installed, run 'sudo apt install docker.io' first.")
-
-
-def lambda_image():
-    """Returns the name that SAM CLI uses for the image of the java25 runtime."""
-    architecture = "arm64" if platform.machine().lower() in ("aarch64", "arm64") else "x86_64"
-    return f"public.ecr.aws/lambda/java:25-{architecture}"
 
 
 @contextlib.contextmanager
@@ -42,7 +38,7 @@ def engine(environment, in_ci):
                 environment["DOCKER_HOST"] = stack.enter_context(start_engine())
                 environment["TESTCONTAINERS_HOST_OVERRIDE"] = "localhost"
             provide(LOCALSTACK_IMAGE, "localstack-image", environment, in_ci)
-            provide(lambda_image(), "sam-image", environment, in_ci)
+            provide(LAMBDA_IMAGE, "sam-image", environment, in_ci)
         except ScriptError as error:
             yield str(error)
             return

@@ -12,7 +12,7 @@ def prepare_local_invoke() -> None:
     environment = jdk.environment(with_servers=True)
     if not docker.is_running(environment):
         raise console.ScriptError(docker.NO_ENGINE)
-    docker.provide(docker.lambda_image(), "sam-image", os.environ, in_ci=False)
+    docker.provide(docker.LAMBDA_IMAGE, "sam-image", os.environ, in_ci=False)
     program.install("linters")
     if program.is_outdated(BUILT_TEMPLATE, program.ROOT / "template.yaml"):
         console.run("Running sam build", [INSTALL_FOLDER / "linters" / "bin" / "python", "-m", "samcli", "build"],
