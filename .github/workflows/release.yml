@@ -36,7 +36,9 @@ jobs:
         run: QEMU_LD_PREFIX=/usr/aarch64-linux-gnu tools/release
       - name: Check that the tag has the version of pom.xml
         run: ls "target/release/vault-snapshot-${GITHUB_REF_NAME#v}-java25.tar.gz"
-      - uses: actions/attest-build-provenance@977bb373ede98d70efdf65b84cb5f73e068dcc2a # v3.0.0
+      # Other repositories need GitHub Enterprise Cloud for attestations.
+      - if: github.event.repository.visibility == 'public' || vars.ATTEST_RELEASES == 'true'
+        uses: actions/attest-build-provenance@977bb373ede98d70efdf65b84cb5f73e068dcc2a # v3.0.0
         with:
           subject-path: target/release/*.tar.gz
       - name: Create a draft of the release
