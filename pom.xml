@@ -43,6 +43,7 @@
     <snakeyaml.version>2.7</snakeyaml.version>
 
     <surefire.version>3.6.1</surefire.version>
+    <jacoco.version>0.8.14</jacoco.version>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
@@ -53,6 +54,7 @@
     <excludedGroups>docker</excludedGroups>
     <!-- Runs of the integration tests that happen at the same time need different names for their files. -->
     <it.run>failsafe</it.run>
+    <coverage.agent />
     <missing-marker.level>WARN</missing-marker.level>
 
     <!-- Lambda's java25 runtime uses these flags. The integration tests run the function with them. -->
@@ -464,7 +466,7 @@
         <version>${surefire.version}</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
-          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseParallelGC</argLine>
+          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseParallelGC ${coverage.agent}</argLine>
           <properties>
             <!-- Unit tests mostly wait for timeouts and retries, so running them in parallel saves time. -->
             <configurationParameters>
@@ -753,7 +755,7 @@
               <!-- In this order, the longest classes start early, and short ones end the run. -->
               <runOrder>reversealphabetical</runOrder>
               <!-- The optimising compiler would only take time from the servers. -->
-              <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+              <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${coverage.agent}</argLine>
               <!-- Many servers share the processors. With one thread each, they waste less time on looking for work. -->
               <environmentVariables>
                 <GOMAXPROCS>1</GOMAXPROCS>
@@ -813,6 +815,31 @@
                 </configuration>
               </execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Records coverage for tools/coverage. ./test calls the test goals directly, so JaCoCo's prepare-agent wouldn't run. -->
+    <profile>
+      <id>coverage</id>
+      <properties>
+        <coverage.agent>"-javaagent:${settings.localRepository}/org/jacoco/org.jacoco.agent/${jacoco.version}/org.jacoco.agent-${jacoco.version}-runtime.jar=destfile=${project.build.directory}/jacoco.exec,includes=vaultsnapshot.*"</coverage.agent>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.jacoco</groupId>
+          <artifactId>org.jacoco.agent</artifactId>
+          <version>${jacoco.version}</version>
+          <classifier>runtime</classifier>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
           </plugin>
         </plugins>
       </build>
