@@ -2,6 +2,8 @@ package vaultsnapshot.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -59,14 +61,41 @@ final class UninstallIT {
       setup.enableAuth("approle", "approle");
       setup.appRole("approle", "snapshot", List.of(BaoSetup.SNAPSHOT_POLICY), Map.of());
 
+      String packages = storePackageOfDefaultStack(folder);
+
       String screen = followPage(cluster, folder);
 
+      assertThat(aws.s3().listObjectsV2(list -> list.bucket(packages)).contents())
+          .as("the other stack's package")
+          .hasSize(1);
       assertThat(screen).contains("LOGS=" + ids.get("Logs"), "log groups: 0");
       assertThat(cluster.admin().statusOf("auth/approle/role/snapshot")).contains(404);
       assertThat(aws.s3().listBuckets().buckets()).noneMatch(one -> one.name().equals(bucket));
       assertThat(kms.describeKey(key -> key.keyId(ids.get("Key"))).keyMetadata().keyState())
           .isEqualTo(KeyState.PENDING_DELETION);
     }
+  }
+
+  /**
+   * Returns the bucket. "sam delete" empties the prefix of [default], whichever stack it deletes.
+   */
+  private String storePackageOfDefaultStack(Path folder) throws IOException {
+    String bucket = "packages-" + name;
+    aws.createBucket(bucket);
+    aws.s3()
+        .putObject(
+            object -> object.bucket(bucket).key("production/package"),
+            RequestBody.fromString("zip"));
+    Files.writeString(
+        folder.resolve("samconfig.toml"),
+        """
+        version = 0.1
+        [default.deploy.parameters]
+        s3_bucket = "%s"
+        s3_prefix = "production"
+        """
+            .formatted(bucket));
+    return bucket;
   }
 
   /** Returns the physical IDs. */
