@@ -15,13 +15,16 @@ from . import INSTALL_FOLDER, installers, prerequisites
 from .console import ScriptError, say
 
 PYTHON_VERSION = "3.13"
+# Debian and Fedora keep the system's CAs here in Java's format.
+SYSTEM_TRUST_STORES = ("/etc/ssl/certs/java/cacerts", "/etc/pki/java/cacerts")
 
 
 def install_jdk(version: int, works: Callable[[pathlib.Path], bool]) -> pathlib.Path:
     """Returns the JDK's home directory."""
     home = _install(f"JDK {version}", prerequisites.CACHED_JDK, works, {
-        "conda-forge": lambda folder: installers.conda_create(folder / "conda", f"openjdk={version}") / "lib/jvm",
-        "Eclipse Temurin": _temurin})
+        "conda-forge": lambda folder: _with_system_cas(
+            installers.conda_create(folder / "conda", f"openjdk={version}") / "lib/jvm"),
+        "Eclipse Temurin": lambda folder: _with_system_cas(_temurin(folder))})
     say("SAM and Maven don't find this JDK by themselves. To build the function, run: tools/with-jdk sam build")
     return home
 
@@ -57,6 +60,16 @@ def _install(title: str, link: pathlib.Path, works: Callable[[pathlib.Path], boo
             except (ScriptError, OSError, subprocess.SubprocessError) as error:
                 failures.append(f"- {name}: {error}")
     raise ScriptError("\n".join([f"{title} can't be installed.", *failures, str(prerequisites.missing(folder.name))]))
+
+
+def _with_system_cas(home: pathlib.Path) -> pathlib.Path:
+    """Behind a company's TLS proxy, Maven can't download anything with the JDK's own CAs."""
+    system = next(filter(pathlib.Path.is_file, map(pathlib.Path, SYSTEM_TRUST_STORES)), None)
+    if system:
+        own = home / "lib/security/cacerts"
+        own.unlink()
+        own.symlink_to(system)
+    return home
 
 
 def _temurin(folder: pathlib.Path) -> pathlib.Path:

@@ -39,6 +39,7 @@ class RuntimesTest(unittest.TestCase):
         mock.patch.object(installers, "find_conda", side_effect=lambda: self.conda).start()
         mock.patch.object(platform, "system", lambda: "Linux").start()
         self.script("packages/lib/jvm/bin/javac", "")
+        self.script("packages/lib/jvm/lib/security/cacerts", "")
         self.script("packages/bin/python3", "echo 13")
         self.jdk = self.folder / "packages/lib/jvm"
         (self.jdk / "release").write_text('JAVA_VERSION="25"\n')
@@ -65,6 +66,11 @@ class RuntimesTest(unittest.TestCase):
         with mock.patch.object(platform, "machine", return_value="x86_64"):
             self.assertIn("_x64_", jdk.find_jdk().resolve().name)
         self.assertFalse((self.cache / "jdk/conda").exists())
+
+    def test_jdk_trusts_the_cas_of_the_system(self) -> None:
+        stores = (str(self.folder / "missing"), self.script("cacerts", "company CA"))
+        with mock.patch.object(runtimes, "SYSTEM_TRUST_STORES", stores), mock.patch.object(platform, "machine", lambda: "x86_64"):
+            self.assertIn("company CA", (jdk.find_jdk() / "lib/security/cacerts").read_text())
 
     def test_altered_download_is_not_installed(self) -> None:
         for archive in self.folder.glob("*.tar.gz"):
