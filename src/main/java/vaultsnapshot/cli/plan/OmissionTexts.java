@@ -22,6 +22,8 @@ final class OmissionTexts {
               .formatted(note.values());
       case UNREADABLE_TUNING ->
           "the mount's tune settings may still differ from the snapshot, because your token can't read them all";
+      case UNREADABLE_LIMITS ->
+          "your token can't read the mount's config, whose max_versions could make this write permanently delete older versions";
       case NEWER_KEY_VERSIONS ->
           "gets only the key versions that are in the snapshot, not any created later";
       case UNCHECKED_REFERENCE ->

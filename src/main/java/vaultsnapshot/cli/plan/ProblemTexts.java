@@ -157,7 +157,7 @@ final class ProblemTexts {
               + note.suggest().vault("delete", note.paths())
               + note.suggest().repeat();
       case UNDELETE_MANUALLY ->
-          "A second run may not find this scheduled deletion. Once delete_version_after is reverted, cancel the deletion with:"
+          "Repeat this command first. If the version is still scheduled for deletion after a successful run, and only then, cancel that with:"
               + note.suggest()
                   .vault(
                       "write",

@@ -83,6 +83,10 @@ final class Outcomes {
     remedies.put(path, remedy);
   }
 
+  synchronized void withdrawRemedy(FullPath path) {
+    remedies.remove(path);
+  }
+
   synchronized void remark(Skip skip) {
     remarks.add(skip);
   }

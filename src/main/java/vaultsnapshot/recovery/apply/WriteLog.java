@@ -136,6 +136,10 @@ public final class WriteLog {
     outcomes.remedy(listed(path), new Outcomes.Remedy(remedy, false));
   }
 
+  public void withdrawRemedy(FullPath path) {
+    outcomes.withdrawRemedy(listed(path));
+  }
+
   /** Reports that a written item doesn't work yet. That blocks nothing. */
   public void needsRepair(FullPath path, String message) {
     outcomes.remark(

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
@@ -51,7 +52,8 @@ public record PermissionCheck(VaultSession cluster, Permissions task, Task<List<
 
   private ExplainedException explain(ExplainedException denied)
       throws IOException, InterruptedException {
-    Map<String, Set<String>> needed = task.rules(Task.unlessRefused(mounts).orElse(List.of()));
+    Optional<List<String>> known = Task.unlessRefused(mounts);
+    Map<String, Set<String>> needed = task.rules(known.orElse(List.of()));
     if (denied instanceof MissingCapability first) {
       // A rule for this exact path can be hiding the table's glob.
       needed
@@ -71,9 +73,13 @@ public record PermissionCheck(VaultSession cluster, Permissions task, Task<List<
         missing.keySet().stream().anyMatch(path -> path.startsWith(SNAPSHOT))
             && task != Permissions.DIFF;
     return new ExplainedException(
-        "Your token lacks permissions that this command needs. The cluster was not changed. Add this policy to the token. It has everything that the command could still need, and keeps the capabilities that you already have on these paths:\n%s%s"
+        "Your token lacks permissions that this command needs. The cluster was not changed. Add this policy to the token. It has everything that the command could still need, and keeps the capabilities that you already have on these paths:\n%s%s%s"
             .formatted(
                 Permissions.policy(missing).indent(2),
+                known.isPresent()
+                    ? ""
+                    : "Your token can't list the mounts, so also add this rule for each one that needs changes:\n"
+                        + Permissions.policy(Map.of("MOUNT/*", Permissions.inMount())).indent(2),
                 restores
                     ? "Warning: The permission to restore snapshots is as powerful as a root token."
                     : "")

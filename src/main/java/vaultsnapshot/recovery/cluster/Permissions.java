@@ -85,10 +85,12 @@ public enum Permissions {
     rows.lines()
         .map(row -> row.split(": ", 2))
         .forEach(row -> rules.put(row[0], new LinkedHashSet<>(List.of(row[1].split(" ", -1)))));
-    mounts.forEach(mount ->
-        rules.putIfAbsent(
-            mount + "*", new LinkedHashSet<>(List.of("create", "read", "update", "list"))));
+    mounts.forEach(mount -> rules.putIfAbsent(mount + "*", inMount()));
     return rules;
+  }
+
+  static Set<String> inMount() {
+    return new LinkedHashSet<>(List.of("create", "read", "update", "list"));
   }
 
   /** Returns rules as HCL, one on each line. */

@@ -12,6 +12,7 @@ public enum Omission implements Note.Code {
   /** Value: the name of the field. */
   UNSUPPORTED_RESTRICTION,
   UNREADABLE_TUNING,
+  UNREADABLE_LIMITS,
   NEWER_KEY_VERSIONS,
   /** Path: the item that it refers to. */
   UNCHECKED_REFERENCE,

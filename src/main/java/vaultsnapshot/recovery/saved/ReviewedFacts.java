@@ -12,6 +12,7 @@ import vaultsnapshot.recovery.access.SecretId;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
@@ -50,6 +51,7 @@ final class ReviewedFacts {
     if (saved.isLegacy()) {
       ignored.addAll(
           Set.of(
+              Omission.UNREADABLE_LIMITS,
               SideEffect.FROM_DESTROYED_VERSION,
               SideEffect.GAINS_ALIAS_MEMBERS,
               SideEffect.LOSES_ALIAS_MEMBERS));
@@ -107,6 +109,11 @@ final class ReviewedFacts {
 
   private static <T> boolean includes(List<T> all, List<T> some) {
     return Set.copyOf(all).containsAll(some);
+  }
+
+  /** Returns what a change would now do in addition, which explains why it is out of date. */
+  List<Note> newNotes(PlannedChange fresh) {
+    return fresh.notes().stream().filter(note -> !cover(fresh.path(), note)).toList();
   }
 
   boolean cover(Skip fresh) {

@@ -91,9 +91,14 @@ public final class SavedPlanCheck {
     limited.notices().stream()
         .filter(notice -> !reviewed.coverNotice(notice))
         .forEach(notice -> found.put(notice.paths().getFirst(), Problem.CHANGED_SINCE_SAVED));
-    return found.entrySet().stream()
-        .map(each -> new Skip(each.getKey(), Category.BLOCKER, each.getValue().note()))
-        .toList();
+    List<Skip> outdated = new ArrayList<>();
+    found.forEach(
+        (path, problem) -> outdated.add(new Skip(path, Category.BLOCKER, problem.note())));
+    limited.changes().stream()
+        .filter(change -> found.containsKey(change.path()))
+        .forEach(change ->
+            outdated.add(new Skip(change.path(), Category.BLOCKER, reviewed.newNotes(change))));
+    return Skip.join(outdated);
   }
 
   private Optional<Problem> compare(PlannedChange change, boolean mayPause) {
@@ -128,9 +133,8 @@ public final class SavedPlanCheck {
     List<FullPath> unverified = new ArrayList<>();
     for (PlannedChange change : vanished) {
       FullPath path = afterMoves(change.path(), moves);
-      // Moving or tuning a mount promises nothing about its contents.
-      boolean promisesContents =
-          change.action() == Action.CREATE || change.action() == Action.REPLACE;
+      // Any other plan for a mount lists the items that it promises.
+      boolean promisesContents = change.has(SideEffect.WHOLE_MOUNT);
       if (differing.contains(path)
           || differing.contains(change.path())
           || (promisesContents && aboveUnreviewed.contains(path))

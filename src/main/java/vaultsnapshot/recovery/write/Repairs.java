@@ -16,7 +16,6 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
-import vaultsnapshot.recovery.apply.ChangedSincePlan;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.WriteStep;
@@ -114,7 +113,7 @@ public final class Repairs {
   private static void run(DataApi cluster, Wanted.Repair repair)
       throws IOException, InterruptedException {
     LiveEngine live = LiveEngine.of(cluster, repair.engine());
-    ChangedSincePlan.throwUnless(live.isUnchanged());
+    live.requireUnchanged();
     Optional<String> error =
         switch (repair) {
           case Wanted.RevocationList _ ->

@@ -109,6 +109,31 @@ final class ApprovedPlanIT {
   }
 
   @Test
+  void tokenThatCannotReadTheLimitsDoesNotApplyAnotherUsersPlan() {
+    String snapshot = snapshotWithSecrets();
+    put("a", "wrong");
+    save("recover", snapshot, name + "/a");
+    vault.write(name + "/config", "{'max_versions':1}");
+    vault
+        .admin()
+        .post(
+            "sys/policies/acl/" + name,
+            Json.of(
+                "policy",
+                "path \"%s/+/a\" { capabilities = [\"read\", \"update\"] }".formatted(name)));
+    String token =
+        vault
+            .admin()
+            .post("auth/token/create", Json.of("policies", List.of(name)))
+            .auth()
+            .get("client_token")
+            .getAsString();
+
+    assertThat(JsonPlan.of(apply(vault.withToken(token), "recover"), 3).result().toString())
+        .contains("out-of-date", "unreadable-limits");
+  }
+
+  @Test
   void undoDoesNotFollowAMovedMount() {
     String snapshot = snapshotWithSecrets();
     put("a", "wrong");

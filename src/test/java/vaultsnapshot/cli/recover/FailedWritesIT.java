@@ -139,6 +139,39 @@ final class FailedWritesIT {
   }
 
   @Test
+  void roleWaitsForTheSettingsOfItsCa() {
+    vault.enable(name, "pki");
+    vault.write(
+        name + "/root/generate/internal",
+        "{'common_name':'ca','issuer_name':'ca','key_type':'ec'}");
+    vault.write(name + "/roles/web", "{}");
+    String snapshot = vault.snapshot();
+    vault.delete("sys/mounts/" + name);
+    connection.failOnce(path -> path.startsWith(name + "/issuer/"), Fault.UNAVAILABLE);
+
+    assertThat(
+            JsonPlan.of(run(connection.cli(), "recover", snapshot, name + "/"), 3)
+                .codes(name + "/roles/web"))
+        .contains(Problem.BLOCKED);
+    assertThat(vault.has(name + "/roles/web")).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"config,false", "undelete/a,true"})
+  void manualUndeleteIsOnlyOfferedOnceTheLimitIsReverted(String failing, boolean isOffered) {
+    vault.enable(name, "kv2");
+    String snapshot = vault.snapshot();
+    vault.write(name + "/config", "{'delete_version_after':'1h'}");
+    vault.write(name + "/data/a", "{'data':{'a':1}}");
+    connection.failOnce((name + "/" + failing)::equals, Fault.UNAVAILABLE);
+
+    assertThat(
+            output(run(connection.cli(), "undo", snapshot), 3)
+                .contains("vault write " + name + "/undelete/a versions=1"))
+        .isEqualTo(isOffered);
+  }
+
+  @Test
   void partlyCreatedEntityComesWithItsCommands() {
     String entity = "identity/entity/name/" + name;
     vault.alias(vault.identity("entity", name, "{}"), accessor, name);

@@ -237,14 +237,15 @@ final class SavedPlanCheckTest {
 
   @Test
   void mountIsDoneOnlyWithItsContents() throws Exception {
-    assertThat(covers(create("kv/"), create("kv/a"))).isFalse();
-    assertThat(
-            outdated(plan(create("kv/")), skipping("kv/a", Category.KEPT, Omission.DIFFERS.note())))
+    PlannedChange whole = create("kv/", SideEffect.WHOLE_MOUNT.note("kv"));
+
+    assertThat(covers(whole, create("kv/a"))).isFalse();
+    assertThat(outdated(plan(whole), skipping("kv/a", Category.KEPT, Omission.DIFFERS.note())))
         .isNotEmpty();
-    assertThat(outdated(plan(create("kv/"), create("kv/a")), plan(create("kv/a")))).isEmpty();
-    assertThat(covers(update("kv/"), create("kv/a"))).isTrue();
-    excluded = Set.of(KV.resolve("a"));
+    assertThat(outdated(plan(whole, create("kv/a")), plan(create("kv/a")))).isEmpty();
     assertThat(covers(create("kv/"), create("kv/a"))).isTrue();
+    excluded = Set.of(KV.resolve("a"));
+    assertThat(covers(whole, create("kv/a"))).isTrue();
   }
 
   @Test

@@ -312,10 +312,8 @@ public final class OnlinePlanner {
 
     private void readAgain(List<Item> settings, WriteLog log, OnlineSteps.Action action)
         throws IOException, InterruptedException {
-      if (live.exists() && engine.mount().hasUserData() && !live.isUnchanged()) {
-        throw new ExplainedException(
-            "The mount %s has changed since the plan was made. Run the command again."
-                .formatted(Printable.line(request.show(live.fullPath()))));
+      if (live.exists() && engine.mount().hasUserData()) {
+        live.requireUnchanged();
       }
       for (Item item : settings) {
         run(action, item);
@@ -325,7 +323,20 @@ public final class OnlinePlanner {
         }
       }
       items.requirePlannedSettings();
-      readItems(_ -> {}, item -> run(action, item));
+      // An imported CA may do anything until its settings are written, so no role may use it
+      // before.
+      List<FullPath> issuers =
+          written.stream()
+              .filter(key -> kind == ApiKind.PKI && key.startsWith(live.fullPath() + "issuer/"))
+              .map(Findings::pathOf)
+              .toList();
+      readItems(
+          _ -> {},
+          item -> {
+            if (!item.name().startsWith("roles/") || issuers.stream().noneMatch(log::isBlockedBy)) {
+              run(action, item);
+            }
+          });
     }
 
     /**

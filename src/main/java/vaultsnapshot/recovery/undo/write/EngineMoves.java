@@ -74,10 +74,11 @@ public record EngineMoves(Task<DataApi> api, PresentCluster planned, PauseConten
 
   private Probe.Reading read(Engine now, Engine target) throws IOException, InterruptedException {
     LiveEngine live = LiveEngine.of(api.run(), now);
-    if (live.isUnchanged()) {
-      return new Probe.Pending(() -> Remount.move(live, target));
+    if (Remount.isAt(api.run(), target)) {
+      return Probe.DONE;
     }
-    return Remount.isAt(api.run(), target) ? Probe.DONE : Probe.CHANGED;
+    live.requireUnchanged();
+    return new Probe.Pending(() -> Remount.move(live, target));
   }
 
   /** The pause has moved a successor aside, but its quotas still name the old path. */

@@ -96,7 +96,9 @@ record ItemProbes(Task<DataApi> api, Engines older, boolean isOpenBao) {
   /** Fails if another engine has its path now, because that one has other readers. */
   LiveEngine liveEngine(Engine engine) throws IOException, InterruptedException {
     LiveEngine live = LiveEngine.of(api.run(), engine);
-    ChangedSincePlan.throwUnless(engine.mount().isPermanent() || live.isUnchanged());
+    if (!engine.mount().isPermanent()) {
+      live.requireUnchanged();
+    }
     return live;
   }
 }

@@ -118,7 +118,9 @@ public final class UndoSteps {
             kept.namespace(),
             List.of(listed.change()),
             log -> {
-              if (!isBlockedByLimits(log, kept.engine()) && !log.isBlockedBy(kept.item().path())) {
+              if (isBlockedByLimits(log, kept.engine()) || log.isBlockedBy(kept.item().path())) {
+                log.withdrawRemedy(kept.item().path());
+              } else {
                 log.attempt(
                     Probe.trusting(
                         () -> SecretWrites.keep(probes.liveEngine(kept.engine()), kept)));

@@ -12,7 +12,6 @@ import java.util.Optional;
 import vaultsnapshot.core.tasks.Step;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.apply.ChangedSincePlan;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.WritePlan;
@@ -124,7 +123,7 @@ public final class HeldVersion {
     Optional<JsonObject> value = result == number ? Optional.empty() : read(number);
     Probe probe =
         () -> {
-          ChangedSincePlan.throwUnless(engine.isUnchanged());
+          engine.requireUnchanged();
           SecretLimits.requireAsPlanned(engine, secret.currentLimits().engine());
           Optional<JsonObject> metadata = engine.read("metadata/" + name);
           if (metadata.equals(secret.metadata())) {

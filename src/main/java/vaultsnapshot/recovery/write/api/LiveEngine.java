@@ -3,8 +3,10 @@ package vaultsnapshot.recovery.write.api;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Optional;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.snapshot.Engine;
@@ -89,6 +91,14 @@ public record LiveEngine(DataApi api, String path, JsonObject description, boole
     return find(api, path)
         .filter(now -> now.uuid().equals(uuid()) && now.kind().equals(kind()))
         .isPresent();
+  }
+
+  public void requireUnchanged() throws IOException, InterruptedException {
+    if (!isUnchanged()) {
+      throw new ExplainedException(
+          "The mount %1$s has changed since the plan was made, or your token has no access to it. Check that its policy covers %1$s*, then run the command again."
+              .formatted(Printable.line(fullPath())));
+    }
   }
 
   /** Leaves out the cluster's data. */

@@ -90,6 +90,11 @@ public record SecretLimits(JsonObject present, JsonObject wanted, JsonObject eng
             .toList());
   }
 
+  /** Returns whether the limit comes from a mount's configuration that couldn't be read. */
+  boolean mayBeLower() {
+    return engine.isEmpty() && Json.wholeNumber(wanted, "max_versions").orElse(0L) == 0;
+  }
+
   private long limitWith(JsonObject own) {
     return limit(own, engine);
   }

@@ -3,9 +3,11 @@ package vaultsnapshot.recovery.write.api;
 import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
 
 /** The versions of a KV v2 secret that the live cluster still has. */
 final class SecretVersions {
@@ -65,7 +67,13 @@ final class SecretVersions {
   }
 
   List<Note> evictionBy(SecretLimits limits) {
-    return limits.eviction(current, count(), version -> !has(version) || isDestroyed(version));
+    List<Note> notes =
+        new ArrayList<>(
+            limits.eviction(current, count(), version -> !has(version) || isDestroyed(version)));
+    if (count() > 0 && limits.mayBeLower()) {
+      notes.add(Omission.UNREADABLE_LIMITS.note());
+    }
+    return notes;
   }
 
   boolean isReadable(long version) {

@@ -15,7 +15,6 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.apply.ChangedSincePlan;
 import vaultsnapshot.recovery.apply.Grants;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
@@ -153,7 +152,9 @@ final class RoleWrite {
    */
   Probe.Reading read(DataApi activeNode, Engine mount) throws IOException, InterruptedException {
     LiveEngine engine = LiveEngine.of(activeNode, mount);
-    ChangedSincePlan.throwUnless(kind == RoleKind.TOKEN || engine.isUnchanged());
+    if (kind != RoleKind.TOKEN) {
+      engine.requireUnchanged();
+    }
     DataApi api = engine.api();
     String path = kind.apiPath(mount.mount(), name);
     Optional<JsonObject> live = api.read(path);

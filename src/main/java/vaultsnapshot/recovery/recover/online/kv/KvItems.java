@@ -64,7 +64,8 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
             || (source.request.overwrites(source.engine.fullPath() + SETTINGS)
                 && source.selects(SETTINGS)
                 && source.targetOf(SETTINGS).equals(SETTINGS)
-                && !oldSettings.isEmpty());
+                && !oldSettings.isEmpty()
+                && !source.live.readConfig().isEmpty());
     this.engineConfig = getsOldSettings ? oldSettings : source.live.readConfig();
   }
 
