@@ -166,7 +166,7 @@ public final class DiffCommand implements Callable<Integer> {
   private Interval withCluster(String first, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
     CatalogConnection.refuseVaultPath(first);
-    try (VaultClient vault = ClusterLogin.connect(context);
+    try (VaultClient vault = ClusterLogin.connectWithRetries(context);
         SelectedSnapshot selected = SnapshotSelector.select(context, first);
         StagedFile file = StagedFile.createIn(context.temporaryFolder())) {
       VaultSession cluster = ClusterLogin.logIn(context, vault);

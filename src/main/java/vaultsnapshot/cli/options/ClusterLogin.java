@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.options;
 
+import java.time.Duration;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.core.config.Environment;
@@ -8,13 +9,43 @@ import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.config.VaultVariables;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.cluster.ClientPause;
 
 /** Reaches the cluster at {@code VAULT_ADDR} with the user's token. */
 public final class ClusterLogin {
+  private static final Duration QUOTA_WAIT = Duration.ofMinutes(1);
+
   private ClusterLogin() {}
+
+  /** Like {@link #connect}, but retries the requests that the cluster's rate limits reject. */
+  public static VaultClient connectWithRetries(CommandContext context)
+      throws InvalidInputException {
+    VaultClient vault = connect(context);
+    DataApi withoutRetries = vault.data(token(context), "");
+    Runnable note =
+        () ->
+            context.note(
+                "A Vault rate limit quota is slowing this command down. Each rejected request is retried for up to %d s."
+                    .formatted(QUOTA_WAIT.toSeconds()));
+    return vault.with(new RateLimitWait(QUOTA_WAIT, () -> isPaused(withoutRetries), note));
+  }
+
+  /** A pause looks like any other quota, except that it leaves the quotas readable. */
+  private static boolean isPaused(DataApi api) {
+    try {
+      return ClientPause.find(api).isPresent();
+    } catch (VaultException unreadable) {
+      return false;
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
 
   /** Checks the variables and creates a client, which the caller closes. */
   public static VaultClient connect(CommandContext context) throws InvalidInputException {

@@ -2,7 +2,6 @@ package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.options.ClusterLogin;
@@ -18,7 +17,6 @@ import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.SealStatus;
-import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
@@ -30,17 +28,10 @@ record ClusterAccess(
     VaultClient vault,
     SnapshotUnsealer unsealer,
     List<String> arguments) {
-  /** The command's own requests can exceed the cluster's rate limit quotas. */
-  private static final Duration QUOTA_WAIT = Duration.ofMinutes(1);
 
   /** Creates a client that waits for the cluster's rate limits. The caller closes it. */
   static VaultClient connect(CommandContext context) throws InvalidInputException {
-    Runnable note =
-        () ->
-            context.note(
-                "A Vault rate limit quota is slowing this command down. Each rejected request is retried for up to %d s."
-                    .formatted(QUOTA_WAIT.toSeconds()));
-    return ClusterLogin.connect(context).with(new RateLimitWait(QUOTA_WAIT, note));
+    return ClusterLogin.connectWithRetries(context);
   }
 
   /** Returns the API in the namespace in which the user types paths. */

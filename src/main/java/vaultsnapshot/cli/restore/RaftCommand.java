@@ -42,7 +42,7 @@ public record RaftCommand(CommandContext context) {
       description = "List the Raft peers.")
   int peers(@Option(names = "--json", description = "Print JSON.") boolean json)
       throws InvalidInputException, VaultException, InterruptedException {
-    try (VaultClient vault = ClusterLogin.connect(context)) {
+    try (VaultClient vault = ClusterLogin.connectWithRetries(context)) {
       List<RaftPeer> peers = ClusterLogin.logIn(context, vault).raft().peers();
       if (json) {
         context.printData(
@@ -69,7 +69,7 @@ public record RaftCommand(CommandContext context) {
       @Parameters(paramLabel = "NODE", description = "The node ID, as shown by 'raft peers'.")
           String nodeId)
       throws IOException, InterruptedException {
-    try (VaultClient vault = ClusterLogin.connect(context)) {
+    try (VaultClient vault = ClusterLogin.connectWithRetries(context)) {
       VaultSession cluster = ClusterLogin.logIn(context, vault);
       URI node = cluster.node().address();
       // Vault accepts unknown names and answers with success.

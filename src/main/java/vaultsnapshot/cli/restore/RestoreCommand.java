@@ -190,7 +190,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   private VaultClient connect(String argument) throws InvalidInputException {
     try {
-      return ClusterLogin.connect(context);
+      return ClusterLogin.connectWithRetries(context);
     } catch (InvalidInputException incomplete) {
       throw CatalogConnection.explain(incomplete, argument);
     }

@@ -89,7 +89,7 @@ public final class SetupCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Map<String, String> parameters = parameters();
-    try (VaultClient vault = ClusterLogin.connect(context)) {
+    try (VaultClient vault = ClusterLogin.connectWithRetries(context)) {
       VaultSettings settings = VaultVariables.settings(context.environment());
       Setup setup = new Setup(ClusterLogin.logIn(context, vault), settings);
       SetupPlan plan =

@@ -1,6 +1,7 @@
 package vaultsnapshot.core.backup;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
@@ -11,6 +12,7 @@ import vaultsnapshot.core.s3.PartBuffers;
 import vaultsnapshot.core.tasks.Pause;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.login.AwsIamLoginRequest;
 
 /**
@@ -29,11 +31,15 @@ public record RunDependencies(
     InstantSource clock,
     Pause pause,
     Path temporaryDirectory) {
+  /** Leaves time to report a quota that never lets up, even within the setup check's limit. */
+  private static final Duration QUOTA_WAIT = Duration.ofSeconds(30);
+
   /** Returns a client for the cluster. The caller closes it. */
   public VaultClient connect(ClusterSecret secret, Instant deadline) {
     return new VaultClient(
-        secret.settings(settings.vaultAddresses(), settings.proxy()),
-        AwsIamLoginRequest.withDefaultCredentials(clock),
-        deadline);
+            secret.settings(settings.vaultAddresses(), settings.proxy()),
+            AwsIamLoginRequest.withDefaultCredentials(clock),
+            deadline)
+        .with(RateLimitWait.upTo(QUOTA_WAIT));
   }
 }

@@ -64,7 +64,7 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
     VaultRequest request = request(force ? VaultOperation.FORCE_RESTORE : VaultOperation.RESTORE);
     RestoreBody body = new RestoreBody(snapshot, sizeBytes);
     try {
-      sender.upload(node, request, body).requireAccepted();
+      sender.upload(node, request, body, () -> body.sentBytes() == 0).requireAccepted();
     } catch (VaultException failure) {
       if (body.readFailure().isPresent()) {
         throw body.readFailure().get();

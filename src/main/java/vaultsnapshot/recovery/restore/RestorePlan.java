@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.restore;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import java.util.stream.Collectors;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.PolicyCheck;
@@ -35,6 +37,12 @@ public record RestorePlan(
     List<SealableNamespace> sealable,
     List<Node> nodes,
     Review review) {
+
+  /**
+   * The token may not exist in the restored data, and then can't read the quotas. Only time tells a
+   * restored pause from a rate limit, and the user must learn of a pause soon.
+   */
+  private static final Duration QUOTA_WAIT = Duration.ofSeconds(5);
 
   /** Asks the cluster for the rest of the plan. */
   public static RestorePlan of(
@@ -117,7 +125,10 @@ public record RestorePlan(
     replacement().run(restore);
     boolean sealed = restore.sealedItself() && restore.effect() != Effect.APPLIED;
     PauseState pause =
-        sealed ? PauseState.NONE : PauseState.afterRestore(restore.session().data(""));
+        sealed
+            ? PauseState.NONE
+            : PauseState.afterRestore(
+                restore.session().with(RateLimitWait.upTo(QUOTA_WAIT)).data(""));
     List<URI> addresses = restore.nodesToRestart();
     List<Node> restarts =
         nodes.stream().filter(node -> addresses.contains(node.address())).toList();

@@ -86,6 +86,17 @@ final class PauseWayOutIT {
   }
 
   @Test
+  void otherCommandsDontWaitForAPauseAsForARateLimit() throws Exception {
+    pause();
+    TestCommandLine cli = new TestCommandLine(vault.variables());
+
+    cli.run(List.of(), "raft", "peers");
+
+    assertThat(endPause().exitCode()).isZero();
+    assertThat(cli.err()).contains("end-pause").doesNotContain("slowing this command down");
+  }
+
+  @Test
   void pauseEndsWithoutExemptPathsAndAfterARestart() throws Exception {
     vault.write(LIMITS + "/all", "{'rate':5000}");
     vault.write(LIMITS + "/probes", "{'rate':700,'path':'sys/health'}");

@@ -72,6 +72,23 @@ final class RateLimitIT {
   }
 
   @Test
+  void restoreWaits() {
+    // The plan's download uses up this quota, so the upload is rejected too.
+    String uploads = QUOTA + "-uploads";
+    admin.post("sys/mounts/restored", Json.of("type", "kv"));
+    admin.post(QUOTA, Json.of("rate", 5));
+    String snapshot = operator.snapshot("limited.snap");
+    admin.post(uploads, Json.of("path", "sys/storage/raft/snapshot", "rate", 1, "interval", "6s"));
+
+    Result result = operator.confirmed(List.of(), "restore", snapshot, "--no-backup");
+
+    assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
+    assertThat(result.err()).containsOnlyOnce("A Vault rate limit quota is slowing");
+    deleteQuota();
+    assertThat(admin.statusOf(uploads)).hasValue(404);
+  }
+
+  @Test
   void recoverWaits() {
     admin.post("sys/mounts/slow", Json.of("type", "kv"));
     admin.post("sys/auth/userpass", Json.of("type", "userpass"));

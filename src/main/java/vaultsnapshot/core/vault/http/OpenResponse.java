@@ -11,6 +11,7 @@ import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpEntity;
+import org.apache.hc.core5.http.io.entity.StringEntity;
 
 /** A response whose body isn't read yet. */
 public record OpenResponse(
@@ -52,6 +53,22 @@ public record OpenResponse(
     } finally {
       close();
     }
+  }
+
+  /**
+   * Returns whether a rate limit has rejected the request. The body stays readable.
+   *
+   * <p>Reading a rejection to its end keeps the connection open. Behind a load balancer, a new one
+   * could lead to a standby.
+   */
+  boolean isRateLimited() throws IOException {
+    if (status() != 429) {
+      return false;
+    }
+    VaultResponse rejection = read();
+    response.setEntity(new StringEntity(rejection.body(), StandardCharsets.UTF_8));
+    // A standby reports its health with 429 too, but without errors.
+    return !request.path().equals(VaultOperation.HEALTH.path()) || rejection.hasErrors();
   }
 
   /** Closes the connection and ends a blocked read. Any thread may call this, also repeatedly. */

@@ -3,6 +3,7 @@ package vaultsnapshot.core.vault.http;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
  * How long requests wait for a rate limit quota. Vault hasn't processed a request that it answers
@@ -13,16 +14,24 @@ public final class RateLimitWait {
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
 
   /** The last try needs time for its answer. */
-  private static final Duration LAST_TRY = LONGEST_PAUSE.plusSeconds(2);
+  private static final Duration LAST_TRY = Duration.ofSeconds(1);
 
   private final Duration limit;
+  private final BooleanSupplier isBlocked;
   private final Runnable onFirstWait;
   private final AtomicBoolean hasWaited = new AtomicBoolean();
 
   /** After one request has waited in vain, thousands of others needn't. */
   private volatile boolean wasInVain;
 
-  public RateLimitWait(Duration limit, Runnable onFirstWait) {
+  /**
+   * Creates the wait that all requests of a client share.
+   *
+   * @param limit how long one request waits
+   * @param isBlocked whether the quota lets nothing through. It is only asked before the first wait
+   */
+  public RateLimitWait(Duration limit, BooleanSupplier isBlocked, Runnable onFirstWait) {
+    this.isBlocked = isBlocked;
     this.limit = limit;
     this.onFirstWait = onFirstWait;
   }
@@ -32,7 +41,7 @@ public final class RateLimitWait {
   }
 
   public static RateLimitWait upTo(Duration limit) {
-    return new RateLimitWait(limit, () -> {});
+    return new RateLimitWait(limit, () -> false, () -> {});
   }
 
   /** Returns whether to repeat a request that has just got the answer 429. */
@@ -41,15 +50,22 @@ public final class RateLimitWait {
     if (!now.isBefore(firstTry.plus(limit))) {
       wasInVain = true;
     }
-    return !wasInVain && now.plus(LAST_TRY).isBefore(deadline);
+    return !wasInVain
+        && now.plus(nextPause(firstTry)).plus(LAST_TRY).isBefore(deadline)
+        && (hasWaited.get() || !isBlocked.getAsBoolean());
   }
 
-  /** The server logs each refused request, so the pauses grow. */
   void pause(Instant firstTry) throws InterruptedException {
     if (!hasWaited.getAndSet(true)) {
       onFirstWait.run();
     }
+    Thread.sleep(nextPause(firstTry));
+  }
+
+  /** The server logs each refused request, so the pauses grow. */
+  private static Duration nextPause(Instant firstTry) {
     long waited = Duration.between(firstTry, Instant.now()).toMillis();
-    Thread.sleep(Math.clamp(waited / 4, FIRST_PAUSE.toMillis(), LONGEST_PAUSE.toMillis()));
+    return Duration.ofMillis(
+        Math.clamp(waited / 4, FIRST_PAUSE.toMillis(), LONGEST_PAUSE.toMillis()));
   }
 }

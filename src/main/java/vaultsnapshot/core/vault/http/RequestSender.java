@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.core5.http.HttpEntity;
@@ -93,21 +94,28 @@ public record RequestSender(
    */
   public <T> T send(URI first, VaultRequest request, Reader<T> reader)
       throws VaultException, InterruptedException {
+    return waitingForQuota(each -> followRedirects(first, request, each), reader, () -> true);
+  }
+
+  /** Sends a request once. */
+  @FunctionalInterface
+  private interface Attempt<T> {
+    T send(Reader<T> reader) throws VaultException, InterruptedException;
+  }
+
+  private <T> T waitingForQuota(
+      Attempt<Optional<T>> attempt, Reader<T> reader, BooleanSupplier isRepeatable)
+      throws VaultException, InterruptedException {
     Instant firstTry = Instant.now();
-    // In sys/health, 429 means that the node is a standby.
-    boolean isHealth =
-        request.operation() == VaultOperation.HEALTH
-            || request.operation() == VaultOperation.PRODUCT;
     Reader<Optional<T>> unlessLimited =
-        response -> {
-          if (response.status() == 429 && !isHealth && rateLimitWait.repeats(firstTry, deadline)) {
-            response.close();
-            return Optional.empty();
-          }
-          return Optional.of(reader.read(response));
-        };
+        response ->
+            response.isRateLimited()
+                    && isRepeatable.getAsBoolean()
+                    && rateLimitWait.repeats(firstTry, deadline)
+                ? Optional.empty()
+                : Optional.of(reader.read(response));
     while (true) {
-      Optional<T> value = followRedirects(first, request, unlessLimited);
+      Optional<T> value = attempt.send(unlessLimited);
       if (value.isPresent()) {
         return value.get();
       }
@@ -143,14 +151,22 @@ public record RequestSender(
   /**
    * Sends a large body that can be read only once. It waits for the node's 100 Continue, so that
    * the node can refuse the request before gigabytes are sent.
+   *
+   * @param isUnread whether the body is still untouched, so that a rejected request can be repeated
    */
-  public VaultResponse upload(URI address, VaultRequest request, HttpEntity body)
+  public VaultResponse upload(
+      URI address, VaultRequest request, HttpEntity body, BooleanSupplier isUnread)
+      throws VaultException, InterruptedException {
+    return waitingForQuota(
+        each -> uploadOnce(address, request, body, each), OpenResponse::read, isUnread);
+  }
+
+  private <T> T uploadOnce(URI address, VaultRequest request, HttpEntity body, Reader<T> reader)
       throws VaultException, InterruptedException {
     HttpUriRequestBase http = transport.prepare(address, request);
     http.setEntity(body);
     http.setConfig(RequestConfig.copy(http.getConfig()).setExpectContinueEnabled(true).build());
-    Result<VaultResponse> result = exchange(address, request, http, OpenResponse::read);
-    return result
+    return exchange(address, request, http, reader)
         .value()
         .orElseThrow(() ->
             VaultException.temporary(

@@ -284,9 +284,11 @@ public final class PausedRestore {
     while (time.clock().instant().isBefore(limit)) {
       try {
         polling.pause().pause(wait);
+        // The pause exempts these requests, but the restore brings back the cluster's own quotas.
+        VaultSession limited = cluster.with(RateLimitWait.upTo(ANSWER_LIMIT));
         ActiveNode active =
-            cluster.within(RESTORE_START).vault().findActiveNode(plan.target().addresses());
-        return pause.end(cluster.at(active).data("").within(ANSWER_LIMIT));
+            limited.within(RESTORE_START).vault().findActiveNode(plan.target().addresses());
+        return pause.end(limited.at(active).data("").within(ANSWER_LIMIT));
       } catch (InterruptedException again) {
         listener.reached(Stage.ENDING_PAUSE_FIRST);
         limit = time.clock().instant().plus(INTERRUPTED_LIMIT);

@@ -1,10 +1,24 @@
 package vaultsnapshot.core.vault.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
+import mockwebserver3.RecordedRequest;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.config.VaultVariables;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.vault.RaftApi;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.login.VaultToken;
+import vaultsnapshot.support.fakes.FakeVault;
 
 final class RateLimitWaitTest {
   private final Instant now = Instant.now();
@@ -16,6 +30,42 @@ final class RateLimitWaitTest {
     assertThat(wait.repeats(now, deadline)).isTrue();
     assertThat(wait.repeats(now.minus(Duration.ofDays(1)), deadline)).isFalse();
     assertThat(wait.repeats(now, deadline)).isFalse();
+  }
+
+  @Test
+  void healthIsRepeatedForAQuotaButNotForAStandby() throws Exception {
+    try (FakeVault server = FakeVault.startWithoutTls();
+        VaultClient client = connect(server)) {
+      server.answer(
+          FakeVault.HEALTH,
+          FakeVault.error(429, "rate limit quota exceeded"),
+          FakeVault.json(429, "{\"initialized\":true,\"standby\":true}"),
+          FakeVault.json(200, "{}"));
+
+      assertThat(client.send(VaultRequest.of(VaultOperation.HEALTH)).body()).contains("standby");
+      assertThat(server.requests()).map(RecordedRequest::getConnectionIndex).containsExactly(0, 0);
+    }
+  }
+
+  /** Like a proxy, this server reads the body before it rejects the request. */
+  @Test
+  void uploadWhoseBodyWasReadIsNotRepeated() {
+    try (FakeVault server = FakeVault.startWithoutTls();
+        VaultClient client = connect(server)) {
+      server.answer(FakeVault.SNAPSHOT, FakeVault.error(429, "rate limit quota exceeded"));
+      ActiveNode node = new ActiveNode(server.address(), "id", "", 0, "shamir", 1, 1);
+      RaftApi raft = new VaultSession(client, node, VaultToken.given(new Secret("token"))).raft();
+
+      assertThatThrownBy(() -> raft.restore(new ByteArrayInputStream(new byte[9]), 9, false))
+          .hasMessageContaining("rate limit quota");
+      assertThat(server.requests()).hasSize(1);
+    }
+  }
+
+  private VaultClient connect(FakeVault server) {
+    Environment address =
+        new Environment(Map.of("VAULT_ADDR", server.address().toString()), new Problems());
+    return new VaultClient(VaultVariables.settings(address), now.plusSeconds(60)).with(wait);
   }
 
   @Test
