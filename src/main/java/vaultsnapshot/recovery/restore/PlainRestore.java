@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.restore;
 
 import java.io.IOException;
 import java.io.InputStream;
+import vaultsnapshot.core.tasks.Step;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.Declarations;
@@ -27,9 +28,9 @@ public record PlainRestore(
   }
 
   @Override
-  public void run(Restore restore) throws IOException, InterruptedException {
+  public void run(Restore restore, Step beforeEnd) throws IOException, InterruptedException {
     ClusterComparison comparison = incoming.comparison();
-    restore.apply(snapshot, sizeBytes, comparison.newCluster());
+    restore.apply(snapshot, sizeBytes, comparison.newCluster(), beforeEnd);
     if (!comparison.mayEndSealed()) {
       restore.requireActiveNode();
     }

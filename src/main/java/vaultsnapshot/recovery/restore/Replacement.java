@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.restore;
 
 import java.io.IOException;
+import vaultsnapshot.core.tasks.Step;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 
 /** The data that replaces that of a cluster: a snapshot as it is, or rewritten for the cluster. */
@@ -11,6 +12,10 @@ public interface Replacement {
   /** Returns what the checks of the target must know. */
   Incoming incoming();
 
-  /** Replaces the cluster's data, and waits until the cluster has applied it. */
-  void run(Restore restore) throws IOException, InterruptedException;
+  /**
+   * Replaces the cluster's data, and waits until the cluster has applied it.
+   *
+   * @param beforeEnd as in {@link Restore#apply}
+   */
+  void run(Restore restore, Step beforeEnd) throws IOException, InterruptedException;
 }

@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.stream.ProgressInputStream;
+import vaultsnapshot.core.tasks.Step;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.Polling;
@@ -43,6 +44,8 @@ public final class Restore {
 
   /** An election takes up to 15 s. */
   private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(1);
+
+  private static final String FULL_DISK = "'no space left on device'";
 
   private final VaultSession cluster;
   private final TargetCluster target;
@@ -115,9 +118,10 @@ public final class Restore {
    * call {@link #unseal} or {@link #requireActiveNode}.
    *
    * @param force whether the node must also take a snapshot that its seal can't open
+   * @param beforeEnd runs on another thread before the last bytes. If it fails, nothing is restored
    * @throws UnclearChangeException if the node may have restored it without answering
    */
-  public void apply(Task<InputStream> snapshot, long sizeBytes, boolean force)
+  public void apply(Task<InputStream> snapshot, long sizeBytes, boolean force, Step beforeEnd)
       throws IOException, InterruptedException {
     // Without the right keys, a Shamir node can't say whether the mark exists.
     boolean marked = !(force && target.seal().isShamir());
@@ -130,7 +134,7 @@ public final class Restore {
       if (marked) {
         cluster.raft().mark(mark);
       }
-      send(archive, sizeBytes, force);
+      send(new HeldBackEnd(archive, sizeBytes, beforeEnd), sizeBytes, force);
     }
     progress.accept(Stage.APPLYING);
     awaitCompletion(marked);
@@ -214,20 +218,25 @@ public final class Restore {
     if (other.isPresent()) {
       effect = Effect.UNCHANGED;
       throw new ExplainedException(
-          ("%s couldn't apply the snapshot. Check its log for the cause, such as 'no space"
-                  + " left on device'. The cluster still has its old data, and %s is active now. Fix"
-                  + " the cause, restart and unseal the failed node, and run the command again.")
-              .formatted(target.address(), Printable.line(other.get())));
+          "%s couldn't apply the snapshot. %s The cluster still has its old data, and %s is active now. Make sure that the failed node is restarted and unsealed, and run the command again."
+              .formatted(target.address(), logAdvice(FULL_DISK), Printable.line(other.get())));
     }
     // With auto-unseal, a node that fails can be active again before any check sees it sealed.
     if (late) {
       effect = sealedItself ? Effect.UNCHANGED : Effect.UNCLEAR;
       throw new ExplainedException(
-          ("%s accepted the snapshot, but the cluster is still serving its old data. Check"
-                  + " the node's log for the cause, such as 'no space left on device'.")
-              .formatted(target.address()));
+          "%s accepted the snapshot, but the cluster is still serving its old data. %s"
+              .formatted(target.address(), logAdvice(FULL_DISK)));
     }
     return false;
+  }
+
+  /** From outside, a node that was killed after a deadlock looks like one that failed by itself. */
+  private String logAdvice(String otherCauses) {
+    return target.openBao()
+        ? "Find the cause in the node's log, such as %s, and fix it.".formatted(otherCauses)
+        : "If the node's log has 'stopping raft active node' with no 'applying snapshot' after it, Vault deadlocked: see docs/outage/restore-hangs.md. Otherwise, fix the error in that log, such as %s."
+            .formatted(otherCauses);
   }
 
   /**
@@ -337,9 +346,9 @@ public final class Restore {
       return;
     }
     throw new ExplainedException(
-        ("%s sealed itself while applying the snapshot, and no other node is active. Check"
-                + " its log for the cause, such as a failed audit device, lost leadership, or a full"
-                + " disk. Fix the cause, restart and unseal all nodes, and check whether the cluster has the snapshot's data.")
-            .formatted(target.address()));
+        "%s is sealed after accepting the snapshot, and no other node is active. %s Then restart and unseal all nodes, and check whether the cluster has the snapshot's data."
+            .formatted(
+                target.address(),
+                logAdvice("a failed audit device, lost leadership, or a full disk")));
   }
 }

@@ -121,8 +121,9 @@ public record RestorePlan(
   }
 
   /** Replaces the cluster's data. After a failure, {@code restore} has the effect so far. */
-  public RestoreResult run(Restore restore) throws IOException, InterruptedException {
-    replacement().run(restore);
+  public RestoreResult run(Restore restore, TickGuard guard)
+      throws IOException, InterruptedException {
+    replacement().run(restore, guard::await);
     boolean sealed = restore.sealedItself() && restore.effect() != Effect.APPLIED;
     PauseState pause =
         sealed

@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.restore;
 
 import java.io.IOException;
+import vaultsnapshot.core.tasks.Step;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
@@ -36,8 +37,8 @@ public record RewrittenRestore(
   }
 
   @Override
-  public void run(Restore restore) throws IOException, InterruptedException {
-    restore.apply(archive::open, sizeBytes, false);
+  public void run(Restore restore, Step beforeEnd) throws IOException, InterruptedException {
+    restore.apply(archive::open, sizeBytes, false, beforeEnd);
     restore.unseal(incoming.fresh().unsealKeys());
   }
 }

@@ -175,7 +175,7 @@ public final class TemporaryServer implements AutoCloseable {
       TargetCheck.runAll(cluster, target, rewritten.incoming());
       requireSpace(rewritten.sizeBytes());
       try {
-        rewritten.run(new Restore(cluster, target, _ -> {}, Polling.REAL_TIME));
+        rewritten.run(new Restore(cluster, target, _ -> {}, Polling.REAL_TIME), () -> {});
         DataApi api = cluster.data("");
         // Nobody needs the right rates here.
         for (String limit : PauseState.afterRestore(api).stuckLimits()) {

@@ -104,7 +104,7 @@ final class LoadBalancerIT {
         balancer.drop();
         Thread.sleep(Duration.ofSeconds(1));
         Restore restore = new Restore(session, target, _ -> {}, Polling.REAL_TIME);
-        restore.apply(() -> new ByteArrayInputStream(snapshot), snapshot.length, false);
+        restore.apply(() -> new ByteArrayInputStream(snapshot), snapshot.length, false, () -> {});
         assertThat(restore.sealedItself()).isFalse();
       }
     }

@@ -37,10 +37,26 @@ final class RestoreTest {
   void archiveThatEndsEarlyChangesNothing() throws Exception {
     restore = new Restore(cluster.session(), cluster.target(), _ -> {}, cluster.time());
     assertThatThrownBy(() ->
-            restore.apply(() -> new ByteArrayInputStream(new byte[5]), SNAPSHOT.length, false))
+            restore.apply(
+                () -> new ByteArrayInputStream(new byte[5]), SNAPSHOT.length, false, () -> {}))
         .hasMessageContaining("too early");
     assertThat(restore.effect()).isEqualTo(Effect.UNCHANGED);
     assertThat(cluster.restores()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void vaultThatWasKilledMayHaveDeadlocked(boolean isVault) {
+    if (isVault) {
+      cluster.becomeVault(cluster.time().clock().instant(), Duration.ofSeconds(2));
+    }
+    cluster.onRestore(() -> {
+      cluster.stop(0);
+      cluster.elect(1);
+    });
+
+    assertThat(catchThrowable(this::run).toString().contains("Vault deadlocked"))
+        .isEqualTo(isVault);
   }
 
   @Test
@@ -98,7 +114,7 @@ final class RestoreTest {
     });
     restore = new Restore(cluster.session(), cluster.target(), stages::add, cluster.time());
 
-    restore.apply(() -> new ByteArrayInputStream(SNAPSHOT), SNAPSHOT.length, false);
+    restore.apply(() -> new ByteArrayInputStream(SNAPSHOT), SNAPSHOT.length, false, () -> {});
 
     assertThat(stages.contains(Stage.STILL_APPLYING)).isEqualTo(reported);
     assertThat(restore.effect()).isEqualTo(Effect.APPLIED);
@@ -204,6 +220,6 @@ final class RestoreTest {
 
   private void apply() throws IOException, InterruptedException {
     restore = new Restore(cluster.session(), cluster.target(), _ -> {}, cluster.time());
-    restore.apply(() -> new ByteArrayInputStream(SNAPSHOT), SNAPSHOT.length, false);
+    restore.apply(() -> new ByteArrayInputStream(SNAPSHOT), SNAPSHOT.length, false, () -> {});
   }
 }

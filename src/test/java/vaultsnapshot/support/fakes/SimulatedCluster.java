@@ -70,6 +70,8 @@ public final class SimulatedCluster implements AutoCloseable {
   private volatile Instant now = Instant.parse("2026-12-01T00:00:00Z");
   private volatile byte[] snapshot = OpenableSnapshots.read("snapshot.snap");
   private volatile String version = "2.7.2";
+  private volatile Optional<Function<Instant, Long>> vaultTicks = Optional.empty();
+  private volatile int autopilotStatus = 200;
   private volatile int leader;
   private volatile boolean showsMetrics = true;
   private volatile boolean auditFails;
@@ -118,6 +120,22 @@ public final class SimulatedCluster implements AutoCloseable {
     version = newVersion;
   }
 
+  /** Turns OpenBao into a Vault whose autopilot ticks at this time, and once in each period. */
+  public void becomeVault(Instant tick, Duration period) {
+    vaultTicks =
+        Optional.of(
+            time -> Math.floorDiv(Duration.between(tick, time).toMillis(), period.toMillis()));
+  }
+
+  public void refuseAutopilotState(int status) {
+    autopilotStatus = status;
+  }
+
+  private JsonObject autopilotState() {
+    JsonObject node = Json.of("last_contact", vaultTicks.orElseThrow().apply(now));
+    return Json.of("data", Json.of("servers", Json.of("node0", node, "node1", node)));
+  }
+
   public VaultSession session() {
     return new VaultSession(
         client,
@@ -136,7 +154,7 @@ public final class SimulatedCluster implements AutoCloseable {
         List.of("127.0.0.1"),
         new ClusterContents(Map.of(), true, Set.of()),
         new Seal("shamir", "", ByteBuffer.allocate(0)),
-        new ServerVersion(true, Optional.empty()),
+        new ServerVersion(vaultTicks.isEmpty(), Optional.empty()),
         Set.of(),
         new PluginCatalog(session()));
   }
@@ -319,6 +337,8 @@ public final class SimulatedCluster implements AutoCloseable {
                 Json.of(Json.texts(json(body), "paths").getFirst(), List.of("root")));
         case "sys/in-flight-req" ->
             send(exchange, showsRequests ? 200 : 403, showsRequests ? requests() : error());
+        case "sys/storage/raft/autopilot/state" ->
+            send(exchange, autopilotStatus, autopilotStatus == 200 ? autopilotState() : error());
         case LIMITS -> send(exchange, 200, Json.of("data", Json.of("keys", limitNames())));
         default -> store(exchange, path, body);
       }

@@ -8,6 +8,7 @@ import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.RunningRequests;
 import vaultsnapshot.recovery.cluster.WriteCounters;
+import vaultsnapshot.recovery.restore.TickGuard;
 import vaultsnapshot.recovery.snapshot.Engine;
 
 /** Finds out what the cluster has done since the snapshot of one attempt. */
@@ -24,6 +25,7 @@ final class LastLook implements AutoCloseable {
 
   private final VaultSession cluster;
   private final Polling serverTime;
+  private final TickGuard guard;
   private final List<Engine> engines;
   private final RunningRequests requests;
   private final WriteCounters counters;
@@ -38,9 +40,10 @@ final class LastLook implements AutoCloseable {
    */
   record Baseline(long raftIndex, List<Rotation> rotations) {}
 
-  LastLook(VaultSession cluster, Polling serverTime, List<Engine> engines) {
+  LastLook(VaultSession cluster, Polling serverTime, TickGuard guard, List<Engine> engines) {
     this.cluster = cluster;
     this.serverTime = serverTime;
+    this.guard = guard;
     this.engines = engines;
     this.requests = new RunningRequests(cluster, serverTime);
     this.counters = new WriteCounters(cluster, serverTime);
@@ -56,7 +59,10 @@ final class LastLook implements AutoCloseable {
     }
   }
 
-  /** Returns at once if the Raft index hasn't moved, or if it alone must decide. */
+  /**
+   * Returns at a moment when the restore can begin. It waits for the counters only if the Raft
+   * index has moved.
+   */
   Activity since(Baseline snapshot) throws IOException, InterruptedException {
     Activity byIndex = byIndex(snapshot);
     if (byIndex.unknownWrites() == 0 || !isCounting) {
@@ -69,6 +75,8 @@ final class LastLook implements AutoCloseable {
         Activity activity =
             Activity.ofCounters(counters.ofOthers(), engines, dueRotations(snapshot), running);
         if (!activity.isQuiet() || now().isBefore(counted.plus(BLIND_LIMIT))) {
+          // The end of the interval has fixed the time of this look, so the guard must follow it.
+          guard.awaitWithin(Duration.between(now(), counted.plus(BLIND_LIMIT)));
           return activity;
         }
       }
@@ -80,6 +88,8 @@ final class LastLook implements AutoCloseable {
 
   /** The requests come first, so that the index shows the writes of all that have ended. */
   private Activity byIndex(Baseline snapshot) throws IOException, InterruptedException {
+    // A write during a wait after the look would be lost.
+    guard.await();
     List<String> running = requests.working();
     long index =
         cluster.within(ANSWER_LIMIT).vault().refreshRaftIndex(cluster.node()).raftAppliedIndex();

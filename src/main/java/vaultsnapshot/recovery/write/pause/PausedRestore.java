@@ -15,6 +15,7 @@ import java.util.Optional;
 import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.stream.ProgressInputStream;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.tasks.Step;
@@ -32,6 +33,7 @@ import vaultsnapshot.recovery.cluster.ServerClock;
 import vaultsnapshot.recovery.restore.Effect;
 import vaultsnapshot.recovery.restore.Restore;
 import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.restore.TickGuard;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 
@@ -98,9 +100,11 @@ public final class PausedRestore {
   public PauseResult run(Options options) {
     Polling serverTime;
     String tokenName;
+    TickGuard guard;
     try {
       requireSpace(options);
       tokenName = ClientPause.checkToken(beforePause, plan.cluster().limits());
+      guard = TickGuard.observe(beforePause, plan.target(), listener::reached, time);
       serverTime = awaitStart();
     } catch (IOException | InterruptedException failure) {
       return new PauseResult(
@@ -124,7 +128,7 @@ public final class PausedRestore {
       // The cluster's own rate limits can refuse the first request. Afterwards, its paths are
       // exempt.
       pause.begin(beforePause.data("").within(ANSWER_LIMIT));
-      sendUntilQuiet(pause, options, polling, tick);
+      sendUntilQuiet(pause, guard, options, polling, tick);
     } catch (ClosedByInterruptException | InterruptedIOException interrupted) {
       failure = Optional.of(new InterruptedException());
     } catch (IOException | InterruptedException | RuntimeException first) {
@@ -200,7 +204,8 @@ public final class PausedRestore {
     }
   }
 
-  private void sendUntilQuiet(ClientPause pause, Options options, Polling serverTime, Runnable tick)
+  private void sendUntilQuiet(
+      ClientPause pause, TickGuard guard, Options options, Polling serverTime, Runnable tick)
       throws IOException, InterruptedException {
     PauseSchedule schedule = plan.schedule();
     for (int attempt = 1; attempt <= schedule.attempts(); attempt++) {
@@ -212,14 +217,19 @@ public final class PausedRestore {
       // Each attempt needs a new mark, because its snapshot contains the previous one.
       Restore restore = new Restore(cluster, plan.target(), listener::reached, serverTime);
       try (StagedFile merged = StagedFile.createIn(options.temporaryFolder());
-          LastLook look = new LastLook(cluster, serverTime, plan.cluster().engines().all())) {
+          LastLook look =
+              new LastLook(cluster, serverTime, guard, plan.cluster().engines().all())) {
         if (schedule.counts(attempt, serverTime.clock().instant())) {
           look.startCounting();
         }
         LastLook.Baseline snapshot = takeSnapshot(options, merged, tick);
         pause.requireIntact(cluster.data("").within(ANSWER_LIMIT));
         Step lastLook = () -> requireQuiet(look.since(snapshot), despiteWrites);
-        restore.apply(() -> new HeldBackEnd(merged, tick, lastLook), merged.sizeBytes(), false);
+        restore.apply(
+            () -> new ProgressInputStream(merged.open(), _ -> tick.run()),
+            merged.sizeBytes(),
+            false,
+            lastLook);
         restore.requireActiveNode();
         return;
       } catch (NotQuietException refused) {

@@ -17,11 +17,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.cluster.AutopilotTick;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.PauseState.Clients;
@@ -185,6 +189,53 @@ final class PausedRestoreTest {
     assertThat(disturbances).isEmpty();
     assertThat(result.hasLostWrites()).isFalse();
     assertThat(result.length()).isLessThanOrEqualTo(Duration.ofSeconds(12));
+  }
+
+  @Test
+  void writeWhileThePauseAvoidsAutopilotIsNoticed() throws Exception {
+    Instant tick = cluster.time().clock().instant();
+    List<Long> stops = recordStopsAfter(tick);
+    actions.put(
+        Stage.SENDING,
+        () -> {
+          // Without the guard, the stop would come 150 ms before a tick.
+          cluster.skip(Duration.ofMillis(4_000 - 150 - millisFromTickToStop(tick)));
+          if (disturbances.isEmpty()) {
+            cluster.after(Duration.ofMillis(50), cluster::write);
+          }
+        });
+
+    assertEnded(run(false), Effect.APPLIED);
+    assertThat(disturbances).hasSize(1);
+    assertThat(stops.getFirst()).isBetween(50L, 1_750L);
+  }
+
+  /** The last look ends just after a multiple of 10 s, and Vault stops autopilot 0.5 s later. */
+  @ParameterizedTest
+  @ValueSource(ints = {530, 630, 730})
+  void busyClusterAvoidsAutopilotWithoutAnotherLook(int tickMillis) throws Exception {
+    makeBusy(Map.of());
+    List<Long> stops = recordStopsAfter(Instant.ofEpochMilli(tickMillis));
+
+    PauseResult result = run(false);
+
+    assertEnded(result, Effect.APPLIED);
+    assertThat(stops.getFirst()).isBetween(50L, 1_750L);
+    assertThat(result.length()).isLessThan(Duration.ofSeconds(15));
+  }
+
+  private List<Long> recordStopsAfter(Instant tick) {
+    List<Long> stops = new CopyOnWriteArrayList<>();
+    cluster.becomeVault(tick, AutopilotTick.PERIOD);
+    cluster.onRestore(() -> {
+      stops.add(millisFromTickToStop(tick));
+      cluster.applySnapshot();
+    });
+    return stops;
+  }
+
+  private long millisFromTickToStop(Instant tick) {
+    return (Duration.between(tick, cluster.time().clock().instant()).toMillis() + 500) % 2_000;
   }
 
   @Test

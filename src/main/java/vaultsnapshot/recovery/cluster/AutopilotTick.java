@@ -1,0 +1,86 @@
+package vaultsnapshot.recovery.cluster;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.RateLimitWait;
+import vaultsnapshot.core.vault.http.VaultException;
+
+/** Finds out when Vault's autopilot runs, from its state, which changes only then. */
+public final class AutopilotTick {
+  /** Autopilot also reconciles every 10 s, but that coincides with every fifth tick. */
+  public static final Duration PERIOD = Duration.ofSeconds(2);
+
+  private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration TOLERANCE = Duration.ofMillis(300);
+  private static final Duration CHANGE_LIMIT = PERIOD.plusMillis(500);
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+
+  private final DataApi api;
+  private final Polling time;
+
+  public AutopilotTick(VaultSession cluster, Polling time) {
+    // A response that has waited for a quota says nothing about the time of a tick.
+    this.api = cluster.with(RateLimitWait.none()).data("").within(ANSWER_LIMIT);
+    this.time = time;
+  }
+
+  /**
+   * Watches two ticks, which takes 2 to 4 s.
+   *
+   * @return a time up to 0.1 s after a tick; empty if a request fails, or the period isn't 2 s
+   */
+  public Optional<Instant> observe() throws InterruptedException {
+    try {
+      Optional<Instant> first = hasOtherInterval() ? Optional.empty() : awaitTick();
+      if (first.isEmpty()) {
+        return first;
+      }
+      Instant expected = first.get().plus(PERIOD);
+      // An observation can only be late, so the earlier one is closer.
+      return awaitTick()
+          .filter(seen -> Duration.between(expected, seen).abs().compareTo(TOLERANCE) < 0)
+          .map(seen -> seen.isBefore(expected) ? seen : expected);
+    } catch (IOException unobservable) {
+      return Optional.empty();
+    }
+  }
+
+  /** Saves the wait for a tick that won't come, if the token may read the server's settings. */
+  private boolean hasOtherInterval() throws IOException, InterruptedException {
+    return Task.unlessRefused(() -> api.read("sys/config/state/sanitized").orElse(Json.of()))
+        .flatMap(settings -> Json.object(settings, "storage"))
+        .flatMap(storage -> Json.object(storage, "raft"))
+        .flatMap(raft -> Json.text(raft, "autopilot_update_interval"))
+        .filter(interval -> !interval.matches("2s?|2000ms"))
+        .isPresent();
+  }
+
+  private Optional<Instant> awaitTick() throws IOException, InterruptedException {
+    JsonObject before = readServers();
+    if (before.size() == 1) {
+      // A single node's state changes only with its Raft index. This write leaves no data behind.
+      api.delete("cubbyhole/vault-snapshot-tick");
+    }
+    Instant limit = time.clock().instant().plus(CHANGE_LIMIT);
+    while (!before.isEmpty() && time.clock().instant().isBefore(limit)) {
+      time.pause().pause(POLL);
+      if (!readServers().equals(before)) {
+        return Optional.of(time.clock().instant());
+      }
+    }
+    return Optional.empty();
+  }
+
+  private JsonObject readServers() throws VaultException, InterruptedException {
+    return Json.objectOrEmpty(
+        api.read("sys/storage/raft/autopilot/state").orElse(Json.of()), "servers");
+  }
+}

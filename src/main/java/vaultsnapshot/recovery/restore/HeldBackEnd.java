@@ -1,0 +1,41 @@
+package vaultsnapshot.recovery.restore;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import vaultsnapshot.core.stream.BulkReadInputStream;
+import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.vault.RaftApi;
+
+/** Reads an archive, and runs a step before it returns the end, without which Vault ignores it. */
+final class HeldBackEnd extends BulkReadInputStream {
+  private final InputStream archive;
+  private final Step beforeEnd;
+  private long bytesUntilEnd;
+  private boolean released;
+
+  /** The caller closes {@code archive}. */
+  HeldBackEnd(InputStream archive, long sizeBytes, Step beforeEnd) {
+    this.archive = archive;
+    this.bytesUntilEnd = sizeBytes - RaftApi.END_BYTES;
+    this.beforeEnd = beforeEnd;
+  }
+
+  @Override
+  public int read(byte[] buffer, int offset, int length) throws IOException {
+    if (bytesUntilEnd > 0) {
+      int count = archive.read(buffer, offset, (int) Math.min(bytesUntilEnd, length));
+      bytesUntilEnd -= Math.max(0, count);
+      return count;
+    }
+    if (!released) {
+      try {
+        beforeEnd.run();
+      } catch (InterruptedException interrupted) {
+        throw new InterruptedIOException("Interrupted.");
+      }
+      released = true;
+    }
+    return archive.read(buffer, offset, length);
+  }
+}

@@ -1,0 +1,82 @@
+package vaultsnapshot.recovery.restore;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Consumer;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.AutopilotTick;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+
+/**
+ * Keeps the end of a restore's upload away from autopilot's tick.
+ *
+ * <p>Vault stops autopilot 0.5 s after it has accepted a snapshot. It can deadlock if that falls
+ * between 0.25 s before a tick and 0.05 s after it. OpenBao doesn't.
+ */
+public final class TickGuard {
+  private static final Duration STOP_DELAY = Duration.ofMillis(500);
+
+  /** The network and the server only ever delay the stop, so the margin before a tick is larger. */
+  private static final Margins WIDE = new Margins(Duration.ofMillis(600), Duration.ofMillis(100));
+
+  /** Allows only for the 0.1 s by which the observation can be late, and for a short transfer. */
+  private static final Margins NARROW = new Margins(Duration.ofMillis(400), Duration.ofMillis(50));
+
+  private final Optional<Instant> tick;
+  private final Polling time;
+
+  private record Margins(Duration before, Duration after) {}
+
+  private TickGuard(Optional<Instant> tick, Polling time) {
+    this.tick = tick;
+    this.time = time;
+  }
+
+  /** If Vault's tick can't be observed, reports that, and returns a guard that never waits. */
+  public static TickGuard observe(
+      VaultSession cluster, TargetCluster target, Consumer<Stage> progress, Polling time)
+      throws InterruptedException {
+    if (target.openBao()) {
+      return new TickGuard(Optional.empty(), time);
+    }
+    Optional<Instant> tick = new AutopilotTick(cluster, time).observe();
+    if (tick.isEmpty()) {
+      progress.accept(Stage.UNGUARDED);
+    }
+    return new TickGuard(tick, time);
+  }
+
+  /** Waits at most 0.7 s. Afterwards, there is time for a few requests before the last bytes. */
+  public void await() throws InterruptedException {
+    Duration delay = delay(WIDE);
+    if (delay.isPositive()) {
+      time.pause().pause(delay);
+    }
+  }
+
+  /**
+   * Like {@link #await}, but the last bytes must follow at once. Doesn't wait at all if the limit
+   * is too short, because a part of the delay would only move the stop closer to the tick.
+   */
+  public void awaitWithin(Duration limit) throws InterruptedException {
+    Duration delay = delay(NARROW);
+    if (delay.isPositive() && delay.compareTo(limit) <= 0) {
+      time.pause().pause(delay);
+    }
+  }
+
+  /** Returns the time until the stop would be past the margins. It is negative outside them. */
+  private Duration delay(Margins margins) {
+    if (tick.isEmpty()) {
+      return Duration.ZERO;
+    }
+    Instant stop = time.clock().instant().plus(STOP_DELAY);
+    long sinceMargin = Duration.between(tick.get().minus(margins.before()), stop).toMillis();
+    return margins
+        .before()
+        .plus(margins.after())
+        .minusMillis(Math.floorMod(sinceMargin, AutopilotTick.PERIOD.toMillis()));
+  }
+}

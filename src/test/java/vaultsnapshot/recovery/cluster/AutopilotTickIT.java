@@ -1,0 +1,60 @@
+package vaultsnapshot.recovery.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.config.VaultVariables;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.login.VaultToken;
+import vaultsnapshot.docs.Page;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Product;
+
+/** Doesn't restore: on an overloaded machine, that could deadlock Vault despite the guard. */
+@Tag("vault")
+final class AutopilotTickIT {
+  @Test
+  void idleSingleNodeShowsItsTickToATokenWithTheDocumentedPolicy(@TempDir Path folder)
+      throws Exception {
+    try (LocalCluster cluster = LocalCluster.startWithAutopilot(Product.VAULT, 1);
+        VaultClient client = connect(cluster, folder)) {
+      String policy = Page.read("docs/outage/restore-hangs.md").blocks("hcl");
+      cluster.admin().put("sys/policies/acl/tick", Json.of("policy", policy));
+      JsonObject auth =
+          cluster.admin().post("auth/token/create", Json.of("policies", List.of("tick"))).auth();
+      Secret token = new Secret(auth.get("client_token").getAsString());
+      VaultSession session =
+          new VaultSession(client, client.findActiveNode(), VaultToken.given(token));
+      AutopilotTick tick = new AutopilotTick(session, Polling.REAL_TIME);
+
+      // A stall of the machine spoils one observation.
+      assertThat(Polling.REAL_TIME.until(Duration.ofMinutes(1), () -> tick.observe().isPresent()))
+          .isTrue();
+      assertThat(session.data("").list("cubbyhole")).isEmpty();
+    }
+  }
+
+  private static VaultClient connect(LocalCluster cluster, Path folder) {
+    Map<String, String> variables =
+        Map.of(
+            "VAULT_ADDR", cluster.vaultAddress(),
+            "VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
+    return new VaultClient(
+        VaultVariables.settings(new Environment(variables, new Problems())),
+        Instant.now().plusSeconds(300));
+  }
+}

@@ -1,0 +1,100 @@
+package vaultsnapshot.recovery.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.recovery.cluster.AutopilotTick;
+import vaultsnapshot.support.Seed;
+import vaultsnapshot.support.fakes.SimulatedCluster;
+
+/** All times are simulated. */
+final class TickGuardTest {
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
+
+  private final Polling time = new Polling(cluster.time().clock(), cluster::skip);
+  private final Instant start = now();
+  private final List<Stage> stages = new ArrayList<>();
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 100, 950, 1_999})
+  void autopilotIsNeverStoppedNearATick(int tickMillis) throws Exception {
+    Instant tick = start.plusMillis(tickMillis);
+    cluster.becomeVault(tick, AutopilotTick.PERIOD);
+    TickGuard guard = observe();
+    Random random = Seed.random();
+
+    for (int i = 0; i < 1_000; i++) {
+      cluster.skip(Duration.ofMillis(random.nextInt(60_000)));
+      assertThat(millisOf(guard::await)).isLessThanOrEqualTo(700);
+      assertThat(millisFromTickToStop(tick)).isBetween(100L, 1_500L);
+
+      cluster.skip(Duration.ofMillis(random.nextInt(60_000)));
+      Duration limit = Duration.ofMillis(random.nextInt(700));
+      assertThat(millisOf(() -> guard.awaitWithin(limit))).isLessThanOrEqualTo(limit.toMillis());
+      if (limit.toMillis() >= 450) {
+        assertThat(millisFromTickToStop(tick)).isBetween(50L, 1_700L);
+      }
+    }
+    assertThat(stages).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 403", "2, 404", "2, 429", "2, 500", "1, 200", "86400, 200"})
+  void unobservableTickOnlyGivesAWarning(int periodSeconds, int status) throws Exception {
+    cluster.becomeVault(start, Duration.ofSeconds(periodSeconds));
+    cluster.refuseAutopilotState(status);
+
+    assertThat(millisOf(observe()::await)).isZero();
+    assertThat(stages).containsExactly(Stage.UNGUARDED);
+  }
+
+  @Test
+  void otherConfiguredIntervalIsNotAwaited() throws Exception {
+    cluster.becomeVault(start, Duration.ofDays(1));
+    cluster
+        .data()
+        .put(
+            "sys/config/state/sanitized",
+            Json.of("storage", Json.of("raft", Json.of("autopilot_update_interval", "24h"))));
+
+    assertThat(millisOf(this::observe)).isZero();
+    assertThat(stages).containsExactly(Stage.UNGUARDED);
+  }
+
+  @Test
+  void openBaoNeedsNoGuard() throws Exception {
+    assertThat(millisOf(() -> observe().await())).isZero();
+    assertThat(stages).isEmpty();
+  }
+
+  private TickGuard observe() throws IOException, InterruptedException {
+    return TickGuard.observe(cluster.session(), cluster.target(), stages::add, time);
+  }
+
+  private long millisFromTickToStop(Instant tick) {
+    return (Duration.between(tick, now()).toMillis() + 500) % 2_000;
+  }
+
+  private long millisOf(Step step) throws IOException, InterruptedException {
+    Instant before = now();
+    step.run();
+    return Duration.between(before, now()).toMillis();
+  }
+
+  private Instant now() {
+    return time.clock().instant();
+  }
+}
