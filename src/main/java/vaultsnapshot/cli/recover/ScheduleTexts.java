@@ -25,6 +25,9 @@ final class ScheduleTexts {
                   .formatted(schedule.attempts(), PlanRenderer.duration(schedule.longestLength())));
     }
     Map<String, Long> expiring = schedule.expiries().renewableWithin(schedule.expectedLength());
+    // Vault Agent can give up a token after a refused renewal, even if it would outlast the pause.
+    lines.add(
+        "Renewals are refused too, so clients such as Vault Agent can lose short-lived tokens.");
     if (!expiring.isEmpty()) {
       lines.add(renewals(expiring));
     }

@@ -110,6 +110,7 @@ final class RateLimitIT {
 
     assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
     assertThat(result.out()).contains("Recovered auth/userpass/users/ann.", "Recovered 9 items.");
+    assertThat(result.out()).as("no lease expires here").contains("Renewals are refused too");
     assertThat(result.err()).containsOnlyOnce("A Vault rate limit quota is slowing");
   }
 }
