@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.docs.Page;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.Terminal;
@@ -89,6 +90,68 @@ final class TerminalIT {
     assertThat(output).contains("third", "For the shell: \r\n");
     assertThat(Files.readString(seen)).contains("PATH=").doesNotContain("canary");
     assertThat(KEYS).hasSizeGreaterThan(3).noneMatch(output::contains);
+  }
+
+  @Test
+  void keysStayHiddenAfterCtrlZ() throws Exception {
+    // An interactive shell turns the echo on when a job stops. Keys are typed once it is off again.
+    String commands =
+        """
+        set -m
+        %s kv get secret/app/db --field password --snapshot '%s' || stty echo
+        (
+          for i in {1..100}; do stty -a </dev/tty | grep -q ' -echo ' && break; sleep 0.2; done
+          echo 'Resumed: '
+        ) &
+        fg %%1
+        stty -a
+        """
+            .formatted(command(), OpenableSnapshots.file("snapshot.snap").toAbsolutePath());
+    String output =
+        new Terminal(folder, Map.of("PATH", System.getenv("PATH")))
+            .run(
+                commands,
+                text -> {
+                  if (text.endsWith("1 of 3 (hidden): ")) {
+                    return Terminal.CTRL_Z;
+                  }
+                  return text.endsWith("Resumed: ") && !text.contains("2 of 3")
+                      ? String.join("\n", KEYS)
+                      : "";
+                });
+
+    assertThat(output).contains("third", " echo ").doesNotContain(KEYS);
+  }
+
+  /** The pipe and the CLI are real, while ssh and gpg only pass their input on. */
+  @Test
+  void keyHoldersSendTheirKeysAsTheManualSays() throws Exception {
+    List<String> recipe = Page.read("docs/recover/keys.md").section("Key holders").commandBlocks();
+    String commands =
+        """
+        vault-snapshot() { %s "$@" --snapshot '%s'; }
+        ssh() { sh -c "$2"; }
+        gpg() { cat; }
+        (%s) &
+        until test -p unseal-keys; do sleep 0.1; done
+        for key in %s; do
+          echo -n "$key" | base64 > unseal-key.b64
+          %s
+        done
+        wait $!
+        """
+            .formatted(
+                command(),
+                OpenableSnapshots.file("snapshot.snap").toAbsolutePath(),
+                recipe.getFirst(),
+                String.join(" ", KEYS.subList(0, 3)),
+                recipe.getLast());
+    Map<String, String> variables =
+        Map.of("PATH", System.getenv("PATH"), "HOME", folder.toString());
+
+    assertThat(new Terminal(folder, variables).run(commands, _ -> ""))
+        .contains("The keys decrypt the whole snapshot")
+        .doesNotContain(KEYS);
   }
 
   @Test

@@ -28,6 +28,7 @@ command_not_found_handle() { record "$@"; }
 command_not_found_handler() { record "$@"; }
 for name in ./vault-snapshot ./demo ./test tools/release cd source; do eval "$name() { record $name \\"\\$@\\"; }"; done
 alias sleep='break; :'
+: > ~/unseal-key.b64
 PATH=/nonexistent
 """;
 

@@ -5,7 +5,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.HiddenInput;
 import vaultsnapshot.cli.terminal.InputEndedException;
+import vaultsnapshot.cli.terminal.ScriptInput;
 import vaultsnapshot.cli.terminal.StandardInput;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
@@ -18,6 +20,10 @@ import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
  * for more after a mistake.
  */
 public record KeyPrompt(CommandContext context, KeyRequest request) {
+  /** Raw bytes can contain line breaks, so the prompt can't read them. */
+  private static final String RAW_STATIC_KEY =
+      " If the server has the key as 32 raw bytes or characters, convert it with 'head -c 32 KEY_FILE | base64'.";
+
   /** Returns what {@code opener} returns for the right keys. */
   public <T> T ask(EnteredKeys.Opener<T> opener) throws IOException, InterruptedException {
     return askHidden(opener, false).orElseThrow();
@@ -30,82 +36,93 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
 
   private <T> Optional<T> askHidden(EnteredKeys.Opener<T> opener, boolean maySkip)
       throws IOException, InterruptedException {
-    boolean terminal = StandardInput.hide();
-    boolean interrupted = false;
     try (EnteredKeys keys = new EnteredKeys(request)) {
-      return read(keys, opener, terminal, maySkip);
-    } catch (InterruptedException interruption) {
-      interrupted = true;
-      throw interruption;
-    } finally {
-      if (terminal) {
-        // After Ctrl-C, a thread still waits for a line, and no other program could read before it.
-        if (!interrupted) {
-          StandardInput.discardUnread();
-        }
-        StandardInput.show();
-      }
+      return HiddenInput.isTerminal()
+          ? HiddenInput.during(() -> readTyped(keys, opener, maySkip))
+          : readPiped(keys, opener, maySkip);
     }
   }
 
-  private <T> Optional<T> read(
-      EnteredKeys keys, EnteredKeys.Opener<T> opener, boolean terminal, boolean maySkip)
+  private <T> Optional<T> readTyped(EnteredKeys keys, EnteredKeys.Opener<T> opener, boolean maySkip)
       throws IOException, InterruptedException {
-    String unreadable = "";
-    String tried = "";
-    for (int line = 1; true; line++) {
-      if (terminal) {
-        context.err().print("Enter " + next(keys) + " (hidden): ");
-        context.err().flush();
-      }
-      byte[] text = readLine(next(keys), unreadable + tried, maySkip);
-      if (terminal) {
-        context.err().println();
-      }
-      boolean blank = isBlank(text);
-      if (blank && maySkip) {
+    while (true) {
+      context.err().print("Enter " + next(keys) + " (hidden): ");
+      context.err().flush();
+      byte[] text = readLine(keys, maySkip);
+      context.err().println();
+      if (maySkip && isBlank(text)) {
         return Optional.empty();
       }
-      Optional<String> problem = keys.add(text);
+      Optional<EnteredKeys.Problem> problem = keys.add(text);
       if (problem.isPresent()) {
-        if (!blank) {
-          unreadable =
-              "The key on line %d wasn't accepted. %s.\n"
-                  .formatted(line, withoutPeriod(problem.get()));
-        }
-        if (terminal) {
-          context.note("Key not accepted. " + problem.get());
-        }
+        context.note("Key not accepted. " + explain(problem.get()));
       } else if (keys.areEnough()) {
         try {
           return Optional.of(keys.open(opener));
         } catch (WrongKeyException wrong) {
-          String message = explain(wrong);
-          if (terminal) {
-            context.note(
-                keys.mayNeedMore()
-                    ? "The recovery keys entered so far don't decrypt the snapshot, but you may not have reached their threshold yet. Enter another one."
-                    : message);
-          } else if (keys.mayNeedMore()) {
-            tried = withoutPeriod(message) + ". ";
-          } else {
-            throw new ExplainedException(
-                (withoutPeriod(message) + ". " + unreadable).strip(), wrong);
-          }
+          context.note(
+              keys.mayNeedMore()
+                  ? "The recovery keys entered so far don't decrypt the snapshot, but you may not have reached their threshold yet. Enter another one."
+                  : explain(wrong));
         }
       }
     }
   }
 
-  private byte[] readLine(String expected, String earlierProblems, boolean mayEnd)
+  /**
+   * Reads on after wrong keys, which can be left over from an earlier prompt. Stops with the line
+   * that completes the right ones, because the next line can belong to a later prompt.
+   */
+  private <T> Optional<T> readPiped(EnteredKeys keys, EnteredKeys.Opener<T> opener, boolean maySkip)
+      throws IOException, InterruptedException {
+    EnteredKeys.Problem clearest = EnteredKeys.Problem.NO_KEY;
+    String unreadable = "";
+    String tried = "";
+    for (int line = 1; true; line++) {
+      boolean areWrong = !tried.isEmpty() && !keys.mayNeedMore();
+      byte[] text;
+      try {
+        text = readLine(keys, maySkip);
+      } catch (InputEndedException end) {
+        throw areWrong
+            ? new ExplainedException((tried + unreadable).strip(), end)
+            : end.after(unreadable + tried);
+      }
+      boolean blank = isBlank(text);
+      // Answers can follow the keys without end, as from yes(1).
+      if (areWrong && ((blank && maySkip) || ScriptInput.isAnswer(text))) {
+        throw new ExplainedException((tried + unreadable).strip());
+      }
+      if (blank && maySkip) {
+        return Optional.empty();
+      }
+      Optional<EnteredKeys.Problem> problem = keys.add(text);
+      if (problem.isEmpty() && keys.areEnough()) {
+        try {
+          return Optional.of(keys.open(opener));
+        } catch (WrongKeyException wrong) {
+          tried = withoutPeriod(explain(wrong)) + ". ";
+        }
+      } else if (problem.isPresent()
+          && !blank
+          && !areWrong
+          && problem.get().compareTo(clearest) >= 0) {
+        // The text that 'vault operator init' prints after its keys mustn't hide their problem.
+        clearest = problem.get();
+        unreadable = "The key on line %d wasn't accepted. %s\n".formatted(line, explain(clearest));
+      }
+    }
+  }
+
+  private byte[] readLine(EnteredKeys keys, boolean mayEnd)
       throws IOException, InterruptedException {
     try {
-      return StandardInput.readText(context.in(), expected + ". Pass one key per line");
-    } catch (ExplainedException ended) {
+      return StandardInput.readText(context.in(), next(keys) + ". Pass one key per line");
+    } catch (InputEndedException ended) {
       if (mayEnd) {
         return new byte[0];
       }
-      throw ended instanceof InputEndedException end ? end.after(earlierProblems) : ended;
+      throw ended;
     }
   }
 
@@ -131,6 +148,23 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
     return request.owner() == KeyRequest.Owner.OBVIOUS
         ? "another " + name
         : "another of " + name + "s";
+  }
+
+  private String explain(EnteredKeys.Problem problem) {
+    boolean isStatic = request.kind() == KeyRequest.Kind.STATIC;
+    return switch (problem) {
+      case NO_KEY ->
+          "Enter the complete key, in hexadecimal or base64." + (isStatic ? RAW_STATIC_KEY : "");
+      case DUPLICATE -> "You already entered this key.";
+      case WRONG_LENGTH ->
+          isStatic
+              ? "It looks like a recovery key. Enter the static seal key instead, from the seal block of the server's configuration."
+                  + RAW_STATIC_KEY
+              : "It has the wrong length. Check that you copied the whole %s, and that it belongs to the right cluster."
+                  .formatted(request.noun());
+      case ENCRYPTED ->
+          "It is too long, so it may still be encrypted with PGP, as 'vault operator init -pgp-keys' prints it. If so, have each key holder decrypt their key with 'echo BASE64_KEY | base64 -d | gpg -dq', and enter the results.";
+    };
   }
 
   private String explain(WrongKeyException wrong) {

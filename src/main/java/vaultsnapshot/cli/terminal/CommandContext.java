@@ -9,6 +9,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.time.ZoneId;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.VaultVariables;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.snapshot.seal.KeyLine;
 
 /**
  * The environment variables, streams and clock of a command.
@@ -109,11 +111,17 @@ public record CommandContext(
   /** Like {@link #ask}, but keeps the spaces between words. */
   public String askForLine(String question, String expected)
       throws IOException, InterruptedException {
-    StandardInput.discardUnread();
+    HiddenInput.discardUnread();
     out.print(layouts.out().wrap(question));
     out.flush();
     UnseenOutput.showQuestion(out);
-    return new String(StandardInput.readText(in, expected), UTF_8).strip();
+    byte[] answer = StandardInput.readText(in, expected);
+    // A script may have sent more keys than the last prompt needed.
+    while (!terminal && KeyLine.hasKey(answer)) {
+      Arrays.fill(answer, (byte) 0);
+      answer = StandardInput.readText(in, expected);
+    }
+    return new String(answer, UTF_8).strip();
   }
 
   /** Asks a question, and returns whether the answer is yes. */

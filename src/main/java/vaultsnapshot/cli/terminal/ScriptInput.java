@@ -17,6 +17,7 @@ public final class ScriptInput extends InputStream {
 
   private final PushbackInputStream in;
   private volatile boolean expectsKeys;
+  private volatile boolean atLineStart = true;
   private volatile byte[] heldAnswer = {};
 
   public ScriptInput(InputStream in) {
@@ -37,16 +38,27 @@ public final class ScriptInput extends InputStream {
 
   @Override
   public int read() throws IOException {
-    if (expectsKeys) {
-      expectsKeys = false;
+    // Surplus keys of the snapshot can come before the answer.
+    if (expectsKeys && atLineStart && heldAnswer.length == 0) {
       holdAnswer();
     }
-    return in.read();
+    int next = in.read();
+    atLineStart = next == '\n';
+    return next;
   }
 
   @Override
   public int read(byte[] buffer, int offset, int length) throws IOException {
     return in.read(buffer, offset, length);
+  }
+
+  /** Returns whether a line says yes or no. */
+  public static boolean isAnswer(byte[] line) {
+    // A key must not be copied into a String, which can't be zeroed.
+    return line.length <= MAX_ANSWER_BYTES
+        && new String(line, StandardCharsets.ISO_8859_1)
+            .replace("\0", "")
+            .matches("(?i)\\s*(y|yes|n|no)\\s*");
   }
 
   private void holdAnswer() throws IOException {
@@ -55,9 +67,7 @@ public final class ScriptInput extends InputStream {
     while (next != '\n' && line.size() < MAX_ANSWER_BYTES && (next = in.read()) >= 0) {
       line.write(next);
     }
-    if (line.toString(StandardCharsets.ISO_8859_1)
-        .replace("\0", "")
-        .matches("(?i)\\s*(y|yes|n|no)\\s*\n")) {
+    if (next == '\n' && isAnswer(line.toByteArray())) {
       heldAnswer = line.toByteArray();
     } else {
       in.unread(line.toByteArray());

@@ -4,7 +4,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
@@ -12,40 +11,7 @@ import java.util.concurrent.FutureTask;
 public final class StandardInput {
   private static final int MAX_LENGTH = 4_096;
 
-  /** Reads all input until there was none for 0.1 s. Fails if standard input isn't a terminal. */
-  private static final String DISCARD =
-      "{ stty -icanon min 0 time 1 && cat >/dev/null && stty icanon min 1 time 0; }";
-
   private StandardInput() {}
-
-  /** Hides typed text. Returns false if standard input isn't a terminal. */
-  public static boolean hide() throws IOException, InterruptedException {
-    return shell("stty -echo && " + DISCARD);
-  }
-
-  /** Shows typed text again. */
-  public static void show() throws IOException, InterruptedException {
-    shell("stty echo");
-  }
-
-  /**
-   * Discards what the user typed or pasted too early, so that a surplus unseal key doesn't answer
-   * the next question or reaches the shell. Input from a file or another program stays as it is.
-   */
-  public static void discardUnread() throws IOException, InterruptedException {
-    shell(DISCARD);
-  }
-
-  /** Runs commands for the terminal. Ctrl-C doesn't stop them, so they always restore it. */
-  private static boolean shell(String commands) throws IOException, InterruptedException {
-    ProcessBuilder builder =
-        new ProcessBuilder("sh", "-c", "trap '' INT; " + commands)
-            .redirectInput(ProcessBuilder.Redirect.INHERIT)
-            .redirectError(ProcessBuilder.Redirect.DISCARD);
-    // Other programs need no tokens and AWS credentials.
-    builder.environment().keySet().retainAll(Set.of("PATH"));
-    return builder.start().waitFor() == 0;
-  }
 
   /**
    * Reads a line.

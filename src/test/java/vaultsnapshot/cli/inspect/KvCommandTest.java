@@ -280,9 +280,14 @@ final class KvCommandTest {
     for (String line :
         List.of(
             base64(packet), "Unseal Key 1: " + base64(packet), HexFormat.of().formatHex(packet))) {
-      cli.run(List.of(line), "kv", "list", "--snapshot", FILE);
+      cli.run(
+          List.of(line, "", "Vault initialized with 5 key shares."),
+          "kv",
+          "list",
+          "--snapshot",
+          FILE);
 
-      assertThat(cli.err()).contains("may still be encrypted with PGP");
+      assertThat(cli.err()).contains("may still be encrypted with PGP", "base64 -d | gpg -dq");
     }
   }
 
@@ -296,6 +301,19 @@ final class KvCommandTest {
     // The only recovery key of a cluster is as long as the seal's key.
     cli.run(List.of(base64(new byte[32])), "kv", "list", "--snapshot", file);
     assertThat(cli.err()).contains("not a recovery key");
+  }
+
+  @Test
+  void rawStaticKeyGetsTheCommandThatConvertsIt() {
+    String file = OpenableSnapshots.file("static.snap").toString();
+    String raw = "0123456789abcdefghijklmnopqrstuv";
+    for (String key :
+        List.of(
+            raw, raw.replace('a', '\n'), base64((raw + "\n").getBytes(StandardCharsets.UTF_8)))) {
+      cli.run(List.of(key), "kv", "list", "--snapshot", file);
+
+      assertThat(cli.err()).contains("head -c 32 KEY_FILE | base64").doesNotContain(key);
+    }
   }
 
   private static String base64(byte[] bytes) {

@@ -48,6 +48,7 @@ import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
 import vaultsnapshot.recovery.snapshot.kv.ListedSecret;
+import vaultsnapshot.recovery.snapshot.seal.KeyLine;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
 import vaultsnapshot.support.Seed;
@@ -103,7 +104,7 @@ final class RecoverIT {
     SealedSnapshot sealed = new SealedSnapshot(() -> new ByteArrayInputStream(archive));
     List<byte[]> keys = new ArrayList<>();
     for (String key : openBao.keys().unsealKeys().subList(0, openBao.keys().threshold())) {
-      keys.addAll(ShamirShares.findIn(key.getBytes(StandardCharsets.US_ASCII)));
+      keys.addAll(KeyLine.keysIn(key.getBytes(StandardCharsets.US_ASCII)));
     }
     try (OpenSnapshot opened = sealed.unseal(SealKeyUnwrapper.of(ShamirShares.combine(keys)))) {
       KvSecrets secrets = new KvSecrets(opened.namespace(""));

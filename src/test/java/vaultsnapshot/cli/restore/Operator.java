@@ -55,9 +55,10 @@ record Operator(LocalCluster cluster, Path folder) {
     return Stream.concat(Stream.of(arguments), Stream.of("--confirm", HOST)).toArray(String[]::new);
   }
 
-  /** Moves a snapshot of another cluster into this one. */
+  /** Moves a snapshot of another cluster into this one. It gets more keys than it needs. */
   Result move(Operator former, String snapshot) {
-    List<String> input = Stream.concat(former.keys().stream(), keys().stream()).toList();
+    List<String> input =
+        Stream.concat(former.cluster.keys().unsealKeys().stream(), keys().stream()).toList();
     return confirmed(input, "restore", snapshot, "--move", "--no-backup");
   }
 

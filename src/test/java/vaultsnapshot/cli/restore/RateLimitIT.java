@@ -101,7 +101,7 @@ final class RateLimitIT {
     String snapshot = operator.snapshot("slow.snap");
     lost.forEach(admin::delete);
     admin.post(QUOTA, Json.of("rate", 8));
-    List<String> answers = new ArrayList<>(operator.keys());
+    List<String> answers = new ArrayList<>(CLUSTER.keys().unsealKeys());
     answers.add("yes");
 
     Result result =

@@ -21,6 +21,7 @@ import vaultsnapshot.core.archive.ArchiveBuilder;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.snapshot.seal.KeyLine;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
@@ -68,7 +69,7 @@ public final class OpenableSnapshots {
   public static byte[] combine(String... shares) throws IOException {
     List<byte[]> parsed = new ArrayList<>();
     for (String share : shares) {
-      parsed.addAll(ShamirShares.findIn(share.getBytes(StandardCharsets.US_ASCII)));
+      parsed.addAll(KeyLine.keysIn(share.getBytes(StandardCharsets.US_ASCII)));
     }
     return ShamirShares.combine(parsed);
   }

@@ -13,6 +13,9 @@ public final class Terminal {
   /** The answer that presses Ctrl-C. */
   public static final String CTRL_C = "\u0003";
 
+  /** The answer that presses Ctrl-Z. */
+  public static final String CTRL_Z = "\u001a";
+
   private final Path folder;
   private final Map<String, String> environment;
 
@@ -47,7 +50,7 @@ public final class Terminal {
         output.append((char) next);
         String answer = next == ' ' || next == '\n' ? answers.apply(output.toString()) : "";
         if (!answer.isEmpty()) {
-          input.write(answer.equals(CTRL_C) ? answer : answer + "\n");
+          input.write(answer.equals(CTRL_C) || answer.equals(CTRL_Z) ? answer : answer + "\n");
           input.flush();
         }
       }

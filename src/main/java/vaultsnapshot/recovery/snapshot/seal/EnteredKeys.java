@@ -3,7 +3,6 @@ package vaultsnapshot.recovery.snapshot.seal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,10 +14,6 @@ public final class EnteredKeys implements AutoCloseable {
   /** With more keys, trying all combinations would take too long. */
   private static final int MAX_KEYS = 12;
 
-  /** No other form of a key is this long. */
-  private static final int MIN_PGP_BYTES = 120;
-
-  private final KeyRequest request;
   private final List<Integer> thresholds;
   private final List<byte[]> keys = new ArrayList<>();
 
@@ -29,82 +24,43 @@ public final class EnteredKeys implements AutoCloseable {
     T open(List<byte[]> keys) throws IOException;
   }
 
+  /** Why a line has no new key. A later constant tells the user more than an earlier one. */
+  public enum Problem {
+    NO_KEY,
+    DUPLICATE,
+    WRONG_LENGTH,
+    ENCRYPTED
+  }
+
   public EnteredKeys(KeyRequest request) {
-    this.request = request;
     this.thresholds = request.thresholds();
   }
 
   /** Adds the keys in this line and erases it. Returns why it contains no new one, if so. */
-  public Optional<String> add(byte[] line) {
-    List<byte[]> found = ShamirShares.findIn(line);
-    // People also write a long key in groups.
-    if (found.isEmpty()) {
-      found = ShamirShares.findIn(removeBlanks(line));
+  public Optional<Problem> add(byte[] line) {
+    Problem problem = KeyLine.looksEncrypted(line) ? Problem.ENCRYPTED : Problem.NO_KEY;
+    int before = keys.size();
+    for (byte[] key : KeyLine.keysIn(line)) {
+      if (thresholds.stream().noneMatch(count -> key.length == length(count))) {
+        problem = Problem.WRONG_LENGTH;
+      } else if (keys.stream().anyMatch(known -> Arrays.equals(known, key))) {
+        problem = Problem.DUPLICATE;
+      } else {
+        keys.add(key.clone());
+      }
+      Arrays.fill(key, (byte) 0);
     }
-    byte[] decoded = decode(line);
     Arrays.fill(line, (byte) 0);
-    if (found.isEmpty()) {
-      // Secrets of Kubernetes contain the key's text in base64.
-      found = ShamirShares.findIn(decoded);
-    }
-    Optional<String> problem = Optional.of(describeProblem(found, decoded));
-    Arrays.fill(decoded, (byte) 0);
-
-    found.removeIf(key -> thresholds.stream().noneMatch(count -> key.length == length(count)));
-    found.removeIf(key -> keys.stream().anyMatch(known -> Arrays.equals(known, key)));
-    keys.addAll(found);
+    boolean hasNewKey = keys.size() > before;
     while (keys.size() > Math.max(MAX_KEYS, thresholds.getLast())) {
       Arrays.fill(keys.removeFirst(), (byte) 0);
     }
-    return found.isEmpty() ? problem : Optional.empty();
+    return hasNewKey ? Optional.empty() : Optional.of(problem);
   }
 
   /** Only the single key of a cluster has no x coordinate at its end. */
   private static int length(int threshold) {
     return threshold == 1 ? 32 : 33;
-  }
-
-  /** Decodes the base64 after a name such as {@code unseal-key:}. */
-  private static byte[] decode(byte[] line) {
-    int start = line.length;
-    while (start > 0 && line[start - 1] != ':') {
-      start--;
-    }
-    byte[] value = Arrays.copyOfRange(line, start, line.length);
-    try {
-      return Base64.getMimeDecoder().decode(value);
-    } catch (IllegalArgumentException notBase64) {
-      return new byte[0];
-    } finally {
-      Arrays.fill(value, (byte) 0);
-    }
-  }
-
-  private String describeProblem(List<byte[]> found, byte[] decoded) {
-    if (found.stream().anyMatch(key -> keys.stream().anyMatch(old -> Arrays.equals(old, key)))) {
-      return "You already entered this key.";
-    }
-    if (!found.isEmpty()) {
-      return request.kind() == KeyRequest.Kind.STATIC
-          ? "It looks like a recovery key. Enter the static seal key instead, from the seal block of the server's configuration."
-          : "It has the wrong length. Check that you copied the whole %s, and that it belongs to the right cluster."
-              .formatted(request.noun());
-    }
-    return decoded.length > MIN_PGP_BYTES
-        ? "It is too long, so it may still be encrypted with PGP. If so, pipe its base64 form through 'base64 -d | gpg -d', and enter the result."
-        : "Enter the complete key, in hexadecimal or base64.";
-  }
-
-  /** Removes the blanks in {@code line} itself, so that no copy remains in memory. */
-  private static byte[] removeBlanks(byte[] line) {
-    int length = 0;
-    for (byte next : line) {
-      if (!Character.isWhitespace(next)) {
-        line[length++] = next;
-      }
-    }
-    Arrays.fill(line, length, line.length, (byte) ' ');
-    return line;
   }
 
   public int count() {

@@ -1,57 +1,13 @@
 package vaultsnapshot.recovery.snapshot.seal;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 
 /** Combines unseal keys with Shamir's secret sharing over GF(2^8). */
 public final class ShamirShares {
-  private static final int KEY_BYTES = 32;
+  static final int KEY_BYTES = 32;
 
   private ShamirShares() {}
-
-  /**
-   * Returns the unseal keys in a line. People also store or paste {@code "KEY",} or {@code Unseal
-   * Key 1: KEY} or several keys in one line.
-   */
-  public static List<byte[]> findIn(byte[] line) {
-    List<byte[]> keys = new ArrayList<>();
-    int start = 0;
-    for (int end = 0; end <= line.length; end++) {
-      if (end == line.length || !isKeyCharacter(line[end])) {
-        byte[] word = Arrays.copyOfRange(line, start, end);
-        find(word).ifPresent(keys::add);
-        Arrays.fill(word, (byte) 0);
-        start = end + 1;
-      }
-    }
-    return keys;
-  }
-
-  private static boolean isKeyCharacter(byte character) {
-    return Character.isLetterOrDigit(character)
-        || character == '+'
-        || character == '/'
-        || character == '=';
-  }
-
-  private static Optional<byte[]> find(byte[] text) {
-    try {
-      byte[] share =
-          text.length >= 2 * KEY_BYTES
-              ? HexFormat.of().parseHex(StandardCharsets.ISO_8859_1.decode(ByteBuffer.wrap(text)))
-              : Base64.getDecoder().decode(text);
-      return Optional.of(share)
-          .filter(key -> key.length == KEY_BYTES || key.length == KEY_BYTES + 1);
-    } catch (IllegalArgumentException notAKey) {
-      return Optional.empty();
-    }
-  }
 
   /**
    * Combines the shares into the seal's key.

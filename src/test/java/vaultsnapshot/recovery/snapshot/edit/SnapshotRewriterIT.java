@@ -22,6 +22,7 @@ import vaultsnapshot.core.archive.Verification;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.seal.KeyLine;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
 import vaultsnapshot.support.servers.BaoApi;
@@ -95,7 +96,7 @@ final class SnapshotRewriterIT {
   private static OpenSnapshot open(Path file, List<String> unsealKeys) throws IOException {
     List<byte[]> keys = new ArrayList<>();
     for (String key : unsealKeys) {
-      keys.addAll(ShamirShares.findIn(key.getBytes(StandardCharsets.US_ASCII)));
+      keys.addAll(KeyLine.keysIn(key.getBytes(StandardCharsets.US_ASCII)));
     }
     return new SealedSnapshot(() -> Files.newInputStream(file))
         .unseal(SealKeyUnwrapper.of(ShamirShares.combine(keys)));

@@ -31,7 +31,7 @@ final class ShamirSharesTest {
 
   @Test
   void incompleteKeyIsNoShare() {
-    assertThat(ShamirShares.findIn(SHARES.get(0).substring(4).getBytes(US_ASCII))).isEmpty();
-    assertThat(ShamirShares.findIn("not-a-key!".getBytes(US_ASCII))).isEmpty();
+    assertThat(KeyLine.keysIn(SHARES.get(0).substring(4).getBytes(US_ASCII))).isEmpty();
+    assertThat(KeyLine.keysIn("not-a-key!".getBytes(US_ASCII))).isEmpty();
   }
 }

@@ -1,0 +1,82 @@
+package vaultsnapshot.cli.terminal;
+
+import java.io.IOException;
+import java.util.Set;
+import vaultsnapshot.core.tasks.Task;
+
+/** Keeps the keys that a user types off the screen, and away from later prompts and the shell. */
+public final class HiddenInput {
+  /** Reads all input until there was none for 0.1 s. Fails if standard input isn't a terminal. */
+  private static final String DISCARD =
+      "{ stty -icanon min 0 time 1 && cat >/dev/null && stty icanon min 1 time 0; }";
+
+  /**
+   * The user's shell turns the echo on at Ctrl-Z, and leaves it on after 'fg'. Java has no
+   * supported API for SIGCONT, so this script handles it until its own input ends. It prints a line
+   * when it is ready. Unlike 'read', 'wait' returns for a signal in every shell.
+   */
+  private static final String HIDE_WHEN_RESUMED =
+      """
+      hidden=$(stty -g </dev/tty) || exit
+      trap 'resumed=1; stty "$hidden" </dev/tty' CONT
+      exec 3<&0
+      cat <&3 >/dev/null &
+      echo
+      while resumed=; wait; [ "$resumed" ]; do :; done
+      """;
+
+  private HiddenInput() {}
+
+  /** Returns whether standard input is a terminal, wherever the output goes. */
+  public static boolean isTerminal() throws IOException, InterruptedException {
+    return run("stty -g >/dev/null");
+  }
+
+  /** Hides what the user types on a terminal while a task runs. */
+  public static <T> T during(Task<T> task) throws IOException, InterruptedException {
+    boolean interrupted = false;
+    try {
+      run("stty -echo && " + DISCARD);
+      return despiteSuspension(task);
+    } catch (InterruptedException interruption) {
+      interrupted = true;
+      throw interruption;
+    } finally {
+      // After Ctrl-C, a thread still waits for a line, and no other program could read before it.
+      run(interrupted ? "stty echo" : DISCARD + "; stty echo");
+    }
+  }
+
+  private static <T> T despiteSuspension(Task<T> task) throws IOException, InterruptedException {
+    Process handler = shell(HIDE_WHEN_RESUMED).start();
+    try {
+      handler.getInputStream().readNBytes(1);
+      return task.run();
+    } finally {
+      handler.getOutputStream().close();
+      handler.waitFor();
+    }
+  }
+
+  /**
+   * Discards what the user typed or pasted too early, so that a surplus unseal key doesn't answer
+   * the next question. Input from a file or another program stays as it is.
+   */
+  static void discardUnread() throws IOException, InterruptedException {
+    run(DISCARD);
+  }
+
+  private static boolean run(String commands) throws IOException, InterruptedException {
+    return shell(commands).redirectInput(ProcessBuilder.Redirect.INHERIT).start().waitFor() == 0;
+  }
+
+  /** Ctrl-C doesn't stop these commands, so they always restore the terminal. */
+  private static ProcessBuilder shell(String commands) {
+    ProcessBuilder builder =
+        new ProcessBuilder("sh", "-c", "trap '' INT; " + commands)
+            .redirectError(ProcessBuilder.Redirect.DISCARD);
+    // Other programs need no tokens and AWS credentials.
+    builder.environment().keySet().retainAll(Set.of("PATH"));
+    return builder;
+  }
+}

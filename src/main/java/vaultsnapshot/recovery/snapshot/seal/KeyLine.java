@@ -1,0 +1,145 @@
+package vaultsnapshot.recovery.snapshot.seal;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Finds keys in a line as people store them, such as {@code "KEY",}, {@code NAME=KEY} or {@code
+ * Unseal Key 1: KEY}. It works on bytes, because Strings can't be zeroed.
+ */
+public final class KeyLine {
+  private static final int KEY_BYTES = ShamirShares.KEY_BYTES;
+  private static final int SHARE_BYTES = KEY_BYTES + 1;
+
+  /** No other form of one key is this long. */
+  private static final int MIN_PGP_BYTES = 120;
+
+  private static final byte PGP_SESSION_KEY = (byte) 0xc1;
+  private static final byte PGP_ENCRYPTED_DATA = (byte) 0xd2;
+
+  private KeyLine() {}
+
+  /** Returns the keys in a line. The caller erases both. */
+  public static List<byte[]> keysIn(byte[] line) {
+    List<byte[]> keys = plainKeysIn(line);
+    if (keys.isEmpty()) {
+      // People also write a long key in groups.
+      byte[] joined = withoutSpaces(line);
+      keys.addAll(plainKeysIn(joined));
+      erase(joined);
+    }
+    if (keys.isEmpty()) {
+      // A Kubernetes Secret contains the key's text in base64.
+      for (byte[] value : decodeWords(line)) {
+        keys.addAll(plainKeysIn(value));
+        erase(value);
+      }
+    }
+    return keys;
+  }
+
+  public static boolean hasKey(byte[] line) {
+    List<byte[]> keys = keysIn(line);
+    keys.forEach(KeyLine::erase);
+    return !keys.isEmpty();
+  }
+
+  /** Returns whether a line without keys has a value as long as a PGP-encrypted key. */
+  static boolean looksEncrypted(byte[] line) {
+    List<byte[]> values = decodeWords(line);
+    values.forEach(KeyLine::erase);
+    return values.stream().anyMatch(value -> value.length > MIN_PGP_BYTES);
+  }
+
+  private static List<byte[]> plainKeysIn(byte[] line) {
+    List<byte[]> keys = new ArrayList<>();
+    for (byte[] word : words(line)) {
+      byte[] value = decode(word);
+      if (value.length == KEY_BYTES || value.length == SHARE_BYTES) {
+        keys.add(value.clone());
+      } else if (isHex(word) && value.length % SHARE_BYTES == 0 && !isPgpMessage(value)) {
+        // 'gpg -d' prints each share without a line break.
+        for (int start = 0; start < value.length; start += SHARE_BYTES) {
+          keys.add(Arrays.copyOfRange(value, start, start + SHARE_BYTES));
+        }
+      }
+      erase(word);
+      erase(value);
+    }
+    return keys;
+  }
+
+  /** Checks for the two packets that Vault writes, as RFC 4880, sections 4.2 and 5.1, has them. */
+  private static boolean isPgpMessage(byte[] value) {
+    int first = value[1] & 0xff;
+    int header = first < 192 ? 2 : 3;
+    int next = header + (first < 192 ? first : ((first - 192) << 8) + (value[2] & 0xff) + 192);
+    return value[0] == PGP_SESSION_KEY
+        && value[header] == 3
+        && next < value.length
+        && value[next] == PGP_ENCRYPTED_DATA;
+  }
+
+  private static List<byte[]> decodeWords(byte[] line) {
+    List<byte[]> words = words(line);
+    List<byte[]> values = words.stream().map(KeyLine::decode).toList();
+    words.forEach(KeyLine::erase);
+    return values;
+  }
+
+  /** An equals sign ends a word too, because base64 can be decoded without its padding. */
+  private static List<byte[]> words(byte[] line) {
+    List<byte[]> words = new ArrayList<>();
+    int start = 0;
+    for (int end = 0; end <= line.length; end++) {
+      if (end == line.length || !isKeyCharacter(line[end])) {
+        words.add(Arrays.copyOfRange(line, start, end));
+        start = end + 1;
+      }
+    }
+    return words;
+  }
+
+  private static boolean isKeyCharacter(byte character) {
+    return Character.isLetterOrDigit(character) || character == '+' || character == '/';
+  }
+
+  /** Returns no bytes for a word that is neither hexadecimal nor base64. */
+  private static byte[] decode(byte[] word) {
+    if (!isHex(word)) {
+      return word.length % 4 == 1 ? new byte[0] : Base64.getDecoder().decode(word);
+    }
+    byte[] value = new byte[word.length / 2];
+    for (int i = 0; i < value.length; i++) {
+      value[i] =
+          (byte)
+              (16 * HexFormat.fromHexDigit(word[2 * i]) + HexFormat.fromHexDigit(word[2 * i + 1]));
+    }
+    return value;
+  }
+
+  private static boolean isHex(byte[] word) {
+    return word.length >= 2 * KEY_BYTES
+        && word.length % 2 == 0
+        && IntStream.range(0, word.length).allMatch(i -> HexFormat.isHexDigit(word[i]));
+  }
+
+  private static byte[] withoutSpaces(byte[] line) {
+    byte[] joined = new byte[line.length];
+    int length = 0;
+    for (byte next : line) {
+      if (!Character.isWhitespace(next)) {
+        joined[length++] = next;
+      }
+    }
+    return joined;
+  }
+
+  private static void erase(byte[] secret) {
+    Arrays.fill(secret, (byte) 0);
+  }
+}
