@@ -19,6 +19,7 @@ import vaultsnapshot.recovery.restore.Node;
 import vaultsnapshot.recovery.restore.OldCluster;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.RestoreResult;
+import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /** Texts that {@code restore} prints after the user has confirmed. */
@@ -48,7 +49,7 @@ final class NextSteps {
     String rootTokens =
         comparison.source() == ClusterComparison.Source.TARGET
             ? ""
-            : "\nIf the snapshot is from another cluster, its root tokens can still work here after a rollback, so revoke them afterwards.";
+            : "\nIf the snapshot is from another cluster, its root tokens can still work here after a rollback. The rollback prints the commands that revoke them.";
     return """
     Backed up the current data. To roll back this restore, run:
       VAULT_ADDR=%s vault-snapshot restore %s%s%s%s\
@@ -103,6 +104,7 @@ final class NextSteps {
         outcome += "No node needs a restart.\n";
       }
       steps.add(checkCluster(plan));
+      plan.review().access().ifPresent(access -> steps.add(revokeRootTokens(plan, access)));
       steps.add(RestoreTexts.sealable(plan));
     }
     if (result.sealed()) {
@@ -144,6 +146,31 @@ final class NextSteps {
       %s operator raft list-peers\
     """
         .formatted(login(plan), word(plan.target().addressForCommands()), plan.target().program());
+  }
+
+  /** Only the user knows whether a root token came with an earlier restore, or belongs here. */
+  private static String revokeRootTokens(RestorePlan plan, Access access) {
+    List<RootTokens.Token> tokens = access.carriedOver();
+    boolean isOnlyInitialToken =
+        plan.target().contents().isEmpty() && tokens.stream().allMatch(access::isOwn);
+    if (tokens.isEmpty() || isOnlyInitialToken) {
+      return "";
+    }
+    // Each command has the address, because the accessor is valid in the token's source cluster
+    // too.
+    return "These root tokens aren't in the snapshot, but were carried over and can read the restored data. Revoke any that don't belong to this cluster, such as the source cluster's after you roll back a copy. This also revokes their child tokens."
+        + tokens.stream()
+            .map(token ->
+                "\n  Created %s%s:\n    VAULT_ADDR=%s %s token revoke -accessor %s"
+                    .formatted(
+                        token.createdAt(),
+                        access.isOwn(token)
+                            ? " (your current token: keep it unless you have another way to log in)"
+                            : "",
+                        word(plan.target().addressForCommands()),
+                        plan.target().program(),
+                        Printable.shellWord(token.accessor())))
+            .collect(Collectors.joining());
   }
 
   private static String login(RestorePlan plan) {

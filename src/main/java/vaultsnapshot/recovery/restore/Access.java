@@ -6,6 +6,8 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,12 +24,19 @@ import vaultsnapshot.recovery.snapshot.edit.RootTokens;
  * neither a root token nor recovery keys to keep.
  *
  * @param keepsRootTokens whether the target has root tokens, and they stay valid
+ * @param carriedOver those of them that the snapshot doesn't have, the oldest first
+ * @param ownAccessor of the token with which the command runs
  * @param keepsKeys whether the target has unseal or recovery keys, and they stay valid
  * @param tokenEnds whether the token with which the command runs ends
  * @param logins the snapshot's login methods and root tokens. They are only read if that token ends
  */
 public record Access(
-    boolean keepsRootTokens, boolean keepsKeys, boolean tokenEnds, Optional<List<String>> logins) {
+    boolean keepsRootTokens,
+    List<RootTokens.Token> carriedOver,
+    Optional<String> ownAccessor,
+    boolean keepsKeys,
+    boolean tokenEnds,
+    Optional<List<String>> logins) {
 
   /**
    * @param token what the cluster says about the command's token; empty if it refuses that
@@ -49,13 +58,30 @@ public record Access(
             && (comparison.source() == ClusterComparison.Source.OTHER_CLUSTER
                 || takenAt.filter(time -> isStoredSince(token.get(), time)).isPresent()
                 || isAmong(token.get(), expiring, data));
+    Collection<RootTokens.Token> rootTokens =
+        kept.isPresent() ? RootTokens.in(kept.get()).values() : List.of();
     return new Access(
-        kept.isPresent() && !RootTokens.in(kept.get()).isEmpty(),
+        !rootTokens.isEmpty(),
+        rootTokens.isEmpty() ? List.of() : missingIn(data.snapshot().orElseThrow(), rootTokens),
+        token.flatMap(own -> Json.text(own, "accessor")),
         kept.isPresent() && (comparison.target().seal().isShamir() || hasRecoveryKeys(kept.get())),
         ends,
         ends && data.snapshot().isPresent()
             ? Optional.of(logins(data.snapshot().get()))
             : Optional.empty());
+  }
+
+  private static List<RootTokens.Token> missingIn(
+      OpenSnapshot snapshot, Collection<RootTokens.Token> tokens) throws IOException {
+    Set<RootTokens.Token> known = Set.copyOf(RootTokens.in(snapshot).values());
+    return tokens.stream()
+        .filter(token -> !known.contains(token))
+        .sorted(Comparator.comparing(RootTokens.Token::createdAt))
+        .toList();
+  }
+
+  public boolean isOwn(RootTokens.Token token) {
+    return ownAccessor.equals(Optional.of(token.accessor()));
   }
 
   private static boolean isStoredSince(JsonObject token, Instant time) {

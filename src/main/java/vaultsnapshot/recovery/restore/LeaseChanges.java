@@ -120,9 +120,9 @@ public record LeaseChanges(
   /** The root tokens of {@code operator init} and {@code generate-root} have no lease. */
   private static List<Instant> revivedRootTokens(
       OpenSnapshot snapshot, OpenSnapshot present, Collection<Lease> leases) throws IOException {
-    Map<String, Instant> tokens = new HashMap<>(RootTokens.in(snapshot));
+    Map<String, RootTokens.Token> tokens = new HashMap<>(RootTokens.in(snapshot));
     leases.forEach(lease -> tokens.remove("sys/token/id/" + storedName(lease.id())));
     tokens.keySet().removeAll(present.getAll(tokens.keySet()).keySet());
-    return tokens.values().stream().sorted().toList();
+    return tokens.values().stream().map(RootTokens.Token::createdAt).sorted().toList();
   }
 }

@@ -79,7 +79,7 @@ final class RewrittenRestoreIT {
   }
 
   @Test
-  void clusterKeepsItsKeysAndRootTokenAndTakesItsDataBackWithoutBucket() {
+  void clusterKeepsItsKeysAndRootTokenAndTakesItsDataBackWithoutBucket() throws Exception {
     try (LocalCluster target = LocalCluster.start(3)) {
       new BaoSetup(target.admin()).kv("present").write("data", VALUE);
       Result done =
@@ -94,13 +94,34 @@ final class RewrittenRestoreIT {
       data.assertUsable(target.admin());
       Matcher undo = Pattern.compile("vault-snapshot (restore /.+)").matcher(done.out());
       assertThat(undo.find()).as(done.out()).isTrue();
-      assertThat(done.out()).contains("root tokens can still work here after a rollback");
+      assertThat(done.out())
+          .contains("root tokens can still work here after a rollback", "(your current token");
       List<String> command = new ArrayList<>(List.of(undo.group(1).split(" ")));
       command.addAll(List.of("--confirm", "127.0.0.1"));
       Result undone =
           cli(target, Map.of()).answer(keys(target, target), command.toArray(String[]::new));
       assertThat(undone.exitCode()).as(undone.err()).isEqualTo(ExitCode.SUCCESS);
       assertThat(new KvStore(target.admin(), "present").read("data")).isEqualTo(Optional.of(VALUE));
+
+      BaoApi foreignRoot = target.admin().withToken(original.keys().rootToken());
+      assertThat(foreignRoot.statusOf("sys/mounts")).hasValue(200);
+      runRevocations(target, undone.out());
+      assertThat(foreignRoot.statusOf("sys/mounts")).hasValue(403);
+      assertThat(target.admin().statusOf("sys/mounts")).hasValue(200);
+      assertThat(undone.out()).doesNotContain(original.keys().rootToken());
+    }
+  }
+
+  private static void runRevocations(LocalCluster cluster, String output) throws Exception {
+    Map<String, String> variables = variables(cluster, Map.of("HOME", folder.toString()));
+    variables.remove("VAULT_ADDR");
+    for (String line : output.lines().filter(each -> each.contains(" token revoke ")).toList()) {
+      String command = line.replaceFirst(" (bao|vault) ", " \"\\$0\" ");
+      ProcessBuilder shell =
+          new ProcessBuilder("sh", "-c", command, Product.chosen().program().toString());
+      shell.environment().clear();
+      shell.environment().putAll(variables);
+      assertThat(shell.start().waitFor()).as(line).isZero();
     }
   }
 

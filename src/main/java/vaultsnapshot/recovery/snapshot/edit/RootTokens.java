@@ -48,16 +48,20 @@ public final class RootTokens {
     }
   }
 
-  /** Returns when each root token of a snapshot was created, by the key of its record. */
-  public static Map<String, Instant> in(OpenSnapshot snapshot) throws IOException {
-    Map<String, Instant> tokens = new HashMap<>();
+  /** What identifies a root token, without granting its access. */
+  public record Token(String accessor, Instant createdAt) {}
+
+  /** Returns the root tokens of a snapshot, by the keys of their records. */
+  public static Map<String, Token> in(OpenSnapshot snapshot) throws IOException {
+    Map<String, Token> tokens = new HashMap<>();
     snapshot.scan(
         List.of("sys/token/id/"),
         (key, content) -> {
           JsonObject token = StoredJson.parse(key, content.read());
           if (isRoot(token)) {
-            tokens.put(
-                key, Instant.ofEpochSecond(Json.wholeNumber(token, "creation_time").orElse(0L)));
+            Instant createdAt =
+                Instant.ofEpochSecond(Json.wholeNumber(token, "creation_time").orElse(0L));
+            tokens.put(key, new Token(Json.text(token, "accessor").orElse(""), createdAt));
           }
         });
     return tokens;
