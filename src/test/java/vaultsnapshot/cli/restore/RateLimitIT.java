@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.CommandLineProcess.Result;
@@ -72,6 +73,7 @@ final class RateLimitIT {
   }
 
   @Test
+  @Tag("both-products")
   void restoreWaits() {
     // The plan's download uses up this quota, so the upload is rejected too.
     String uploads = QUOTA + "-uploads";

@@ -44,6 +44,10 @@ public final class RateLimitWait {
     return new RateLimitWait(limit, () -> false, () -> {});
   }
 
+  boolean hasWaited() {
+    return hasWaited.get();
+  }
+
   /** Returns whether to repeat a request that has just got the answer 429. */
   boolean repeats(Instant firstTry, Instant deadline) {
     Instant now = Instant.now();

@@ -13,6 +13,7 @@ import java.util.function.BooleanSupplier;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.core5.http.HttpEntity;
+import org.apache.hc.core5.http.HttpHeaders;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.tasks.BoundedCall;
 
@@ -166,6 +167,11 @@ public record RequestSender(
     HttpUriRequestBase http = transport.prepare(address, request);
     http.setEntity(body);
     http.setConfig(RequestConfig.copy(http.getConfig()).setExpectContinueEnabled(true).build());
+    if (rateLimitWait.hasWaited()) {
+      // To keep a connection open, Vault reads from the body before it responds with 429. Without a
+      // quota, keep it: behind a load balancer, only this connection leads to the same node.
+      http.setHeader(HttpHeaders.CONNECTION, "close");
+    }
     return exchange(address, request, http, reader)
         .value()
         .orElseThrow(() ->
