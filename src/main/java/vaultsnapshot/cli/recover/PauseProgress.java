@@ -42,6 +42,11 @@ public final class PauseProgress implements PauseListener {
   }
 
   @Override
+  public void unguarded() {
+    context.warn(StageTexts.UNGUARDED);
+  }
+
+  @Override
   public void waitsFor(List<String> requests) {
     context.print(
         "Waiting up to %d s for these in-flight requests to finish: %s"

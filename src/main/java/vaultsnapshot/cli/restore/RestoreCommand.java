@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -356,15 +355,20 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     confirm(comparison);
     Instant begin = context.clock().instant();
-    Consumer<Stage> progress = stage -> context.print(StageTexts.stage(stage));
+
     Restore restore =
         new Restore(
-            cluster.until(Deadlines.transfer()), plan.target(), progress, Polling.REAL_TIME);
+            cluster.until(Deadlines.transfer()),
+            plan.target(),
+            stage -> context.print(StageTexts.stage(stage)),
+            Polling.REAL_TIME);
     Optional<String> stored = Optional.empty();
     RestoreResult result;
     try {
       // This comes first, because writes between the backup and the restore are lost for good.
-      TickGuard guard = TickGuard.observe(cluster, plan.target(), progress, Polling.REAL_TIME);
+      TickGuard guard =
+          TickGuard.observe(
+              cluster, plan.target(), () -> context.warn(StageTexts.UNGUARDED), Polling.REAL_TIME);
       if (backup.isPresent()) {
         stored = Optional.of(backup.get().backUp(cluster));
         context.print(NextSteps.undo(comparison, stored.get()));

@@ -10,6 +10,9 @@ import vaultsnapshot.recovery.restore.Stage;
 
 /** The texts for the steps of a restore. The pause of {@code recover} contains a restore too. */
 public final class StageTexts {
+  public static final String UNGUARDED =
+      "Warning: The CLI couldn't observe autopilot, so it can't time the restore to avoid a rare deadlock in Vault. Continuing anyway. For the causes, and if Vault hangs, see docs/outage/restore-hangs.md";
+
   private static final String END = CommandContext.program() + " end-pause";
 
   private StageTexts() {}
@@ -17,8 +20,6 @@ public final class StageTexts {
   /** Returns the line for a step. */
   public static String stage(Stage stage) {
     return switch (stage) {
-      case UNGUARDED ->
-          "Warning: The CLI couldn't observe autopilot, so it can't time the restore to avoid a rare deadlock in Vault. Continuing anyway. For the causes, and if Vault hangs, see docs/outage/restore-hangs.md";
       case PAUSING ->
           "Pausing client requests (downtime starts now). If this command is killed, Vault may keep rejecting requests until you run: "
               + END;

@@ -2,8 +2,6 @@ package vaultsnapshot.recovery.restore;
 
 /** The steps of a restore that take long. The command shows them, and tests wait for them. */
 public enum Stage {
-  /** The restore goes ahead without the protection of {@link TickGuard}. */
-  UNGUARDED,
   PAUSING,
   /** The cluster has written during the pause, so it needs another snapshot. */
   REPEATING,

@@ -3,7 +3,6 @@ package vaultsnapshot.recovery.restore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.Consumer;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.AutopilotTick;
@@ -34,16 +33,16 @@ public final class TickGuard {
     this.time = time;
   }
 
-  /** If Vault's tick can't be observed, reports that, and returns a guard that never waits. */
+  /** If Vault's tick can't be observed, warns, and returns a guard that never waits. */
   public static TickGuard observe(
-      VaultSession cluster, TargetCluster target, Consumer<Stage> progress, Polling time)
+      VaultSession cluster, TargetCluster target, Runnable warn, Polling time)
       throws InterruptedException {
     if (target.openBao()) {
       return new TickGuard(Optional.empty(), time);
     }
     Optional<Instant> tick = new AutopilotTick(cluster, time).observe();
     if (tick.isEmpty()) {
-      progress.accept(Stage.UNGUARDED);
+      warn.run();
     }
     return new TickGuard(tick, time);
   }

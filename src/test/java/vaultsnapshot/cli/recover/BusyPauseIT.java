@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.restore.Stage;
@@ -87,7 +88,8 @@ final class BusyPauseIT {
 
       String printed = output(vault.recover(cli, snapshot, ROLE), 0);
 
-      assertThat(printed)
+      // The autopilot of this Vault is idle.
+      assertThat(printed.replace(StageTexts.UNGUARDED, ""))
           .containsPattern(
               "can't be renewed during the downtime: \\d+\n  \\d+ issued by auth/token/create\n")
           .contains("Recovered " + ROLE + ".")

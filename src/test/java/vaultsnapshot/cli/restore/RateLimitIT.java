@@ -29,6 +29,7 @@ import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Waiting;
 
 /** The cluster's rate limit quotas apply to the command's own requests too. */
@@ -86,6 +87,8 @@ final class RateLimitIT {
 
     assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
     assertThat(result.err()).containsOnlyOnce("A Vault rate limit quota is slowing");
+    assertThat(result.err().contains(StageTexts.UNGUARDED))
+        .isEqualTo(Product.chosen() == Product.VAULT);
     deleteQuota();
     assertThat(admin.statusOf(uploads)).hasValue(404);
   }

@@ -268,7 +268,8 @@ final class RestoreIT {
               .run("restore", largeSnapshot.toString(), "--confirm", "single");
       assertThat(failed.exitCode()).as(failed.err()).isEqualTo(ExitCode.FAILED);
       assertThat(failed.err())
-          .contains("It is unclear whether the cluster was changed", "log for the cause");
+          .contains(
+              "It is unclear whether the cluster was changed", "the node's log", "a full disk");
     }
   }
 

@@ -296,7 +296,8 @@ public final class Drill implements AutoCloseable {
         .as("people could type a key at an earlier, visible question")
         .doesNotContainPattern("(?s)(y/n|type its host name).*\\(hidden\\)");
     assertThat(output)
-        .doesNotContain("Warning")
+        // An overloaded machine can miss autopilot's tick.
+        .doesNotContainPattern("Warning(?!: The CLI couldn't observe autopilot)")
         .contains("Avoid 'newest'")
         .containsAnyOf("No node needs a restart", "Restart these nodes in this order");
   }

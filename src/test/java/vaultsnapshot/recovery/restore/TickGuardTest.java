@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +25,7 @@ final class TickGuardTest {
 
   private final Polling time = new Polling(cluster.time().clock(), cluster::skip);
   private final Instant start = now();
-  private final List<Stage> stages = new ArrayList<>();
+  private final AtomicInteger warnings = new AtomicInteger();
 
   @ParameterizedTest
   @ValueSource(ints = {1, 100, 950, 1_999})
@@ -48,7 +47,7 @@ final class TickGuardTest {
         assertThat(millisFromTickToStop(tick)).isBetween(50L, 1_700L);
       }
     }
-    assertThat(stages).isEmpty();
+    assertThat(warnings).hasValue(0);
   }
 
   @ParameterizedTest
@@ -58,7 +57,7 @@ final class TickGuardTest {
     cluster.refuseAutopilotState(status);
 
     assertThat(millisOf(observe()::await)).isZero();
-    assertThat(stages).containsExactly(Stage.UNGUARDED);
+    assertThat(warnings).hasValue(1);
   }
 
   @Test
@@ -71,17 +70,17 @@ final class TickGuardTest {
             Json.of("storage", Json.of("raft", Json.of("autopilot_update_interval", "24h"))));
 
     assertThat(millisOf(this::observe)).isZero();
-    assertThat(stages).containsExactly(Stage.UNGUARDED);
+    assertThat(warnings).hasValue(1);
   }
 
   @Test
   void openBaoNeedsNoGuard() throws Exception {
     assertThat(millisOf(() -> observe().await())).isZero();
-    assertThat(stages).isEmpty();
+    assertThat(warnings).hasValue(0);
   }
 
   private TickGuard observe() throws IOException, InterruptedException {
-    return TickGuard.observe(cluster.session(), cluster.target(), stages::add, time);
+    return TickGuard.observe(cluster.session(), cluster.target(), warnings::incrementAndGet, time);
   }
 
   private long millisFromTickToStop(Instant tick) {

@@ -10,6 +10,9 @@ import vaultsnapshot.recovery.restore.Stage;
 public interface PauseListener {
   void reached(Stage stage);
 
+  /** Autopilot couldn't be observed, so the restore risks a deadlock. */
+  void unguarded();
+
   /** The command waits for these requests of clients. */
   void waitsFor(List<String> requests);
 

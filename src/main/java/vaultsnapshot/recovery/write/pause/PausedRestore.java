@@ -104,7 +104,7 @@ public final class PausedRestore {
     try {
       requireSpace(options);
       tokenName = ClientPause.checkToken(beforePause, plan.cluster().limits());
-      guard = TickGuard.observe(beforePause, plan.target(), listener::reached, time);
+      guard = TickGuard.observe(beforePause, plan.target(), listener::unguarded, time);
       serverTime = awaitStart();
     } catch (IOException | InterruptedException failure) {
       return new PauseResult(

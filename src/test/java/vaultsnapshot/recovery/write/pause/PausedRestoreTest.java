@@ -456,6 +456,9 @@ final class PausedRestoreTest {
     }
 
     @Override
+    public void unguarded() {}
+
+    @Override
     public void waitsFor(List<String> requests) {}
 
     @Override
