@@ -29,11 +29,6 @@ record ClusterAccess(
     SnapshotUnsealer unsealer,
     List<String> arguments) {
 
-  /** Creates a client that waits for the cluster's rate limits. The caller closes it. */
-  static VaultClient connect(CommandContext context) throws InvalidInputException {
-    return ClusterLogin.connectWithRetries(context);
-  }
-
   /** Returns the API in the namespace in which the user types paths. */
   DataApi api() throws InvalidInputException {
     return vault.data(ClusterLogin.token(context), context.namespace());

@@ -16,6 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.SecretPath;
 import vaultsnapshot.cli.options.SnapshotOption;
 import vaultsnapshot.cli.options.YesOption;
@@ -142,7 +143,7 @@ public final class RecoverCommand implements Callable<Integer> {
       RecoverArguments arguments =
           saved.isPresent() ? saved.get().request(RecoverArguments.class) : readArguments();
       CommandContext text = runRecord.textContext();
-      try (VaultClient vault = ClusterAccess.connect(text);
+      try (VaultClient vault = ClusterLogin.connectWithRetries(text);
           SnapshotUnsealer unsealer = snapshot.unsealer(text)) {
         ClusterAccess access =
             new ClusterAccess(

@@ -17,6 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
+import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.SecretPath;
 import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.options.YesOption;
@@ -141,7 +142,7 @@ public final class UndoCommand implements Callable<Integer> {
             saved.get().snapshots().stream().skip(1).map(PlanReport.Snapshot::location).findFirst();
       }
       CommandContext text = runRecord.textContext();
-      try (VaultClient vault = ClusterAccess.connect(text);
+      try (VaultClient vault = ClusterLogin.connectWithRetries(text);
           SnapshotUnsealer unsealer = new SpareKeyOption().unsealer(text)) {
         ClusterAccess access =
             new ClusterAccess(

@@ -55,7 +55,6 @@ import vaultsnapshot.recovery.restore.Review;
 import vaultsnapshot.recovery.restore.RewrittenRestore;
 import vaultsnapshot.recovery.restore.Rotations;
 import vaultsnapshot.recovery.restore.TargetCheck;
-import vaultsnapshot.recovery.restore.Stage;
 import vaultsnapshot.recovery.restore.TickGuard;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;

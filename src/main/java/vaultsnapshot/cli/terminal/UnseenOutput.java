@@ -45,7 +45,7 @@ public final class UnseenOutput extends FilterOutputStream {
   }
 
   /** Call it after printing a question to this stream. */
-  static void showQuestion(OutputStream stream) throws InterruptedException {
+  public static void showQuestion(OutputStream stream) throws InterruptedException {
     if (stream instanceof SafeOutput safe) {
       showQuestion(safe.target());
     } else if (stream instanceof UnseenOutput unseen) {
