@@ -47,6 +47,8 @@ public record PlanFile(
       Optional<PlanReport.Downtime> downtime) {}
 
   /**
+   * Reads and checks a file.
+   *
    * @param subject the option or command that a failure is reported under
    */
   public static PlanFile read(Path file, String subject) throws InvalidInputException {
