@@ -8,7 +8,6 @@ import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -87,7 +86,7 @@ final class RowGrouping {
   private static Collection<List<Row>> byPattern(List<Row> rows, Function<Row, Object> key) {
     List<List<Row>> parts =
         by(rows, key).stream().sorted(Comparator.comparingInt(part -> -part.size())).toList();
-    Map<Row, Integer> ranks = new IdentityHashMap<>();
+    IdentityHashMap<Row, Integer> ranks = new IdentityHashMap<>();
     for (int rank = 0; rank < parts.size(); rank++) {
       for (Row row : parts.get(rank)) {
         ranks.put(row, parts.get(rank).size() <= FEW ? -1 : Math.min(rank, MAX_PATTERNS));
