@@ -114,7 +114,7 @@ final class CommandsTest {
         "help recovr|Unknown command 'recovr'. Did you mean recover?",
         "help kv gte|Did you mean get?",
         "frobnicate|Unknown command 'frobnicate'.",
-        "list --json --all --limit 3|Unknown option '--all'.",
+        "list --all --limit 3|Unknown option '--all'.",
         "list --limt=3|Unknown option '--limt'. Did you mean --limit?",
         "list -format=json|Unknown option '-format'. Did you mean --json?",
         "kv get a -field=b|Unknown option '-field'. Did you mean --field?",

@@ -16,7 +16,10 @@ import vaultsnapshot.core.errors.InvalidInputException;
     name = "show",
     mixinStandardHelpOptions = true,
     header = "Print a saved plan, or the record of a pause.",
-    footer = "  vault-snapshot show plan.json",
+    footer = {
+      "  vault-snapshot show plan.json",
+      "  vault-snapshot show 20261122T134500Z-before-restore.json"
+    },
     description = "Needs no keys, token, snapshot or network. See docs/recover/plans.md.")
 public final class ShowCommand implements Callable<Integer> {
   private final CommandContext context;

@@ -84,8 +84,8 @@ final class ReviewedFacts {
     String mac = saved.macs().get(listed.path());
     boolean isSame = macs.ofChange(fresh.path(), fresh.state()).equals(mac);
     return fresh.has(SideEffect.HAS_NO_VERSION)
-        ? isSame || macs.ofChange(fresh.path(), Difference.MISSING.seen()).equals(mac)
-        : isSame && listed.action() == fresh.action();
+        ? (isSame || macs.ofChange(fresh.path(), Difference.MISSING.seen()).equals(mac))
+        : (isSame && listed.action() == fresh.action());
   }
 
   private static Set<SecretId> secretIds(PlannedChange change) {
@@ -102,9 +102,10 @@ final class ReviewedFacts {
   }
 
   private static boolean includes(FieldDiff listed, FieldDiff fresh) {
-    return listed instanceof FieldDiff.Members all && fresh instanceof FieldDiff.Members some
-        ? includes(all.added(), some.added()) && includes(all.removed(), some.removed())
-        : listed.equals(fresh);
+    if (listed instanceof FieldDiff.Members all && fresh instanceof FieldDiff.Members some) {
+      return includes(all.added(), some.added()) && includes(all.removed(), some.removed());
+    }
+    return listed.equals(fresh);
   }
 
   private static <T> boolean includes(List<T> all, List<T> some) {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
@@ -27,7 +28,7 @@ final class MissingEngine {
   private final LiveEngine live;
   private final Mount stored;
   private final String shownPath;
-  private FullPath listedAt;
+  private Optional<FullPath> listedAt = Optional.empty();
   private boolean isRequested;
   private boolean isEnabled;
 
@@ -39,7 +40,6 @@ final class MissingEngine {
     this.live = live;
     this.stored = stored;
     this.shownPath = shownPath;
-    this.listedAt = new FullPath(live.fullPath());
   }
 
   LiveEngine live() {
@@ -76,7 +76,7 @@ final class MissingEngine {
   }
 
   WriteStep step(PlannedChange change) {
-    listedAt = change.path();
+    listedAt = Optional.of(change.path());
     return new WriteStep(
         Phase.DATA,
         live.api().namespace(),
@@ -86,7 +86,7 @@ final class MissingEngine {
 
   /** Gives up a step with its items if it couldn't be enabled. Another engine may have its path. */
   boolean blocks(WriteLog log) {
-    return !isEnabled && log.isBlockedBy(listedAt);
+    return !isEnabled && log.isBlockedBy(listedAt.orElseThrow());
   }
 
   private Probe.Reading read() throws IOException, InterruptedException {
