@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.tasks.Step;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.http.VaultException;
@@ -260,6 +261,25 @@ final class PlanRunnerTest {
         step(ROLES, "role").granting(Grants.ANY_POLICY));
 
     assertThat(sent).containsExactly("entity", "membership", "group", "admin", "role");
+  }
+
+  @Test
+  void grantInTheSamePhaseDoesNotHoldOwnAccessBack() throws Exception {
+    run(
+        step(REVOKE, "membership").granting(ADMIN_RIGHTS).lockingOutIf(true, ADMIN_RIGHTS),
+        step(LOGINS, "ann"));
+
+    assertThat(sent).containsExactly("ann", "membership");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void writeThatShowsAMomentLaterIsWritten(boolean losesResponse) throws Exception {
+    Probe.Reading stale = item("policy", losesResponse ? Fault.LOST_RESPONSE : Fault.NONE).read();
+    Probe standby = () -> now.isAfter(Instant.EPOCH.plusSeconds(1)) ? Probe.DONE : stale;
+
+    assertThat(lines(run(WriteStep.of(POLICIES, "", change("policy"), standby))))
+        .containsExactly("policy written");
   }
 
   @Test

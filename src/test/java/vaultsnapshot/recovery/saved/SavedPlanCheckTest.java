@@ -277,6 +277,16 @@ final class SavedPlanCheckTest {
         .isEmpty();
   }
 
+  @ParameterizedTest
+  @EnumSource(Omission.class)
+  void newOmissionOutdatesAnUpdate(Omission omission) throws Exception {
+    Plan skipped = skipping("a", Category.OMITTED, omission.note());
+
+    assertThat(outdated(plan(update("a")), skipped).isEmpty())
+        .isEqualTo(omission == Omission.ADDED);
+    assertThat(outdated(plan(update("a", omission.note())), skipped)).isEmpty();
+  }
+
   @Test
   void changeThatOnlyTheLimitedPlanHasIsRefused() throws Exception {
     assertThat(check(plan()).findOutdated(plan(), coverage, plan(create("a"))))
