@@ -160,7 +160,7 @@ final class PlanReview {
     int mistakes = 0;
     while (run.plan().canApply()) {
       Optional<TargetCluster> host = hostToType();
-      context.print("Options: [d]etails, %s[s]ave, [q]uit".formatted(exclusionOptions()));
+      context.print(options());
       String answer =
           context.askForLine(
               host.map(cluster ->
@@ -195,6 +195,10 @@ final class PlanReview {
   /** A narrower plan can write other things than the saved one, such as an entity with a new ID. */
   private boolean mayExclude() {
     return dialog.saved().isEmpty();
+  }
+
+  private String options() {
+    return "Options: [d]etails, %s[s]ave, [q]uit".formatted(exclusionOptions());
   }
 
   private String exclusionOptions() {
@@ -258,8 +262,8 @@ final class PlanReview {
     if (lines.isEmpty()) {
       context.warn("The plan has nothing at that path.");
     }
-    // The last page is followed by the menu, which takes two lines.
-    String room = "\n" + MORE.formatted(lines.size(), lines.size());
+    // The last page is followed by the menu, which has one line more.
+    String room = options() + "\n" + MORE.formatted(lines.size(), lines.size());
     int start = 0;
     while (start < lines.size()
         && (start == 0

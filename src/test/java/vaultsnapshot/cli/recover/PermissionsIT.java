@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.Permissions;
@@ -106,6 +109,23 @@ final class PermissionsIT {
     vault.write("secret/data/kept", "{'data':{'a':'b'}}");
 
     output(vault.undo(cli, vault.around(() -> vault.delete("secret/metadata/kept"))), 0);
+  }
+
+  @Test
+  void certRoleIsRecreatedWithUpdateAlone() {
+    String role = "auth/cert/certs/web";
+    vault.enable("auth/cert", "cert");
+    vault.admin().post(role, Json.of("certificate", vault.cluster().ca().pem()));
+    String snapshot = vault.snapshot();
+    vault.delete(role);
+    Map<String, Set<String>> rules = Permissions.PAUSE.rules(List.of());
+    rules.put(role, Set.of("read", "update"));
+
+    JsonPlan result =
+        JsonPlan.of(vault.recover(with(Permissions.policy(rules)), snapshot, role, "--json"), 0);
+
+    assertThat(result.flagged("pause")).isEmpty();
+    assertThat(vault.has(role)).isTrue();
   }
 
   @Test
