@@ -45,8 +45,8 @@ import vaultsnapshot.cli.stack.SetupCommand;
 import vaultsnapshot.cli.stack.StatusCommand;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.terminal.RedirectedOutput;
 import vaultsnapshot.cli.terminal.SecretsInArguments;
-import vaultsnapshot.cli.terminal.UnseenOutput;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.backup.BackupException;
 import vaultsnapshot.core.config.StorageSettings;
@@ -247,7 +247,7 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
           "--cluster requires a cluster name, made of letters, digits, dots, dashes and underscores. 'vault-snapshot status' lists all clusters.");
     }
     if (mayChangeCluster(command)) {
-      UnseenOutput.startKeeping();
+      RedirectedOutput.startKeeping();
     }
     try {
       aws.apply();

@@ -15,8 +15,8 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.InterruptHandler;
 import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.cli.terminal.RedirectedOutput;
 import vaultsnapshot.cli.terminal.SafeOutput;
-import vaultsnapshot.cli.terminal.UnseenOutput;
 import vaultsnapshot.core.config.AwsHttpClients;
 import vaultsnapshot.core.config.NativeCrypto;
 
@@ -29,8 +29,8 @@ public final class Main {
   /** Runs one command and ends the process with its exit code. */
   public static void main(String... arguments) {
     CheckedStandardOutput output = new CheckedStandardOutput();
-    PrintStream out = new SafeOutput(new UnseenOutput(output, 1));
-    PrintStream err = new SafeOutput(new UnseenOutput(System.err, 2));
+    PrintStream out = new SafeOutput(new RedirectedOutput(output, 1));
+    PrintStream err = new SafeOutput(new RedirectedOutput(System.err, 2));
     boolean terminal =
         Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
     if (needsCrypto(List.of(arguments))) {

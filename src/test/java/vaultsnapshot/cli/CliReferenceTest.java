@@ -1,10 +1,6 @@
 package vaultsnapshot.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -12,7 +8,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.UsageMessageSpec;
-import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.GoldenFile;
 
 /** Generates the CLI reference from each command's help, and compares it with the manual's copy. */
 final class CliReferenceTest {
@@ -20,7 +16,7 @@ final class CliReferenceTest {
 
   @Test
   void referenceMatchesTheHelp() throws IOException {
-    Path file = InstalledTools.projectFolder().resolve("docs/reference/cli.md");
+
     List<CommandLine> commands = withSubcommands(HelpTest.commands()).toList();
     String expected =
         """
@@ -39,11 +35,7 @@ final class CliReferenceTest {
                 UPDATE,
                 commands.stream().map(CliReferenceTest::row).collect(Collectors.joining()),
                 commands.stream().map(CliReferenceTest::section).collect(Collectors.joining()));
-    if ("update".equals(System.getProperty("golden"))) {
-      Files.writeString(file, expected);
-    }
-
-    assertThat(file).as("The CLI reference is outdated. Run: " + UPDATE).hasContent(expected);
+    GoldenFile.assertMatches("docs/reference/cli.md", expected);
   }
 
   private static Stream<CommandLine> withSubcommands(CommandLine command) {

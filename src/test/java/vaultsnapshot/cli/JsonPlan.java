@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.plan.PlanJson;
+import vaultsnapshot.cli.plan.PlanReader;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.plan.FieldDiff;
@@ -99,7 +100,7 @@ public record JsonPlan(JsonObject json) {
   public List<FieldDiff> fields(String path) {
     return Stream.concat(at(path, json, "changes"), at(path, json, "skipped"))
         .flatMap(each -> Json.objects(each, "fields").stream())
-        .map(JsonPlan::field)
+        .map(PlanReader::field)
         .distinct()
         .toList();
   }
@@ -129,18 +130,6 @@ public record JsonPlan(JsonObject json) {
         Objects.requireNonNull(CODES.get(text(note, codeField))),
         Json.texts(note, "paths").stream().map(FullPath::new).toList(),
         Json.texts(note, "values"));
-  }
-
-  private static FieldDiff field(JsonObject field) {
-    if (field.has("sensitive")) {
-      return RecordJson.read(field, FieldDiff.Sensitive.class);
-    }
-    if (field.has("diff")) {
-      return RecordJson.read(field, FieldDiff.Document.class);
-    }
-    return field.has("added")
-        ? RecordJson.read(field, FieldDiff.Members.class)
-        : RecordJson.read(field, FieldDiff.Value.class);
   }
 
   private static String text(JsonObject object, String name) {

@@ -38,7 +38,7 @@ import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
-import vaultsnapshot.recovery.cluster.Permissions;
+import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -170,7 +170,7 @@ public final class DiffCommand implements Callable<Integer> {
         SelectedSnapshot selected = SnapshotSelector.select(context, first);
         StagedFile file = StagedFile.createIn(context.temporaryFolder())) {
       VaultSession cluster = ClusterLogin.logIn(context, vault);
-      new PermissionCheck(cluster, Permissions.DIFF)
+      new PermissionCheck(cluster, RequiredCapabilities.DIFF)
           .requireIfKnown("read", PermissionCheck.SNAPSHOT);
       String address = cluster.node().address().toString();
       context.note("From: " + selected.location());

@@ -70,7 +70,7 @@ final class NoticeTexts {
           "Warning: These changes could take access away from your own token: %s. They are written as late as is safe, but the command may then be unable to finish or to verify its result. Use a token that this plan doesn't affect."
               .formatted(note.paths());
       case ACCESS_CHANGES_BLOCKED ->
-          "A failed write has blocked other access changes, so the unwanted access may still be in effect. Fix the error and run the command again. To apply the rest without the failed change, which can grant unintended access, plan again with:\n  "
+          "A failed write has blocked other access changes, so the unwanted access may still be in effect. Fix the error and run the command again. Skipping the failed change is risky, because the remaining changes could then grant unintended access. To skip it anyway, plan again with:\n  "
               + note.note().paths().stream()
                   .map(path -> "--exclude " + note.suggest().path(path))
                   .collect(Collectors.joining(" "));

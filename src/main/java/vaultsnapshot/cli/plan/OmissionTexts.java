@@ -23,7 +23,7 @@ final class OmissionTexts {
       case UNREADABLE_TUNING ->
           "the mount's tune settings may still differ from the snapshot, because your token can't read them all";
       case UNREADABLE_LIMITS ->
-          "your token can't read the mount's config, whose max_versions could make this write permanently delete older versions";
+          "writing this version may permanently delete older ones: your token can't read the mount's config to check its max_versions";
       case NEWER_KEY_VERSIONS ->
           "gets only the key versions that are in the snapshot, not any created later";
       case UNCHECKED_REFERENCE ->

@@ -29,7 +29,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * <p>People also review the JSON itself. If the file's summary of a fact was edited, the fact is
  * therefore left out, so that it doesn't count as reviewed.
  */
-final class PlanReader {
+public final class PlanReader {
   private static final Map<String, Note.Code> CODES =
       Stream.of(Note.Code.class.getPermittedSubclasses())
           .flatMap(type -> Stream.of(type.getEnumConstants()))
@@ -150,7 +150,7 @@ final class PlanReader {
         .toList();
   }
 
-  private static FieldDiff field(JsonObject json) {
+  public static FieldDiff field(JsonObject json) {
     if (json.has("sensitive")) {
       return RecordJson.read(json, FieldDiff.Sensitive.class);
     }

@@ -61,8 +61,8 @@ public final class PolicyDiff {
 
   /** Returns only the changed rules, each with its path. */
   static List<String> rules(String before, String after) {
-    Optional<List<PolicyRules.Rule>> old = PolicyRules.of(before);
-    Optional<List<PolicyRules.Rule>> wanted = PolicyRules.of(after);
+    Optional<List<PolicyFormatter.Rule>> old = PolicyFormatter.of(before);
+    Optional<List<PolicyFormatter.Rule>> wanted = PolicyFormatter.of(after);
     if (old.isEmpty() || wanted.isEmpty() || old.get().size() + wanted.get().size() > MAX_LINES) {
       return lines(before, after);
     }
@@ -83,14 +83,15 @@ public final class PolicyDiff {
     return changed;
   }
 
-  private static List<String> linesOf(List<PolicyRules.Rule> rules) {
+  private static List<String> linesOf(List<PolicyFormatter.Rule> rules) {
     return rules.stream().map(rule -> Printable.line(rule.line())).toList();
   }
 
   /** Compares the layout of the rules that both have, and the indentation of the others. */
-  private static boolean isReformatted(List<PolicyRules.Rule> old, List<PolicyRules.Rule> wanted) {
-    Set<String> lines = old.stream().map(PolicyRules.Rule::line).collect(Collectors.toSet());
-    Set<PolicyRules.Rule> same = Set.copyOf(old);
+  private static boolean isReformatted(
+      List<PolicyFormatter.Rule> old, List<PolicyFormatter.Rule> wanted) {
+    Set<String> lines = old.stream().map(PolicyFormatter.Rule::line).collect(Collectors.toSet());
+    Set<PolicyFormatter.Rule> same = Set.copyOf(old);
     return wanted.stream().anyMatch(rule -> lines.contains(rule.line()) && !same.contains(rule))
         || Stream.of(old, wanted)
                 .flatMap(rules ->

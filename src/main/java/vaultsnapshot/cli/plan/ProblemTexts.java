@@ -153,11 +153,11 @@ final class ProblemTexts {
       case PARTLY_WRITTEN -> "The item is partly written.";
       case STATE_UNKNOWN -> "The item's state is unknown: it may have been written.";
       case DELETE_AND_RETRY ->
-          "A second run can't tell the partly created item from someone else's. Delete it, then repeat this command:"
+          "This run created the item but couldn't finish it, and a second run would skip it. Delete the item, then run 'recover' again:"
               + note.suggest().vault("delete", note.paths())
               + note.suggest().repeat();
       case UNDELETE_MANUALLY ->
-          "Repeat this command first. If the version is still scheduled for deletion after a successful run, and only then, cancel that with:"
+          "Run 'undo' again first. Only if that succeeds and the version is still scheduled for deletion, cancel the deletion with:"
               + note.suggest()
                   .vault(
                       "write",

@@ -23,12 +23,15 @@ final class SideEffectTexts {
       case RENUMBERED -> "version %s becomes version 1".formatted(note.values());
       case METADATA_ONLY ->
           "only its metadata is recovered, because the secret has no version in the snapshot";
-      case HAS_NO_VERSION -> "its metadata already exists, without a version";
+      case HAS_NO_VERSION -> "only the value is written, because its metadata already exists";
       case FROM_DESTROYED_VERSION ->
           "brings back the value of version %s, which someone has destroyed"
               .formatted(note.values());
-      case GAINS_ALIAS_MEMBERS -> "gains the members of its alias: " + note.values();
-      case LOSES_ALIAS_MEMBERS -> "loses the members of its current alias: " + note.values();
+      case GAINS_ALIAS_MEMBERS ->
+          "this external group gets its alias back, so these entities join it: " + note.values();
+      case LOSES_ALIAS_MEMBERS ->
+          "this external group loses its current alias, so these entities leave it: "
+              + note.values();
       case UNDELETES_VERSIONS ->
           "cancels the deletion that delete_version_after set for version " + note.values();
       case SHARED_PATH ->

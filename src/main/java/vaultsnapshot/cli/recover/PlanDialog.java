@@ -14,10 +14,10 @@ import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.recovery.plan.Withheld;
 import vaultsnapshot.recovery.saved.ApprovedPlan;
 import vaultsnapshot.recovery.saved.SavedPlanCheck;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -73,9 +73,9 @@ record PlanDialog(
             approved,
             planned.macs(fresh, approved.isLegacy()),
             fresh.operation() == PlanReport.Operation.UNDO);
-    Withheld withheld = check.findUnlisted(planned.plan());
+    PathsLeftOut withheld = check.findUnlisted(planned.plan());
     PreparedRun limited =
-        withheld.equals(Withheld.NOTHING) ? planned : planned.withholding(withheld);
+        withheld.equals(PathsLeftOut.NOTHING) ? planned : planned.withholding(withheld);
     List<Skip> outdated = check.findOutdated(planned.plan(), planned.coverage(), limited.plan());
     if (!outdated.isEmpty()) {
       PlanReport report = limited.report(Optional.empty());

@@ -23,10 +23,10 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.recovery.plan.Withheld;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
@@ -229,7 +229,7 @@ final class PlanReview {
       } else if (option.matches("e|exclude") && mayExclude()) {
         exclude(pathsIn(orAsk(argument, "Paths to exclude, separated by spaces: ")));
       } else if (option.matches("o|outside") && mayExclude() && !writtenOutside().isEmpty()) {
-        narrow(run.withholding(Withheld.excluding(writtenOutside())), writtenOutside());
+        narrow(run.withholding(PathsLeftOut.excluding(writtenOutside())), writtenOutside());
       } else if (option.matches("s|save")) {
         saveAs(orAsk(argument, "Save the plan as [plan.json]: "));
       } else {
@@ -305,7 +305,7 @@ final class PlanReview {
             .filter(path -> !Collections.disjoint(meant, path.withFolders()))
             .collect(Collectors.toSet());
     if (!typed.isEmpty()) {
-      narrow(rest.isEmpty() ? narrowed : narrowed.withholding(Withheld.excluding(rest)), rest);
+      narrow(rest.isEmpty() ? narrowed : narrowed.withholding(PathsLeftOut.excluding(rest)), rest);
     }
   }
 

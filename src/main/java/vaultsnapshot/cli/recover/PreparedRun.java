@@ -8,10 +8,10 @@ import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.plan.Coverage;
+import vaultsnapshot.recovery.plan.ComparedPaths;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.RunResult;
-import vaultsnapshot.recovery.plan.Withheld;
 import vaultsnapshot.recovery.saved.PlanMacs;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -47,10 +47,10 @@ interface PreparedRun {
   /** Returns what a saved plan needs to plan again. */
   JsonObject request();
 
-  Coverage coverage();
+  ComparedPaths coverage();
 
   /** Plans again without the changes at exactly these paths. */
-  PreparedRun withholding(Withheld paths) throws IOException, InterruptedException;
+  PreparedRun withholding(PathsLeftOut paths) throws IOException, InterruptedException;
 
   /**
    * Plans again as with {@code --exclude}, which also reaches into groups and disabled mounts.

@@ -12,8 +12,8 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
-import vaultsnapshot.recovery.cluster.Permissions;
 import vaultsnapshot.recovery.cluster.RateLimits;
+import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -47,7 +47,8 @@ final class PresentClusterReader implements Task<PresentCluster>, AutoCloseable 
     }
     VaultSession session = access.logIn();
     PermissionCheck check =
-        new PermissionCheck(session, mustPause ? Permissions.PAUSE : Permissions.UNDO);
+        new PermissionCheck(
+            session, mustPause ? RequiredCapabilities.PAUSE : RequiredCapabilities.UNDO);
     TargetCluster target = check.run(() -> TargetCluster.read(session));
     RateLimits limits = check.run(() -> RateLimits.read(session.data("")));
     if (mustPause) {

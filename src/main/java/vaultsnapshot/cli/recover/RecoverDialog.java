@@ -14,10 +14,10 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.recovery.plan.Withheld;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
@@ -82,7 +82,7 @@ record RecoverDialog(PlanDialog review, PlanReport.Cluster target) {
                   cluster,
                   purpose == Purpose.REQUESTED),
               request,
-              Withheld.NOTHING,
+              PathsLeftOut.NOTHING,
               otherCluster(opened));
       if (purpose == Purpose.FIND_DIFFERENT && run.details().isSame()) {
         return new Outcome(End.SAME, run.details().absent(), List.of());

@@ -11,13 +11,13 @@ import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.plan.Coverage;
+import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.TimeWindow;
-import vaultsnapshot.recovery.plan.Withheld;
 import vaultsnapshot.recovery.recover.Planner;
 import vaultsnapshot.recovery.recover.RecoveryPlan;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
@@ -32,7 +32,7 @@ import vaultsnapshot.recovery.write.pause.PausePlan;
 final class RecoverRun implements PreparedRun {
   private final Inputs inputs;
   private final RecoveryRequest request;
-  private final Withheld withheld;
+  private final PathsLeftOut withheld;
   private final List<Note> notices;
   private final RecoveryPlan plan;
   private Optional<PausePlan> pause = Optional.empty();
@@ -52,7 +52,7 @@ final class RecoverRun implements PreparedRun {
   /**
    * @param notices those that the planner can't know
    */
-  RecoverRun(Inputs inputs, RecoveryRequest request, Withheld withheld, List<Note> notices)
+  RecoverRun(Inputs inputs, RecoveryRequest request, PathsLeftOut withheld, List<Note> notices)
       throws IOException, InterruptedException {
     this.inputs = inputs;
     this.request = request;
@@ -140,12 +140,12 @@ final class RecoverRun implements PreparedRun {
   }
 
   @Override
-  public Coverage coverage() {
+  public ComparedPaths coverage() {
     return plan.coverage();
   }
 
   @Override
-  public PreparedRun withholding(Withheld paths) throws IOException, InterruptedException {
+  public PreparedRun withholding(PathsLeftOut paths) throws IOException, InterruptedException {
     return new RecoverRun(inputs, request, withheld.and(paths), notices);
   }
 

@@ -12,7 +12,6 @@ import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
@@ -55,11 +54,7 @@ final class RunRecord implements AutoCloseable {
 
   void start(DataApi api) throws IOException, InterruptedException {
     boolean isRead = isPrinted || report.flatMap(PlanReport::downtime).isPresent();
-    JsonObject token =
-        isRead
-            ? Task.unlessRefused(() -> api.read("auth/token/lookup-self").orElse(Json.of()))
-                .orElse(Json.of())
-            : Json.of();
+    JsonObject token = isRead ? api.readIfAllowed("auth/token/lookup-self") : Json.of();
     run =
         Json.of(
             "user",

@@ -8,8 +8,8 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
-import vaultsnapshot.recovery.cluster.Permissions;
 import vaultsnapshot.recovery.cluster.RateLimits;
+import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.recovery.recover.online.ApiKind;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
@@ -29,7 +29,7 @@ record TokenCheck(ClusterAccess access) {
     PermissionCheck check =
         new PermissionCheck(
             session,
-            Permissions.UNDO,
+            RequiredCapabilities.UNDO,
             () ->
                 access.api().read("sys/mounts").orElse(Json.of()).keySet().stream()
                     .filter(path -> !path.matches("sys/|cubbyhole/"))
@@ -45,7 +45,8 @@ record TokenCheck(ClusterAccess access) {
       findMountWithRecords(request, path).ifPresent(mounts::add);
     }
     if (!mounts.isEmpty()) {
-      PermissionCheck check = new PermissionCheck(access.logIn(), Permissions.PAUSE, () -> mounts);
+      PermissionCheck check =
+          new PermissionCheck(access.logIn(), RequiredCapabilities.PAUSE, () -> mounts);
       RateLimits limits = requireReading(check);
       check.run(() -> ClientPause.checkToken(check.cluster(), limits));
     }

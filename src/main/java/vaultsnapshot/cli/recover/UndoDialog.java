@@ -14,8 +14,8 @@ import vaultsnapshot.cli.selection.UncoveredTime;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.RunResult;
-import vaultsnapshot.recovery.plan.Withheld;
 import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -70,7 +70,7 @@ record UndoDialog(
                   reader,
                   later),
               arguments,
-              Withheld.NOTHING));
+              PathsLeftOut.NOTHING));
     }
   }
 

@@ -13,15 +13,15 @@ import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.merge.Choice;
-import vaultsnapshot.recovery.plan.Coverage;
+import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.TimeWindow;
-import vaultsnapshot.recovery.plan.Withheld;
 import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -58,7 +58,7 @@ final class UndoRun implements PreparedRun {
       PresentClusterReader reader,
       LaterSnapshots later) {}
 
-  UndoRun(Inputs inputs, UndoArguments arguments, Withheld withheld)
+  UndoRun(Inputs inputs, UndoArguments arguments, PathsLeftOut withheld)
       throws IOException, InterruptedException {
     this.inputs = inputs;
     this.arguments = arguments;
@@ -162,12 +162,12 @@ final class UndoRun implements PreparedRun {
   }
 
   @Override
-  public Coverage coverage() {
+  public ComparedPaths coverage() {
     return inputs.accident().coverage(cluster.engines(), choice);
   }
 
   @Override
-  public PreparedRun withholding(Withheld paths) throws IOException, InterruptedException {
+  public PreparedRun withholding(PathsLeftOut paths) throws IOException, InterruptedException {
     return new UndoRun(inputs, arguments, choice.withheld().and(paths));
   }
 

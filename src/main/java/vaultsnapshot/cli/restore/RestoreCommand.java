@@ -37,7 +37,7 @@ import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
-import vaultsnapshot.recovery.cluster.Permissions;
+import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.ClusterComparison;
 import vaultsnapshot.recovery.restore.Consequences;
@@ -155,7 +155,8 @@ public final class RestoreCommand implements Callable<Integer> {
       ClientPause.requireNone(vault.data(ClusterLogin.token(context), ""));
       VaultSession cluster = ClusterLogin.logIn(context, vault);
       TargetCluster target =
-          new PermissionCheck(cluster, Permissions.RESTORE).run(() -> TargetCluster.read(cluster));
+          new PermissionCheck(cluster, RequiredCapabilities.RESTORE)
+              .run(() -> TargetCluster.read(cluster));
       if (newCluster) {
         target.requireNew();
       }

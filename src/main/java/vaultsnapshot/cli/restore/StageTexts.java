@@ -11,7 +11,7 @@ import vaultsnapshot.recovery.restore.Stage;
 /** The texts for the steps of a restore. The pause of {@code recover} contains a restore too. */
 public final class StageTexts {
   public static final String UNGUARDED =
-      "Warning: The CLI couldn't observe autopilot, so it can't time the restore to avoid a rare deadlock in Vault. Continuing anyway. For the causes, and if Vault hangs, see docs/outage/restore-hangs.md";
+      "Warning: The CLI couldn't observe autopilot, so it can't time the restore to avoid a rare deadlock in Vault. The restore continues, so don't interrupt it. For the causes, and if Vault hangs, see docs/outage/restore-hangs.md";
 
   private static final String END = CommandContext.program() + " end-pause";
 

@@ -7,9 +7,9 @@ import java.util.stream.IntStream;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.HiddenInput;
 import vaultsnapshot.cli.terminal.InputEndedException;
+import vaultsnapshot.cli.terminal.RedirectedOutput;
 import vaultsnapshot.cli.terminal.ScriptInput;
 import vaultsnapshot.cli.terminal.StandardInput;
-import vaultsnapshot.cli.terminal.UnseenOutput;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.seal.EnteredKeys;
@@ -49,7 +49,7 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
     while (true) {
       context.err().print("Enter " + next(keys) + " (hidden): ");
       context.err().flush();
-      UnseenOutput.showQuestion(context.err());
+      RedirectedOutput.showQuestion(context.err());
       byte[] text = readLine(keys, maySkip);
       context.err().println();
       if (maySkip && isBlank(text)) {

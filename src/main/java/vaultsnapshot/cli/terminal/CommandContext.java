@@ -114,7 +114,7 @@ public record CommandContext(
     HiddenInput.discardUnread();
     out.print(layouts.out().wrap(question));
     out.flush();
-    UnseenOutput.showQuestion(out);
+    RedirectedOutput.showQuestion(out);
     byte[] answer = StandardInput.readText(in, expected);
     // A script may have sent more keys than the last prompt needed.
     while (!terminal && KeyLine.hasKey(answer)) {

@@ -79,9 +79,14 @@ public record DataApi(
     return !health.has("enterprise") && !Json.text(health, "version").orElse("").startsWith("1.");
   }
 
+  /** Returns the path's data, or an empty object if it has none or the token may not read it. */
+  public JsonObject readIfAllowed(String path) throws IOException, InterruptedException {
+    return Task.unlessRefused(() -> read(path).orElse(Json.of())).orElse(Json.of());
+  }
+
   /** Fails if the node doesn't serve requests at all. A missing permission is no failure. */
   public void ping() throws IOException, InterruptedException {
-    Task.unlessRefused(() -> read("auth/token/lookup-self"));
+    readIfAllowed("auth/token/lookup-self");
   }
 
   /** Returns the names at a path that can be listed. */

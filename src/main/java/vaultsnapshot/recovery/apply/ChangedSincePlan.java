@@ -10,10 +10,4 @@ public final class ChangedSincePlan extends ExplainedException {
   public ChangedSincePlan() {
     super(MESSAGE);
   }
-
-  public static void throwUnless(boolean isAsExpected) throws ChangedSincePlan {
-    if (!isAsExpected) {
-      throw new ChangedSincePlan();
-    }
-  }
 }

@@ -129,13 +129,13 @@ public final class PlanRunner {
   }
 
   private void run(WriteStep step) throws IOException, InterruptedException {
-    WriteLog log = new WriteLog(step, outcomes, plan.ping(), polling);
+    StepWriter writer = new StepWriter(step, outcomes, plan.ping(), polling);
     try {
-      step.body().accept(log);
+      step.body().accept(writer);
       // A step that streams its items may no longer have found one.
-      log.failRest(Problem.ERROR.note(ChangedSincePlan.MESSAGE));
+      writer.failRest(Problem.ERROR.note(ChangedSincePlan.MESSAGE));
     } catch (ExplainedException failure) {
-      log.failRest(Problem.ERROR.note(failure.getMessage()));
+      writer.failRest(Problem.ERROR.note(failure.getMessage()));
       plan.ping().run();
     }
   }

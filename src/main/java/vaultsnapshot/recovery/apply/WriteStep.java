@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * Requests, together with the changes that show them in the plan. A change can take several steps,
  * and is written once all of them have succeeded.
  *
- * @param body reports each of the changes to the log
+ * @param body reports each of the changes to the writer
  * @param lockout present if the step could take access away from the command's own token. It holds
  *     the grants that are only safe after this step
  */
@@ -18,9 +18,9 @@ public record WriteStep(
     Phase phase,
     String namespace,
     List<PlannedChange> changes,
-    Receiver<WriteLog> body,
-    Grants grants,
-    Optional<Grants> lockout) {
+    Receiver<StepWriter> body,
+    AccessGain grants,
+    Optional<AccessGain> lockout) {
 
   public WriteStep {
     if (changes.isEmpty()) {
@@ -29,14 +29,14 @@ public record WriteStep(
   }
 
   public WriteStep(
-      Phase phase, String namespace, List<PlannedChange> changes, Receiver<WriteLog> body) {
-    this(phase, namespace, changes, body, Grants.NONE, Optional.empty());
+      Phase phase, String namespace, List<PlannedChange> changes, Receiver<StepWriter> body) {
+    this(phase, namespace, changes, body, AccessGain.NONE, Optional.empty());
   }
 
   /** Returns a step with a single write. */
   public static WriteStep of(
       Phase phase, String namespace, List<PlannedChange> changes, Probe probe) {
-    return new WriteStep(phase, namespace, changes, log -> log.attempt(probe));
+    return new WriteStep(phase, namespace, changes, writer -> writer.attempt(probe));
   }
 
   /** Returns a step that fails if someone else has changed the item. */
@@ -53,12 +53,12 @@ public record WriteStep(
     return of(Phase.PAUSE, "", changes, () -> Probe.DONE);
   }
 
-  public WriteStep granting(Grants others) {
+  public WriteStep granting(AccessGain others) {
     return new WriteStep(phase, namespace, changes, body, others, lockout);
   }
 
   /** Sets {@link #lockout} if the step concerns the command's own token. */
-  public WriteStep lockingOutIf(boolean isOwn, Grants mustWait) {
+  public WriteStep lockingOutIf(boolean isOwn, AccessGain mustWait) {
     return isOwn
         ? new WriteStep(phase, namespace, changes, body, grants, Optional.of(mustWait))
         : this;

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.Polling;
@@ -55,8 +54,7 @@ public final class AutopilotTick {
 
   /** Saves the wait for a tick that won't come, if the token may read the server's settings. */
   private boolean hasOtherInterval() throws IOException, InterruptedException {
-    return Task.unlessRefused(() -> api.read("sys/config/state/sanitized").orElse(Json.of()))
-        .flatMap(settings -> Json.object(settings, "storage"))
+    return Json.object(api.readIfAllowed("sys/config/state/sanitized"), "storage")
         .flatMap(storage -> Json.object(storage, "raft"))
         .flatMap(raft -> Json.text(raft, "autopilot_update_interval"))
         .filter(interval -> !interval.matches("2s?|2000ms"))

@@ -14,14 +14,16 @@ import vaultsnapshot.core.vault.http.VaultException;
 
 /**
  * Turns the first missing permission into a policy with all missing ones. Only a permission that a
- * run can't do without starts this, so optional rows of {@link Permissions} never refuse a token.
+ * run can't do without starts this, so optional rows of {@link RequiredCapabilities} never refuse a
+ * token.
  *
  * @param mounts those in which the run may write items
  */
-public record PermissionCheck(VaultSession cluster, Permissions task, Task<List<String>> mounts) {
+public record PermissionCheck(
+    VaultSession cluster, RequiredCapabilities task, Task<List<String>> mounts) {
   public static final String SNAPSHOT = "sys/storage/raft/snapshot";
 
-  public PermissionCheck(VaultSession cluster, Permissions task) {
+  public PermissionCheck(VaultSession cluster, RequiredCapabilities task) {
     this(cluster, task, List::of);
   }
 
@@ -71,15 +73,17 @@ public record PermissionCheck(VaultSession cluster, Permissions task, Task<List<
     }
     boolean restores =
         missing.keySet().stream().anyMatch(path -> path.startsWith(SNAPSHOT))
-            && task != Permissions.DIFF;
+            && task != RequiredCapabilities.DIFF;
     return new ExplainedException(
-        "Your token lacks permissions that this command needs. The cluster was not changed. Add this policy to the token. It has everything that the command could still need, and keeps the capabilities that you already have on these paths:\n%s%s%s"
+        "Your token lacks permissions that this command needs. The cluster was not changed. Add these rules to one of your token's policies. They cover everything that the command could still need, and keep the capabilities that you already have on these paths:\n%s%s%s"
             .formatted(
-                Permissions.policy(missing).indent(2),
+                RequiredCapabilities.policy(missing).indent(2),
                 known.isPresent()
                     ? ""
                     : "Your token can't list the mounts, so also add this rule for each one that needs changes:\n"
-                        + Permissions.policy(Map.of("MOUNT/*", Permissions.inMount())).indent(2),
+                        + RequiredCapabilities.policy(
+                                Map.of("MOUNT/*", RequiredCapabilities.inMount()))
+                            .indent(2),
                 restores
                     ? "Warning: The permission to restore snapshots is as powerful as a root token."
                     : "")

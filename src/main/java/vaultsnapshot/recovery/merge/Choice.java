@@ -5,7 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.plan.Withheld;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
@@ -26,7 +26,7 @@ public record Choice(
     Set<FullPath> excluded,
     Set<FullPath> oldCredentials,
     Set<String> refused,
-    Withheld withheld) {
+    PathsLeftOut withheld) {
   public Choice(
       String namespace,
       Set<FullPath> paths,
@@ -34,10 +34,10 @@ public record Choice(
       Set<FullPath> excluded,
       Set<FullPath> oldCredentials,
       Set<String> refused) {
-    this(namespace, paths, lines, excluded, oldCredentials, refused, Withheld.NOTHING);
+    this(namespace, paths, lines, excluded, oldCredentials, refused, PathsLeftOut.NOTHING);
   }
 
-  public Choice withholding(Withheld exactPaths) {
+  public Choice withholding(PathsLeftOut exactPaths) {
     return new Choice(namespace, paths, lines, excluded, oldCredentials, refused, exactPaths);
   }
 

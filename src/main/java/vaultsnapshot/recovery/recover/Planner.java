@@ -20,9 +20,9 @@ import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.recovery.plan.Withheld;
 import vaultsnapshot.recovery.recover.identity.IdentityPlanner;
 import vaultsnapshot.recovery.recover.identity.PlannedIdentities;
 import vaultsnapshot.recovery.recover.online.ApiIds;
@@ -53,7 +53,7 @@ import vaultsnapshot.recovery.write.references.ReferenceCheck;
  */
 public final class Planner {
   private final RecoveryRequest request;
-  private final Withheld withheld;
+  private final PathsLeftOut withheld;
   private final Engines older;
   private final LiveEngines liveEngines;
   private final Runnable onCompared;
@@ -68,7 +68,7 @@ public final class Planner {
    */
   public Planner(
       RecoveryRequest typed,
-      Withheld withheld,
+      PathsLeftOut withheld,
       OpenSnapshot opened,
       Task<PresentCluster> cluster,
       IntConsumer progress)

@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.recover;
 
 import java.util.List;
 import vaultsnapshot.recovery.apply.WritePlan;
-import vaultsnapshot.recovery.plan.Coverage;
+import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.recover.plan.Decision;
 import vaultsnapshot.recovery.recover.plan.Findings;
@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.write.compare.Difference;
  * @param absent the paths that the snapshot doesn't have
  */
 public record RecoveryPlan(
-    WritePlan writes, Findings findings, List<WantedPath> absent, Coverage coverage) {
+    WritePlan writes, Findings findings, List<WantedPath> absent, ComparedPaths coverage) {
 
   /**
    * Returns whether it has items that never need a pause by themselves, other than roles and

@@ -29,7 +29,7 @@ import vaultsnapshot.recovery.recover.plan.Findings;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.records.PausePlanner;
-import vaultsnapshot.recovery.recover.records.PolicyRecords;
+import vaultsnapshot.recovery.recover.records.PoliciesInPause;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -120,7 +120,7 @@ record RecoverySteps(
                     Optional.of(path.text()).filter(findings::writes).map(findings::differenceOf));
     if (roles.isEmpty() && cluster.takesAccessInPause(older.snapshot())) {
       // Each keeps the difference that the API has shown, on which the MACs of saved plans depend.
-      new PolicyRecords(older, cluster.engines())
+      new PoliciesInPause(older, cluster.engines())
           .inPause(writtenPaths())
           .forEach((path, content) -> findings.putInPause(path.text(), content, true));
       for (PlannedIdentities each : identities) {
@@ -184,7 +184,7 @@ record RecoverySteps(
   }
 
   private List<Skip> findObstacles(PauseContent content) throws IOException, InterruptedException {
-    // A login method is moved back to its old path, or gives way to the one that had its path.
+    // Moving or replacing an auth method revokes its tokens.
     Predicate<Engine> losesTokens =
         method -> findings.writes(older.byUuid(method.uuid()).orElse(method).fullPath());
     Predicate<String> isReplaced =

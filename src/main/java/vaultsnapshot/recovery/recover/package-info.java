@@ -1,5 +1,5 @@
 /**
- * Plans how each path comes back from a snapshot.
+ * Plans how each path is recovered from a snapshot.
  *
  * <ol>
  *   <li>{@code Planner} lists the steps. {@code Router} gives each typed path its {@code Route}.

@@ -11,7 +11,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultErrorHints;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
-import vaultsnapshot.recovery.cluster.Permissions;
+import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.TestedVersions;
@@ -49,7 +49,7 @@ public final class TargetCheck {
   /** Skips the check if the token may not read its capabilities. */
   public static void requirePermission(VaultSession cluster, boolean force)
       throws IOException, InterruptedException {
-    new PermissionCheck(cluster, Permissions.RESTORE)
+    new PermissionCheck(cluster, RequiredCapabilities.RESTORE)
         .requireIfKnown("update", PermissionCheck.SNAPSHOT + (force ? "-force" : ""));
   }
 

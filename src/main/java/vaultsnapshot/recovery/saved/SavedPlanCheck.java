@@ -15,9 +15,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.recovery.plan.Coverage;
+import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.PlannedChange.Action;
@@ -26,7 +27,6 @@ import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.Skip.Category;
-import vaultsnapshot.recovery.plan.Withheld;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /** Compares a fresh plan with the saved one that a reviewer has approved. */
@@ -47,13 +47,13 @@ public final class SavedPlanCheck {
   }
 
   /** Returns the differences that the saved plan doesn't cover. The run must leave them alone. */
-  public Withheld findUnlisted(Plan fresh) {
+  public PathsLeftOut findUnlisted(Plan fresh) {
     Set<FullPath> unlisted = differences(fresh, Skip::isFailure);
     unlisted.removeAll(listed.keySet());
     Set<FullPath> excluded = new HashSet<>(unlisted);
     excluded.retainAll(saved.excluded());
     unlisted.removeAll(excluded);
-    return new Withheld(excluded, unlisted);
+    return new PathsLeftOut(excluded, unlisted);
   }
 
   /**
@@ -63,7 +63,7 @@ public final class SavedPlanCheck {
    * @param coverage that of the fresh plan
    * @param limited the plan without the unlisted paths
    */
-  public List<Skip> findOutdated(Plan fresh, Coverage coverage, Plan limited)
+  public List<Skip> findOutdated(Plan fresh, ComparedPaths coverage, Plan limited)
       throws IOException, InterruptedException {
     Map<FullPath, Problem> found = new TreeMap<>();
     Map<FullPath, PlannedChange> vanished = new HashMap<>(listed);
@@ -114,7 +114,7 @@ public final class SavedPlanCheck {
 
   /** A vanished change is done only if the planner has compared it, and found no difference. */
   private List<FullPath> findUnverified(
-      Collection<PlannedChange> vanished, Plan fresh, Coverage coverage)
+      Collection<PlannedChange> vanished, Plan fresh, ComparedPaths coverage)
       throws IOException, InterruptedException {
     Set<FullPath> differing =
         differences(fresh, skip -> skip.isFailure() || skip.category() == Category.KEPT);

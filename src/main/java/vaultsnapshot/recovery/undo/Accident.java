@@ -28,7 +28,7 @@ import vaultsnapshot.recovery.merge.Leftover;
 import vaultsnapshot.recovery.merge.Merge;
 import vaultsnapshot.recovery.merge.MountedEngine;
 import vaultsnapshot.recovery.merge.ThreeStates;
-import vaultsnapshot.recovery.plan.Coverage;
+import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
@@ -209,7 +209,7 @@ public final class Accident {
   }
 
   /** The merge can't look into a mount that is disabled, or in another namespace. */
-  public Coverage coverage(Engines fresh, Choice choice) {
+  public ComparedPaths coverage(Engines fresh, Choice choice) {
     Set<FullPath> hidden = new HashSet<>();
     for (Engine old : older.all()) {
       if (fresh.byUuid(old.uuid()).filter(now -> now.namespace().equals(old.namespace())).isEmpty()

@@ -9,7 +9,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
-import vaultsnapshot.recovery.cluster.Permissions;
+import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
@@ -71,7 +71,7 @@ public final class Obstacles {
       PresentCluster cluster, PauseContent pause, OwnToken token, Predicate<String> isReplaced)
       throws IOException, InterruptedException {
     try {
-      new PermissionCheck(cluster.session(), Permissions.PAUSE, pause::mountPaths)
+      new PermissionCheck(cluster.session(), RequiredCapabilities.PAUSE, pause::mountPaths)
           .run(() -> ClientPause.checkToken(cluster.session(), cluster.limits()));
     } catch (ExplainedException unfit) {
       return List.of(Problem.ERROR.note(Failures.message(unfit)));

@@ -172,6 +172,18 @@ final class FailedWritesIT {
   }
 
   @Test
+  void failedUnlockPrintsItsCommandWithoutTheRoleId() {
+    vault.write(role, "{'token_ttl':60}");
+    String snapshot = vault.snapshot();
+    vault.write(role, "{'token_ttl':3600}");
+    connection.failOnce(path -> path.startsWith("sys/locked-users/"), Fault.UNAVAILABLE);
+
+    assertThat(output(run(connection.cli(), "undo", snapshot), 3))
+        .contains("vault write -force sys/locked-users/" + accessor + "/unlock/")
+        .doesNotContain(vault.read(role + "/role-id", "role_id"));
+  }
+
+  @Test
   void partlyCreatedEntityComesWithItsCommands() {
     String entity = "identity/entity/name/" + name;
     vault.alias(vault.identity("entity", name, "{}"), accessor, name);

@@ -19,7 +19,7 @@ import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.cluster.Permissions;
+import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 
 /** Runs each command with exactly its documented policy, or with the one that the CLI prints. */
 @Tag("both-products")
@@ -59,8 +59,8 @@ final class PermissionsIT {
             .getAsString());
   }
 
-  private static TestCommandLine with(Permissions task, String... mounts) {
-    return with(Permissions.policy(task.rules(List.of(mounts))));
+  private static TestCommandLine with(RequiredCapabilities task, String... mounts) {
+    return with(RequiredCapabilities.policy(task.rules(List.of(mounts))));
   }
 
   private static void assertNothingIsMissing(Result result) {
@@ -74,7 +74,7 @@ final class PermissionsIT {
   private static String printedPolicy(String held, String... arguments) {
     TestCommandLine cli = with(held);
     assertThat(cli.run(List.of(), arguments)).as(cli::err).isEqualTo(3);
-    assertThat(cli.err()).contains("Add this policy");
+    assertThat(cli.err()).contains("Add these rules");
     return cli.err()
         .lines()
         .filter(line -> line.startsWith("  path "))
@@ -118,11 +118,12 @@ final class PermissionsIT {
     vault.admin().post(role, Json.of("certificate", vault.cluster().ca().pem()));
     String snapshot = vault.snapshot();
     vault.delete(role);
-    Map<String, Set<String>> rules = Permissions.PAUSE.rules(List.of());
+    Map<String, Set<String>> rules = RequiredCapabilities.PAUSE.rules(List.of());
     rules.put(role, Set.of("read", "update"));
 
     JsonPlan result =
-        JsonPlan.of(vault.recover(with(Permissions.policy(rules)), snapshot, role, "--json"), 0);
+        JsonPlan.of(
+            vault.recover(with(RequiredCapabilities.policy(rules)), snapshot, role, "--json"), 0);
 
     assertThat(result.flagged("pause")).isEmpty();
     assertThat(vault.has(role)).isTrue();
@@ -130,7 +131,8 @@ final class PermissionsIT {
 
   @Test
   void diff() {
-    assertNothingIsMissing(vault.run(with(Permissions.DIFF), List.of(), "diff", vault.snapshot()));
+    assertNothingIsMissing(
+        vault.run(with(RequiredCapabilities.DIFF), List.of(), "diff", vault.snapshot()));
   }
 
   @Test
@@ -140,13 +142,16 @@ final class PermissionsIT {
 
     assertNothingIsMissing(
         vault.recover(
-            with(Permissions.PAUSE, "auth/userpass/"), snapshot, "auth/userpass/", "--whole"));
+            with(RequiredCapabilities.PAUSE, "auth/userpass/"),
+            snapshot,
+            "auth/userpass/",
+            "--whole"));
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void undo(boolean pauses) {
-    TestCommandLine cli = with(Permissions.UNDO, "secret/");
+    TestCommandLine cli = with(RequiredCapabilities.UNDO, "secret/");
     vault.write("secret/data/a", "{'data':{'a':'b'}}");
     vault.write("sys/policies/acl/web", "{'policy':'# right'}");
     vault.identity("group", "dev", "{'policies':'web'}");
@@ -169,7 +174,7 @@ final class PermissionsIT {
 
   @Test
   void restore() {
-    TestCommandLine cli = with(Permissions.RESTORE);
+    TestCommandLine cli = with(RequiredCapabilities.RESTORE);
     String snapshot = vault.snapshot();
     vault.delete(USER);
 

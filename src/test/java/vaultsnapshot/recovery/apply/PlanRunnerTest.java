@@ -44,8 +44,8 @@ import vaultsnapshot.recovery.write.pause.PauseContent;
 
 /** Runs steps whose items are in memory. Paths that begin with {@code kv/} don't concern access. */
 final class PlanRunnerTest {
-  private static final Grants ADMIN_HOLDERS = Grants.attaching(Set.of("admin"));
-  private static final Grants ADMIN_RIGHTS = Grants.NONE.widening(Set.of("admin"));
+  private static final AccessGain ADMIN_HOLDERS = AccessGain.attaching(Set.of("admin"));
+  private static final AccessGain ADMIN_RIGHTS = AccessGain.NONE.widening(Set.of("admin"));
 
   private final Map<String, PlannedChange> changes = new HashMap<>();
   private final List<String> sent = new ArrayList<>();
@@ -244,7 +244,7 @@ final class PlanRunnerTest {
         step(REVOKE, "early").granting(ADMIN_HOLDERS),
         step(POLICIES, "web").lockingOutIf(false, ADMIN_HOLDERS),
         step(ROLES, "team/role").granting(ADMIN_HOLDERS),
-        step(LOGINS, "ann").granting(Grants.attaching(Set.of("web"))));
+        step(LOGINS, "ann").granting(AccessGain.attaching(Set.of("web"))));
 
     assertThat(sent).containsExactly("early", "web", "team/role", "ann", "admin");
     assertThat(plan(own).plan().notices())
@@ -258,7 +258,7 @@ final class PlanRunnerTest {
         step(POLICIES, "admin").granting(ADMIN_RIGHTS).lockingOutIf(true, ADMIN_HOLDERS),
         step(IDENTITIES, "entity"),
         step(MEMBERS, "group"),
-        step(ROLES, "role").granting(Grants.ANY_POLICY));
+        step(ROLES, "role").granting(AccessGain.ANY_POLICY));
 
     assertThat(sent).containsExactly("entity", "membership", "group", "admin", "role");
   }
@@ -299,7 +299,7 @@ final class PlanRunnerTest {
                     DATA,
                     "",
                     change("kv/a"),
-                    log -> log.attempt(new FullPath("kv/b"), item("kv/b", Fault.NONE)))))
+                    writer -> writer.attempt(new FullPath("kv/b"), item("kv/b", Fault.NONE)))))
         .isInstanceOf(IllegalArgumentException.class);
     assertThat(sent).isEmpty();
   }
@@ -320,7 +320,7 @@ final class PlanRunnerTest {
                 DATA,
                 "",
                 change("kv/c"),
-                log -> assertThat(log.isBlockedBy(new FullPath("kv/a"))).isTrue()));
+                writer -> assertThat(writer.isBlockedBy(new FullPath("kv/a"))).isTrue()));
 
     assertThat(lines(result))
         .containsExactly("kv/a ERROR UNTOUCHED", "kv/b ERROR UNTOUCHED", "kv/c BLOCKED UNTOUCHED");
@@ -334,9 +334,9 @@ final class PlanRunnerTest {
                 IDENTITIES,
                 "",
                 change(path),
-                log -> {
-                  log.ifPartlyWritten(new FullPath(path), Problem.DELETE_AND_RETRY.note());
-                  log.attempt(item(path, fault));
+                writer -> {
+                  writer.ifPartlyWritten(new FullPath(path), Problem.DELETE_AND_RETRY.note());
+                  writer.attempt(item(path, fault));
                 });
 
     assertThat(

@@ -17,11 +17,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.SecretId;
-import vaultsnapshot.recovery.plan.Coverage;
+import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.PlannedChange.Action;
@@ -30,7 +31,6 @@ import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.Skip.Category;
-import vaultsnapshot.recovery.plan.Withheld;
 import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
@@ -43,7 +43,7 @@ final class SavedPlanCheckTest {
   private boolean isUndo = true;
   private Set<FullPath> excluded = Set.of();
   private Set<FullPath> excludedInRequest = Set.of();
-  private Coverage coverage = _ -> true;
+  private ComparedPaths coverage = _ -> true;
 
   private static PlannedChange change(Action action, String path, long state, FieldDiff... fields) {
     return new PlannedChange(
@@ -108,7 +108,7 @@ final class SavedPlanCheckTest {
 
   /** Plans again as a planner would whose items are independent. */
   private List<Note.Code> outdated(Plan saved, Plan fresh) throws Exception {
-    Withheld withheld = check(saved).findUnlisted(fresh);
+    PathsLeftOut withheld = check(saved).findUnlisted(fresh);
     Plan limited =
         new Plan(
             fresh.changes().stream().filter(each -> !withheld.contains(each.path())).toList(),
@@ -315,11 +315,11 @@ final class SavedPlanCheckTest {
             update("pki/issuer/root", SideEffect.REBUILDS_CRL.note()));
     Plan saved = plan(change(Action.UPDATE, "kv/config", 1, LIFETIME), create("pki/"));
 
-    assertThat(check(saved).findUnlisted(fresh)).isEqualTo(Withheld.NOTHING);
+    assertThat(check(saved).findUnlisted(fresh)).isEqualTo(PathsLeftOut.NOTHING);
     assertThat(outdated(saved, fresh)).isEmpty();
     assertThat(check(plan(update("kv/config"))).findUnlisted(fresh).unlisted()).hasSize(2);
     excluded = Set.of(KV.resolve("a/b"));
-    assertThat(check(saved).findUnlisted(fresh)).isEqualTo(Withheld.excluding(excluded));
+    assertThat(check(saved).findUnlisted(fresh)).isEqualTo(PathsLeftOut.excluding(excluded));
   }
 
   @Test

@@ -19,8 +19,8 @@ import vaultsnapshot.recovery.merge.MergedIdentities;
 import vaultsnapshot.recovery.merge.MountedEngine;
 import vaultsnapshot.recovery.merge.Reach;
 import vaultsnapshot.recovery.merge.ThreeStates;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Reason;
-import vaultsnapshot.recovery.plan.Withheld;
 import vaultsnapshot.recovery.recover.plan.Findings;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
@@ -191,7 +191,7 @@ public final class IdentityPlanner {
 
   /** Through the API, one that came back only in part would be a namesake from then on. */
   private Outcome merge(
-      IdentityStore present, Reach reach, Set<String> refused, Withheld withheld) {
+      IdentityStore present, Reach reach, Set<String> refused, PathsLeftOut withheld) {
     Map<String, Leftover> blocked = new HashMap<>();
     while (true) {
       MergedIdentities merged =

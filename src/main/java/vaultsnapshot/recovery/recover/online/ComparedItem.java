@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.apply.Probe;
-import vaultsnapshot.recovery.apply.WriteLog;
+import vaultsnapshot.recovery.apply.StepWriter;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
@@ -52,21 +52,21 @@ final class ComparedItem implements Probe {
         : new Changed("It differs in %s.".formatted(Printable.line(fields)));
   }
 
-  void write(FullPath path, WriteLog log) throws IOException, InterruptedException {
-    if (log.attempt(path, this)) {
+  void write(FullPath path, StepWriter writer) throws IOException, InterruptedException {
+    if (writer.attempt(path, this)) {
       // An item with a new ID now looks as if somebody had created it again.
       List<Note> notes =
           new ArrayList<>(
               last.marks().contains(Difference.Mark.CREATED_AGAIN) ? List.of() : last.lost());
       notes.removeAll(planned.lost());
       notes.addAll(last.remarks());
-      log.omitted(path, notes);
+      writer.omitted(path, notes);
     } else if (planned.state() == Difference.State.MISSING
         && last.state() != Difference.State.MISSING) {
-      log.ifPartlyWritten(path, Problem.RETRY_WITH_OVERWRITE.note());
+      writer.ifPartlyWritten(path, Problem.RETRY_WITH_OVERWRITE.note());
     } else if (isInNewEngine && !last.fields().isEmpty()) {
       // To a second run, the defaults of the new engine look like somebody's settings.
-      log.ifUnfinished(path, Problem.RETRY_WITH_OVERWRITE.note());
+      writer.ifUnfinished(path, Problem.RETRY_WITH_OVERWRITE.note());
     }
   }
 }

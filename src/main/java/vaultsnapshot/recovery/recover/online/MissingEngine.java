@@ -13,7 +13,7 @@ import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
-import vaultsnapshot.recovery.apply.WriteLog;
+import vaultsnapshot.recovery.apply.StepWriter;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -81,12 +81,12 @@ final class MissingEngine {
         Phase.DATA,
         live.api().namespace(),
         List.of(change),
-        log -> isEnabled = log.attempt(this::read));
+        writer -> isEnabled = writer.attempt(this::read));
   }
 
   /** Gives up a step with its items if it couldn't be enabled. Another engine may have its path. */
-  boolean blocks(WriteLog log) {
-    return !isEnabled && log.isBlockedBy(listedAt.orElseThrow());
+  boolean blocks(StepWriter writer) {
+    return !isEnabled && writer.isBlockedBy(listedAt.orElseThrow());
   }
 
   private Probe.Reading read() throws IOException, InterruptedException {

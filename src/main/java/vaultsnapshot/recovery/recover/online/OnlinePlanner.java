@@ -19,8 +19,8 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.apply.Phase;
-import vaultsnapshot.recovery.apply.WriteLog;
-import vaultsnapshot.recovery.plan.Coverage;
+import vaultsnapshot.recovery.apply.StepWriter;
+import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Omission;
@@ -57,7 +57,7 @@ public final class OnlinePlanner {
   private final Engines older;
   private final LiveEngines liveEngines;
   private final Findings findings;
-  private final RecoveryCoverage coverage;
+  private final RecoverComparedPaths coverage;
   private final Set<Note> notices = new LinkedHashSet<>();
   private final List<Skip> skipped = new ArrayList<>();
   private final OnlineSteps steps = new OnlineSteps();
@@ -69,7 +69,7 @@ public final class OnlinePlanner {
     this.older = older;
     this.liveEngines = liveEngines;
     this.findings = findings;
-    this.coverage = new RecoveryCoverage(older, liveEngines, findings);
+    this.coverage = new RecoverComparedPaths(older, liveEngines, findings);
   }
 
   /**
@@ -192,7 +192,7 @@ public final class OnlinePlanner {
     return steps;
   }
 
-  public Coverage coverage() {
+  public ComparedPaths coverage() {
     return coverage;
   }
 
@@ -307,10 +307,10 @@ public final class OnlinePlanner {
           kind == ApiKind.SYSTEM ? Phase.SYSTEM : Phase.DATA,
           live.api().namespace(),
           written,
-          (log, action) -> readAgain(settings, log, action));
+          (writer, action) -> readAgain(settings, writer, action));
     }
 
-    private void readAgain(List<Item> settings, WriteLog log, OnlineSteps.Action action)
+    private void readAgain(List<Item> settings, StepWriter writer, OnlineSteps.Action action)
         throws IOException, InterruptedException {
       if (live.exists() && engine.mount().hasUserData()) {
         live.requireUnchanged();
@@ -318,7 +318,7 @@ public final class OnlinePlanner {
       for (Item item : settings) {
         run(action, item);
         if (SecretLimits.areAmong(findings.differenceOf(pathOf(item)).fields())
-            && log.isBlockedBy(Findings.pathOf(pathOf(item)))) {
+            && writer.isBlockedBy(Findings.pathOf(pathOf(item)))) {
           return;
         }
       }
@@ -333,7 +333,8 @@ public final class OnlinePlanner {
       readItems(
           _ -> {},
           item -> {
-            if (!item.name().startsWith("roles/") || issuers.stream().noneMatch(log::isBlockedBy)) {
+            if (!item.name().startsWith("roles/")
+                || issuers.stream().noneMatch(writer::isBlockedBy)) {
               run(action, item);
             }
           });

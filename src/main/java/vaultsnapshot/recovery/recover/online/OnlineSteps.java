@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
-import vaultsnapshot.recovery.apply.WriteLog;
+import vaultsnapshot.recovery.apply.StepWriter;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.recover.plan.Findings;
@@ -37,7 +37,7 @@ public final class OnlineSteps {
   @FunctionalInterface
   interface Reader {
     /** Runs the action for each item, and maybe for several at a time. */
-    void forEach(WriteLog log, Action action) throws IOException, InterruptedException;
+    void forEach(StepWriter writer, Action action) throws IOException, InterruptedException;
   }
 
   @FunctionalInterface
@@ -108,31 +108,31 @@ public final class OnlineSteps {
                 source.phase(),
                 source.namespace(),
                 List.copyOf(taken.values()),
-                log -> write(source, taken.keySet(), findings, log)));
+                writer -> write(source, taken.keySet(), findings, writer)));
       }
     }
     return steps;
   }
 
-  private void write(Source source, Set<String> keys, Findings findings, WriteLog log)
+  private void write(Source source, Set<String> keys, Findings findings, StepWriter writer)
       throws IOException, InterruptedException {
     Optional<MissingEngine> newEngine =
         Folders.upFrom(keys.iterator().next()).stream()
             .map(missingEngines::get)
             .filter(Objects::nonNull)
             .findFirst();
-    if (newEngine.isPresent() && newEngine.get().blocks(log)) {
+    if (newEngine.isPresent() && newEngine.get().blocks(writer)) {
       return;
     }
     Set<String> open = new ConcurrentSkipListSet<>(keys);
     source
         .reader()
         .forEach(
-            log,
+            writer,
             (key, compare) -> {
               if (open.remove(key)) {
                 new ComparedItem(findings.differenceOf(key), compare, newEngine.isPresent())
-                    .write(Findings.pathOf(key), log);
+                    .write(Findings.pathOf(key), writer);
               }
             });
   }

@@ -18,8 +18,8 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.plan.Withheld;
 import vaultsnapshot.recovery.snapshot.Folders;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.write.compare.Difference;
@@ -39,7 +39,7 @@ public final class Findings {
   public static final String TWIN = "\0";
 
   private final RecoveryRequest request;
-  private final Withheld withheld;
+  private final PathsLeftOut withheld;
   private final Runnable onCompared;
 
   /** What happens to each item that differs, and what its write would do to IDs. */
@@ -68,7 +68,7 @@ public final class Findings {
    * @param withheld the exact paths that must stay as they are
    * @param onCompared runs for each compared item
    */
-  public Findings(RecoveryRequest request, Withheld withheld, Runnable onCompared) {
+  public Findings(RecoveryRequest request, PathsLeftOut withheld, Runnable onCompared) {
     this.withheld = withheld;
     this.request = request;
     this.onCompared = onCompared;
@@ -209,7 +209,7 @@ public final class Findings {
     return Collections.unmodifiableMap(decisions);
   }
 
-  public Withheld withheld() {
+  public PathsLeftOut withheld() {
     return withheld;
   }
 

@@ -37,7 +37,7 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.undo.write.EngineMoves;
-import vaultsnapshot.recovery.undo.write.Listed;
+import vaultsnapshot.recovery.undo.write.ListedWrite;
 import vaultsnapshot.recovery.undo.write.UndoSteps;
 import vaultsnapshot.recovery.write.IdentityRecords;
 import vaultsnapshot.recovery.write.IdentityRemarks;
@@ -201,8 +201,8 @@ public final class UndoPlanner {
             namespace -> PolicyHolders.in(cluster.engines(), namespace),
             pause.secretIdsFrom(older));
     List<WriteStep> steps = new ArrayList<>();
-    List<Listed<Wanted>> inPause = new ArrayList<>();
-    List<Listed<Wanted>> online = new ArrayList<>();
+    List<ListedWrite<Wanted>> inPause = new ArrayList<>();
+    List<ListedWrite<Wanted>> online = new ArrayList<>();
     for (PlannedWrite write : writes) {
       boolean hasRecords = !write.inPause().isEmpty();
       PlannedChange change =
@@ -216,11 +216,11 @@ public final class UndoPlanner {
       if (hasRecords && !roles.isEmpty()) {
         steps.addAll(roles.steps(change));
       } else {
-        (hasRecords ? inPause : online).add(new Listed<>(write.wanted(), change));
+        (hasRecords ? inPause : online).add(new ListedWrite<>(write.wanted(), change));
       }
     }
     if (!inPause.isEmpty()) {
-      steps.add(WriteStep.pause(inPause.stream().map(Listed::change).toList()));
+      steps.add(WriteStep.pause(inPause.stream().map(ListedWrite::change).toList()));
     }
     steps.addAll(new UndoSteps(online, older, cluster, activeNode).build(api.engineSettings()));
     steps.addAll(

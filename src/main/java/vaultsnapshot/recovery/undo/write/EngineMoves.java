@@ -26,10 +26,10 @@ public record EngineMoves(Task<DataApi> api, PresentCluster planned, PauseConten
   /** An engine at its present path, and at the one that it is to get. */
   private record Move(Engine now, Engine target, PlannedChange change) {}
 
-  public List<WriteStep> steps(List<Listed<Wanted>> all) {
+  public List<WriteStep> steps(List<ListedWrite<Wanted>> all) {
     List<WriteStep> steps = new ArrayList<>();
     List<Move> open = new ArrayList<>();
-    for (Listed<Wanted> write : all) {
+    for (ListedWrite<Wanted> write : all) {
       if (write.wanted() instanceof Wanted.Move move) {
         open.add(new Move(move.expected(), move.original(), write.change()));
       } else if (write.wanted() instanceof Wanted.WholeEngine engine) {

@@ -27,7 +27,7 @@ record ItemProbes(Task<DataApi> api, Engines older, boolean isOpenBao) {
 
   Probe.Reading read(Wanted.Item item) throws IOException, InterruptedException {
     RecordName record = item.inEitherState().source();
-    // A merged item has the form of the present product, but a deleted one that of the snapshot.
+    // A merged item has the form of the current product, but a deleted one that of the snapshot.
     boolean fromOpenBao =
         item.expected().isPresent() ? isOpenBao : older.namespace("").orElseThrow().isOfOpenBao();
     ApiForms forms = new ApiForms(liveEngine(item.engine()), new Products(fromOpenBao, isOpenBao));
@@ -93,7 +93,7 @@ record ItemProbes(Task<DataApi> api, Engines older, boolean isOpenBao) {
     return comparison.difference().state() == Difference.State.MISSING;
   }
 
-  /** Fails if another engine has its path now, because that one has other readers. */
+  /** Fails if a different mount now has this path, because it may have different readers. */
   LiveEngine liveEngine(Engine engine) throws IOException, InterruptedException {
     LiveEngine live = LiveEngine.of(api.run(), engine);
     if (!engine.mount().isPermanent()) {

@@ -12,7 +12,7 @@ import java.util.Set;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.apply.Probe;
-import vaultsnapshot.recovery.apply.WriteLog;
+import vaultsnapshot.recovery.apply.StepWriter;
 import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.snapshot.Content;
@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.write.api.LiveEngine;
 import vaultsnapshot.recovery.write.api.LiveSecret;
 
 /** Writes the secrets of one KV engine. It reads their old values from the snapshot as it goes. */
-record SecretWrites(LiveEngine live, WriteLog log) {
+record SecretWrites(LiveEngine live, StepWriter writer) {
   /** From so many secrets on, reading all names is faster than computing the keys of these. */
   private static final int MANY = 1_000;
 
@@ -56,7 +56,7 @@ record SecretWrites(LiveEngine live, WriteLog log) {
 
   private void write(Wanted.KvSecret secret, Content<Optional<KvSecret>> value)
       throws IOException, InterruptedException {
-    log.attempt(secret.item().path(), Probe.trusting(() -> read(secret, value.read())));
+    writer.attempt(secret.item().path(), Probe.trusting(() -> read(secret, value.read())));
   }
 
   private Probe.Reading read(Wanted.KvSecret secret, Optional<KvSecret> value)

@@ -14,7 +14,7 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
-import vaultsnapshot.recovery.apply.WriteLog;
+import vaultsnapshot.recovery.apply.StepWriter;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.plan.Note;
@@ -32,7 +32,7 @@ import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /** Gives each write of an undo that needs no pause its steps. Their results go to the verdict. */
 public final class UndoSteps {
-  private final List<Listed<Wanted>> writes;
+  private final List<ListedWrite<Wanted>> writes;
   private final Engines older;
   private final Task<DataApi> api;
   private final Task<OwnAccess> own;
@@ -48,7 +48,7 @@ public final class UndoSteps {
    * @param api reaches the active node, because a standby of OpenBao can respond with stale data
    */
   public UndoSteps(
-      List<Listed<Wanted>> writes, Engines older, PresentCluster cluster, Task<DataApi> api) {
+      List<ListedWrite<Wanted>> writes, Engines older, PresentCluster cluster, Task<DataApi> api) {
     this.writes = writes;
     this.older = older;
     this.api = api;
@@ -71,38 +71,38 @@ public final class UndoSteps {
     all(Wanted.KeptVersions.class).forEach(this::addKeptVersions);
     all(Wanted.Quota.class)
         .forEach(quota -> add(Phase.SYSTEM, quota, () -> probes.read(quota.wanted())));
-    for (Listed<Wanted.Item> item : all(Wanted.Item.class)) {
+    for (ListedWrite<Wanted.Item> item : all(Wanted.Item.class)) {
       addItem(item);
     }
     all(Wanted.Repair.class)
         .forEach(repair -> steps.add(Repairs.step(repair.wanted(), repair.change(), api)));
-    for (List<Listed<Wanted.EntityOrGroup>> identities :
+    for (List<ListedWrite<Wanted.EntityOrGroup>> identities :
         grouped(Wanted.EntityOrGroup.class, Wanted::namespace).values()) {
       addIdentities(identities);
     }
     return steps;
   }
 
-  private void addSettings(Listed<Wanted.Settings> settings) {
+  private void addSettings(ListedWrite<Wanted.Settings> settings) {
     add(Phase.DATA, settings, () -> probes.read(settings.wanted()));
     if (SecretLimits.areAmong(settings.change().fields())) {
       changedLimits.put(settings.wanted().engine().uuid(), settings.change().path());
     }
   }
 
-  private void addSecrets(List<Listed<Wanted.KvSecret>> secrets, JsonObject settings) {
+  private void addSecrets(List<ListedWrite<Wanted.KvSecret>> secrets, JsonObject settings) {
     Engine engine = secrets.getFirst().wanted().engine();
-    List<Wanted.KvSecret> wanted = secrets.stream().map(Listed::wanted).toList();
+    List<Wanted.KvSecret> wanted = secrets.stream().map(ListedWrite::wanted).toList();
     steps.add(
         new WriteStep(
             Phase.DATA,
             engine.namespace(),
-            secrets.stream().map(Listed::change).toList(),
-            log -> {
-              if (!isBlockedByLimits(log, engine)) {
+            secrets.stream().map(ListedWrite::change).toList(),
+            writer -> {
+              if (!isBlockedByLimits(writer, engine)) {
                 LiveEngine live = probes.liveEngine(engine);
                 SecretLimits.requireAsPlanned(live, settings);
-                new SecretWrites(live, log).run(older, wanted);
+                new SecretWrites(live, writer).run(older, wanted);
               }
             }));
   }
@@ -110,18 +110,19 @@ public final class UndoSteps {
   /**
    * Under the wrong limit, undeleting would only schedule a deletion that no later run recognizes.
    */
-  private void addKeptVersions(Listed<Wanted.KeptVersions> listed) {
+  private void addKeptVersions(ListedWrite<Wanted.KeptVersions> listed) {
     Wanted.KeptVersions kept = listed.wanted();
     steps.add(
         new WriteStep(
             Phase.DATA,
             kept.namespace(),
             List.of(listed.change()),
-            log -> {
-              if (isBlockedByLimits(log, kept.engine()) || log.isBlockedBy(kept.item().path())) {
-                log.withdrawRemedy(kept.item().path());
+            writer -> {
+              if (isBlockedByLimits(writer, kept.engine())
+                  || writer.isBlockedBy(kept.item().path())) {
+                writer.withdrawRemedy(kept.item().path());
               } else {
-                log.attempt(
+                writer.attempt(
                     Probe.trusting(
                         () -> SecretWrites.keep(probes.liveEngine(kept.engine()), kept)));
               }
@@ -137,18 +138,18 @@ public final class UndoSteps {
             Phase.CHECK,
             kept.namespace(),
             List.of(listed.change()),
-            log -> {
-              log.ifUnfinished(kept.item().path(), remedy);
-              log.attempt(() -> Probe.DONE);
+            writer -> {
+              writer.ifUnfinished(kept.item().path(), remedy);
+              writer.attempt(() -> Probe.DONE);
             }));
   }
 
-  private boolean isBlockedByLimits(WriteLog log, Engine engine) {
+  private boolean isBlockedByLimits(StepWriter writer, Engine engine) {
     FullPath config = changedLimits.get(engine.uuid());
-    return config != null && log.isBlockedBy(config);
+    return config != null && writer.isBlockedBy(config);
   }
 
-  private void addItem(Listed<Wanted.Item> item) throws IOException, InterruptedException {
+  private void addItem(ListedWrite<Wanted.Item> item) throws IOException, InterruptedException {
     String namespace = item.wanted().namespace();
     Probe probe = () -> probes.read(item.wanted());
     if (Policies.isPolicy(namespace, item.change().path())) {
@@ -158,7 +159,7 @@ public final class UndoSteps {
     }
   }
 
-  private void addIdentities(List<Listed<Wanted.EntityOrGroup>> identities)
+  private void addIdentities(List<ListedWrite<Wanted.EntityOrGroup>> identities)
       throws IOException, InterruptedException {
     Set<FullPath> items =
         all(Wanted.Item.class).stream()
@@ -167,7 +168,7 @@ public final class UndoSteps {
     steps.addAll(
         new IdentitySteps(
                 identities.getFirst().wanted().engine().engine(),
-                identities.stream().map(Listed::wanted).toList(),
+                identities.stream().map(ListedWrite::wanted).toList(),
                 identities.stream()
                     .collect(
                         Collectors.toMap(
@@ -178,20 +179,20 @@ public final class UndoSteps {
             .build());
   }
 
-  private void add(Phase phase, Listed<?> write, Probe probe) {
+  private void add(Phase phase, ListedWrite<?> write, Probe probe) {
     steps.add(
         WriteStep.of(
             phase, write.wanted().namespace(), List.of(write.change()), Probe.trusting(probe)));
   }
 
-  private <T extends Wanted> List<Listed<T>> all(Class<T> kind) {
+  private <T extends Wanted> List<ListedWrite<T>> all(Class<T> kind) {
     return writes.stream()
         .filter(write -> kind.isInstance(write.wanted()))
-        .map(write -> new Listed<>(kind.cast(write.wanted()), write.change()))
+        .map(write -> new ListedWrite<>(kind.cast(write.wanted()), write.change()))
         .toList();
   }
 
-  private <T extends Wanted> Map<String, List<Listed<T>>> grouped(
+  private <T extends Wanted> Map<String, List<ListedWrite<T>>> grouped(
       Class<T> kind, Function<T, String> key) {
     return all(kind).stream().collect(Collectors.groupingBy(write -> key.apply(write.wanted())));
   }

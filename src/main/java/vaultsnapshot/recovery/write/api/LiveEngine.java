@@ -4,7 +4,6 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.DataApi;
@@ -77,8 +76,7 @@ public record LiveEngine(DataApi api, String path, JsonObject description, boole
 
   /** Returns the settings of KV v2 that limit versions, as far as the token may read them. */
   public JsonObject readConfig() throws IOException, InterruptedException {
-    Task<JsonObject> read = () -> read("config").orElse(Json.of());
-    return isVersioned() ? Task.unlessRefused(read).orElse(Json.of()) : Json.of();
+    return isVersioned() ? api.readIfAllowed(path + "config") : Json.of();
   }
 
   /** Returns whether it accepts the data of an engine. KV v2 accepts that of KV v1 too. */
@@ -96,7 +94,7 @@ public record LiveEngine(DataApi api, String path, JsonObject description, boole
   public void requireUnchanged() throws IOException, InterruptedException {
     if (!isUnchanged()) {
       throw new ExplainedException(
-          "The mount %1$s has changed since the plan was made, or your token has no access to it. Check that its policy covers %1$s*, then run the command again."
+          "The mount %1$s has changed since the plan was made, or your token has no access to it. Check that your token's policy covers %1$s*, then create a new plan."
               .formatted(Printable.line(fullPath())));
     }
   }

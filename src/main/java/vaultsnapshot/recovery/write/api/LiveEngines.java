@@ -71,7 +71,7 @@ public final class LiveEngines {
 
   /** Returns whether the token sees all login methods of a namespace. */
   public boolean seesLoginMethods(String namespace) throws IOException, InterruptedException {
-    return !read(namespace, "sys/auth").isEmpty();
+    return !api.in(namespace).readIfAllowed("sys/auth").isEmpty();
   }
 
   private List<String> namespaces() throws IOException, InterruptedException {
@@ -86,19 +86,14 @@ public final class LiveEngines {
   private List<LiveEngine> list(String namespace) throws IOException, InterruptedException {
     List<LiveEngine> engines = byNamespace.get(namespace);
     if (engines == null) {
-      JsonObject usable = read(namespace, "sys/internal/ui/mounts");
+      JsonObject usable = api.in(namespace).readIfAllowed("sys/internal/ui/mounts");
       engines = new ArrayList<>(parse(namespace, "", Json.objectOrEmpty(usable, "secret")));
       engines.addAll(parse(namespace, "auth/", Json.objectOrEmpty(usable, "auth")));
-      engines.addAll(parse(namespace, "", read(namespace, "sys/mounts")));
-      engines.addAll(parse(namespace, "auth/", read(namespace, "sys/auth")));
+      engines.addAll(parse(namespace, "", api.in(namespace).readIfAllowed("sys/mounts")));
+      engines.addAll(parse(namespace, "auth/", api.in(namespace).readIfAllowed("sys/auth")));
       byNamespace.put(namespace, engines);
     }
     return engines;
-  }
-
-  private JsonObject read(String namespace, String path) throws IOException, InterruptedException {
-    return Task.unlessRefused(() -> api.in(namespace).read(path).orElse(Json.of()))
-        .orElse(Json.of());
   }
 
   private List<LiveEngine> parse(String namespace, String prefix, JsonObject byPath) {

@@ -4,7 +4,6 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
-import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 
@@ -19,7 +18,7 @@ public record OwnAccess(
   public static final OwnAccess NONE = new OwnAccess("", "", Set.of(), Set.of());
 
   public static OwnAccess read(DataApi api) throws IOException, InterruptedException {
-    JsonObject token = readIfAllowed(api, "auth/token/lookup-self");
+    JsonObject token = api.readIfAllowed("auth/token/lookup-self");
     Set<String> policies = new HashSet<>(Json.texts(token, "policies"));
     if (policies.contains("root")) {
       return NONE;
@@ -28,13 +27,8 @@ public record OwnAccess(
     String namespace = Json.text(token, "namespace_path").orElse("").replaceFirst("/$", "");
     String id = Json.text(token, "entity_id").orElse("");
     JsonObject entity =
-        id.isEmpty() ? Json.of() : readIfAllowed(api.in(namespace), "identity/entity/id/" + id);
+        id.isEmpty() ? Json.of() : api.in(namespace).readIfAllowed("identity/entity/id/" + id);
     return new OwnAccess(namespace, id, policies, Set.copyOf(Json.texts(entity, "group_ids")));
-  }
-
-  private static JsonObject readIfAllowed(DataApi api, String path)
-      throws IOException, InterruptedException {
-    return Task.unlessRefused(() -> api.read(path).orElse(Json.of())).orElse(Json.of());
   }
 
   /** Returns whether this is the ID of the token's entity, or of one of its groups. */

@@ -14,7 +14,7 @@ import java.util.Set;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.apply.Grants;
+import vaultsnapshot.recovery.apply.AccessGain;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.WriteStep;
@@ -81,10 +81,10 @@ public record Policies(LiveEngine system, Products products) {
     return List.of(
         WriteStep.check(namespace, List.of(change), probe),
         WriteStep.of(Phase.POLICIES, namespace, List.of(change), probe)
-            .granting(Grants.NONE.widening(Set.of(name)))
+            .granting(AccessGain.NONE.widening(Set.of(name)))
             .lockingOutIf(
                 own.namespace().equals(namespace) && own.policies().contains(name),
-                Grants.attaching(Set.of(name))));
+                AccessGain.attaching(Set.of(name))));
   }
 
   /** Makes items of the stored policies, which it gets by their names. */

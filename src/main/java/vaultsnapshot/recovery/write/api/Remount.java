@@ -14,7 +14,7 @@ import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.apply.FollowUpFailed;
-import vaultsnapshot.recovery.apply.WriteLog;
+import vaultsnapshot.recovery.apply.StepWriter;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -41,7 +41,7 @@ public final class Remount {
     Polling.REAL_TIME.until(LIMIT, () -> hasEnded(api, id, target));
     if (!isAt(api, target)) {
       throw new ExplainedException(
-          "Vault failed to move the mount. See the active node's log; the usual cause is a lease that can't be revoked.");
+          "Vault failed to move the mount. See the active node's writer; the usual cause is a lease that can't be revoked.");
     }
     // The server changes a quota's path only in its memory, and stores the one from before the
     // move.
@@ -61,7 +61,7 @@ public final class Remount {
     } catch (VaultException failure) {
       // If only the response was lost, the quotas must still be written.
       if (failure.canRetry()
-          && Polling.REAL_TIME.until(WriteLog.STANDBY_DELAY, () -> isAt(api, target))) {
+          && Polling.REAL_TIME.until(StepWriter.STANDBY_DELAY, () -> isAt(api, target))) {
         return "";
       }
       throw failure;
@@ -70,7 +70,7 @@ public final class Remount {
 
   public static FollowUpFailed quotaFailure(FullPath mount, ExplainedException failure) {
     return new FollowUpFailed(
-        "The mount was moved to %s, but its rate limit quotas may still be stored with the previous path: %s Write each of them again, with the new path and all its other settings: vault write sys/quotas/rate-limit/NAME path=%s rate=RATE"
+        "The mount was moved to %s, but its rate limit quotas may still be stored with the previous path: %s Read each of them with 'vault read sys/quotas/rate-limit/NAME', and write all its settings back with path=%s."
             .formatted(
                 Printable.line(mount.text()),
                 Failures.sentence(failure),

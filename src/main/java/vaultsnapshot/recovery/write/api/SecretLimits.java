@@ -40,7 +40,7 @@ public record SecretLimits(JsonObject present, JsonObject wanted, JsonObject eng
     JsonObject live = mount.readConfig();
     if (!live.isEmpty() && !SecretState.FIELDS.differing(NAMES, live, planned).isEmpty()) {
       throw new ExplainedException(
-          "The mount's max_versions or delete_version_after has changed since the plan was made. Run the command again.");
+          "The mount's max_versions or delete_version_after has changed since the plan was made. Create a new plan.");
     }
   }
 

@@ -17,7 +17,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.apply.ChangedSincePlan;
 import vaultsnapshot.recovery.apply.Probe;
-import vaultsnapshot.recovery.apply.WriteLog;
+import vaultsnapshot.recovery.apply.StepWriter;
 import vaultsnapshot.recovery.merge.Membership;
 import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.Identity;
@@ -193,7 +193,7 @@ final class IdentityRequests {
     Optional<JsonObject> found = engine.run().read(path);
     if (found.isEmpty() && newIds.containsKey(oldId)) {
       // A load balancer can have chosen a standby that doesn't have it yet.
-      Thread.sleep(WriteLog.STANDBY_DELAY);
+      Thread.sleep(StepWriter.STANDBY_DELAY);
       found = engine.run().read(path);
     }
     return found.orElseThrow(ChangedSincePlan::new);

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
-import vaultsnapshot.recovery.apply.Grants;
+import vaultsnapshot.recovery.apply.AccessGain;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.WriteStep;
@@ -114,12 +114,12 @@ public final class IdentitySteps {
             Phase.IDENTITIES,
             engine.namespace(),
             shown,
-            log ->
-                log.attempt(
+            writer ->
+                writer.attempt(
                     requests.creation(
                         edit,
                         created ->
-                            log.ifPartlyWritten(
+                            writer.ifPartlyWritten(
                                 shown.getFirst().path(),
                                 Problem.DELETE_AND_RETRY.about(engine.path().resolve(created)))))));
   }
@@ -138,7 +138,7 @@ public final class IdentitySteps {
       steps.add(
           edit.wanted().isDisabled()
               ? settings(Phase.REVOKE, edit, both)
-              : settings(Phase.LOGINS, edit, both).granting(Grants.ANY_POLICY));
+              : settings(Phase.LOGINS, edit, both).granting(AccessGain.ANY_POLICY));
     }
     List<String> current = edit.expected().orElseThrow().policies();
     Set<String> gained = Policies.onlyIn(edit.wanted().policies(), current);
@@ -154,7 +154,7 @@ public final class IdentitySteps {
               .toList();
       steps.add(
           settings(Phase.REVOKE, edit, Json.of("policies", kept))
-              .lockingOutIf(own.includes(edit.id()), new Grants(detached, detached)));
+              .lockingOutIf(own.includes(edit.id()), new AccessGain(detached, detached)));
       if (gained.isEmpty() && detached.equals(lost)) {
         settings.remove("policies");
       }
@@ -165,9 +165,9 @@ public final class IdentitySteps {
       steps.add(
           settings(Phase.IDENTITIES, edit, settings)
               .granting(
-                  Grants.attaching(gained)
+                  AccessGain.attaching(gained)
                       .widening(gained.isEmpty() ? Set.of() : Set.of(edit.id())))
-              .lockingOutIf(own.includes(edit.id()) && takesAway, Grants.attaching(lost)));
+              .lockingOutIf(own.includes(edit.id()) && takesAway, AccessGain.attaching(lost)));
     }
   }
 
@@ -198,7 +198,7 @@ public final class IdentitySteps {
               changesOf(Stream.concat(Stream.of(edit), from.stream()).map(IdentityEdit::id));
           steps.add(
               step(Phase.LOGINS, shown, () -> requests.putAlias(edit, alias, from))
-                  .granting(Grants.ANY_POLICY));
+                  .granting(AccessGain.ANY_POLICY));
         }
       }
     }
@@ -217,8 +217,8 @@ public final class IdentitySteps {
   /** The command's own membership gets a separate request, so that only this one is delayed. */
   private void addRemovals(List<Membership> ofGroup) {
     String group = ofGroup.getFirst().group();
-    Grants toGroup =
-        Grants.NONE
+    AccessGain toGroup =
+        AccessGain.NONE
             .widening(policiesOf(group).orElse(own.policies()))
             .widening(own.groups())
             .widening(Set.of(group));
@@ -231,10 +231,10 @@ public final class IdentitySteps {
   }
 
   private void addMembers(List<Membership> links) {
-    Grants grants =
+    AccessGain grants =
         policiesOf(links.getFirst().group())
-            .map(Grants::attaching)
-            .orElse(Grants.ANY_POLICY)
+            .map(AccessGain::attaching)
+            .orElse(AccessGain.ANY_POLICY)
             .widening(links.stream().filter(Membership::isNested).map(Membership::member).toList());
     steps.add(
         step(Phase.MEMBERS, changesOf(links), () -> requests.members(links, true))

@@ -15,7 +15,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.apply.Grants;
+import vaultsnapshot.recovery.apply.AccessGain;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.snapshot.Engine;
@@ -113,10 +113,10 @@ final class RoleWrite {
         : Phase.ROLES;
   }
 
-  Grants grants() {
+  AccessGain grants() {
     return changesOnly(POLICIES + "|.*ttl")
-        ? Grants.attaching(gainedPolicies())
-        : Grants.ANY_POLICY;
+        ? AccessGain.attaching(gainedPolicies())
+        : AccessGain.ANY_POLICY;
   }
 
   private boolean changesOnly(String fields) {

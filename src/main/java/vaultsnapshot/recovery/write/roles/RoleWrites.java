@@ -136,11 +136,11 @@ public final class RoleWrites {
                 write.phase(),
                 namespace,
                 List.of(change),
-                log -> {
+                writer -> {
                   DataApi api = write.activeNode().run();
-                  if (log.attempt(() -> role.read(api, write.mount()))) {
+                  if (writer.attempt(() -> role.read(api, write.mount()))) {
                     role.unlock(api, write.mount())
-                        .ifPresent(error -> log.needsRepair(change.path(), error));
+                        .ifPresent(error -> writer.needsRepair(change.path(), error));
                   }
                 })
             .granting(role.grants()));

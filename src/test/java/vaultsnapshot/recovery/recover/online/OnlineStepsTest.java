@@ -24,10 +24,10 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.apply.WritePlan;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.plan.Withheld;
 import vaultsnapshot.recovery.recover.RecoveryPlan;
 import vaultsnapshot.recovery.recover.plan.Decision.Action;
 import vaultsnapshot.recovery.recover.plan.Findings;
@@ -172,7 +172,7 @@ final class OnlineStepsTest {
             Optional.empty(),
             overwrite ? Set.of(RecoveryRequest.Permission.OVERWRITE) : Set.of());
 
-    Findings findings = new Findings(request, Withheld.NOTHING, () -> {});
+    Findings findings = new Findings(request, PathsLeftOut.NOTHING, () -> {});
     readItems(selection, (item, compare) -> findings.compare(item, compare, selection.names(item)));
     Map<String, PlannedChange> changes = new HashMap<>();
     snapshot.keySet().stream()

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import vaultsnapshot.recovery.plan.Withheld;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
 
 final class SelectionTest {
   private final Selection selection =
@@ -54,6 +54,6 @@ final class SelectionTest {
     RecoveryRequest request =
         new RecoveryRequest(
             null, selection, selection, Selection.of(List.of()), Optional.empty(), Set.of());
-    return new Findings(request, Withheld.NOTHING, () -> {});
+    return new Findings(request, PathsLeftOut.NOTHING, () -> {});
   }
 }

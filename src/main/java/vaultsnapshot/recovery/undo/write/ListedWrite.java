@@ -4,4 +4,4 @@ import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.plan.PlannedChange;
 
 /** A write, and the change that shows it in the plan. */
-public record Listed<T extends Wanted>(T wanted, PlannedChange change) {}
+public record ListedWrite<T extends Wanted>(T wanted, PlannedChange change) {}

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * Lays out a policy in HCL or JSON with one rule on each line, so that a diff shows each change
  * with its path. It interprets nothing, and drops only whitespace and the commas between rules.
  */
-final class PolicyRules {
+final class PolicyFormatter {
   private static final Pattern TOKEN =
       Pattern.compile(
           "\"(?:\\\\.|[^\"\\\\\\n])*+\"|(?:#|//)[^\\n]*|(?s:/\\*.*?\\*/)|[\\w.+-]++|[^ \\t\\r\\n]");
@@ -26,13 +26,13 @@ final class PolicyRules {
   private final String policy;
   private int start;
 
-  private PolicyRules(String policy) {
+  private PolicyFormatter(String policy) {
     this.policy = policy;
   }
 
   /** Returns nothing for heredocs, interpolations and broken texts, whose whitespace may matter. */
   static Optional<List<Rule>> of(String policy) {
-    return policy.contains("${") ? Optional.empty() : new PolicyRules(policy).split();
+    return policy.contains("${") ? Optional.empty() : new PolicyFormatter(policy).split();
   }
 
   private Optional<List<Rule>> split() {

@@ -11,19 +11,19 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * @param excluded by the user. Nothing that involves these items is written
  * @param unlisted by a saved plan. Their records stay, but listed changes can still involve them
  */
-public record Withheld(Set<FullPath> excluded, Set<FullPath> unlisted) {
-  public static final Withheld NOTHING = excluding(Set.of());
+public record PathsLeftOut(Set<FullPath> excluded, Set<FullPath> unlisted) {
+  public static final PathsLeftOut NOTHING = excluding(Set.of());
 
-  public static Withheld excluding(Set<FullPath> paths) {
-    return new Withheld(paths, Set.of());
+  public static PathsLeftOut excluding(Set<FullPath> paths) {
+    return new PathsLeftOut(paths, Set.of());
   }
 
   public boolean contains(FullPath path) {
     return excluded.contains(path) || unlisted.contains(path);
   }
 
-  public Withheld and(Withheld other) {
-    return new Withheld(union(excluded, other.excluded), union(unlisted, other.unlisted));
+  public PathsLeftOut and(PathsLeftOut other) {
+    return new PathsLeftOut(union(excluded, other.excluded), union(unlisted, other.unlisted));
   }
 
   private static Set<FullPath> union(Set<FullPath> one, Set<FullPath> other) {

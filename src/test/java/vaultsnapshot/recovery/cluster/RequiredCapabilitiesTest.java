@@ -10,12 +10,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.support.GoldenFile;
 
-final class PermissionsTest {
+final class RequiredCapabilitiesTest {
   private static final String PAGE = "docs/reference/policies.md";
 
   @Test
   void manualHasThePoliciesOfTheTable() throws IOException {
-    Iterator<Permissions> tasks = List.of(Permissions.values()).iterator();
+    Iterator<RequiredCapabilities> tasks = List.of(RequiredCapabilities.values()).iterator();
     String page =
         Pattern.compile("(?s)```hcl.*?```")
             .matcher(Files.readString(GoldenFile.of(PAGE)))
@@ -25,10 +25,10 @@ final class PermissionsTest {
     GoldenFile.assertMatches(PAGE, page);
   }
 
-  private static String block(Permissions task) {
-    boolean writesItems = task == Permissions.PAUSE || task == Permissions.UNDO;
+  private static String block(RequiredCapabilities task) {
+    boolean writesItems = task == RequiredCapabilities.PAUSE || task == RequiredCapabilities.UNDO;
     return "```hcl\n"
-        + Permissions.policy(task.rules(writesItems ? List.of("secret/") : List.of()))
+        + RequiredCapabilities.policy(task.rules(writesItems ? List.of("secret/") : List.of()))
         + "```";
   }
 }

@@ -12,7 +12,7 @@ import java.nio.file.StandardOpenOption;
  * Standard output or standard error. If it is redirected while a person types the answers, its text
  * is repeated on their terminal before each question.
  */
-public final class UnseenOutput extends FilterOutputStream {
+public final class RedirectedOutput extends FilterOutputStream {
   /** Only commands that ask keep their text. Others can print gigabytes, or secrets. */
   private static volatile boolean isKeeping;
 
@@ -22,7 +22,7 @@ public final class UnseenOutput extends FilterOutputStream {
   /**
    * @param descriptor 1 for standard output, 2 for standard error
    */
-  public UnseenOutput(OutputStream out, int descriptor) {
+  public RedirectedOutput(OutputStream out, int descriptor) {
     super(out);
     this.descriptor = descriptor;
   }
@@ -48,7 +48,7 @@ public final class UnseenOutput extends FilterOutputStream {
   public static void showQuestion(OutputStream stream) throws InterruptedException {
     if (stream instanceof SafeOutput safe) {
       showQuestion(safe.target());
-    } else if (stream instanceof UnseenOutput unseen) {
+    } else if (stream instanceof RedirectedOutput unseen) {
       unseen.repeatOnTerminal();
     }
   }

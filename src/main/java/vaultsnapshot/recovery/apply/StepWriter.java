@@ -19,8 +19,8 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 /**
  * Makes the writes of one step, and records what each has done. It accepts only that step's paths.
  */
-public final class WriteLog {
-  /** A standby of OpenBao answers reads itself, and shows a write a moment later. */
+public final class StepWriter {
+  /** An OpenBao standby serves reads itself, and shows a write a moment later. */
   public static final Duration STANDBY_DELAY = Duration.ofSeconds(2);
 
   /** If thousands of writes are rejected, waiting for each to show up anyway would take hours. */
@@ -33,7 +33,7 @@ public final class WriteLog {
   private final Step ping;
   private final Polling polling;
 
-  WriteLog(WriteStep step, Outcomes outcomes, Step ping, Polling polling) {
+  StepWriter(WriteStep step, Outcomes outcomes, Step ping, Polling polling) {
     this.paths = step.paths();
     this.allowed = new HashSet<>(paths);
     this.outcomes = outcomes;

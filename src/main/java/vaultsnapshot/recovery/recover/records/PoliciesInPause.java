@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.write.pause.PauseContent;
  * Puts ACL policies into a pause that happens anyway. Otherwise, a role could return while its
  * policy is still too wide.
  */
-public record PolicyRecords(Engines older, Engines fresh) {
+public record PoliciesInPause(Engines older, Engines fresh) {
 
   /** Returns what the pause writes for each of these paths that is a policy. */
   public Map<FullPath, PauseContent> inPause(Set<FullPath> paths) throws IOException {

@@ -13,28 +13,21 @@ import java.util.stream.Collectors;
  * What a token needs for each task, beyond the {@code default} policy. Error messages and the
  * manual both get their policies from this table.
  */
-public enum Permissions {
+public enum RequiredCapabilities {
   DIFF("sys/storage/raft/snapshot: read"),
 
   /** Also for {@code recover} of a role or user. */
   PAUSE(
-      """
-      sys/storage/raft/snapshot: read update
-      sys/storage/raft/configuration: read
-      sys/storage/raft/autopilot/state: read
-      sys/ha-status: read
-      sys/config/state/sanitized: read
-      sys/plugins/catalog: read
-      sys/quotas/config: read update
-      sys/quotas/rate-limit/*: create read update delete list
-      sys/in-flight-req: read
-      sys/metrics: read
-      sys/locked-users: read
-      sys/locked-users/*: update
-      sys/mounts/*: read update
-      sys/policies/acl/*: create read update
-      identity/*: create read update delete list
-      """),
+      RequiredCapabilities.ANY_RESTORE
+          + """
+          sys/in-flight-req: read
+          sys/metrics: read
+          sys/locked-users: read
+          sys/locked-users/*: update
+          sys/mounts/*: read update
+          sys/policies/acl/*: create read update
+          identity/*: create read update delete list
+          """),
 
   UNDO(
       PAUSE.rows
@@ -51,6 +44,19 @@ public enum Permissions {
           """),
 
   RESTORE(
+      RequiredCapabilities.ANY_RESTORE
+          + """
+          sys/plugins/catalog/*: read sudo
+          sys/audit: read sudo
+          sys/mounts: read
+          sys/auth: read
+          sys/namespaces/*: read list
+          sys/policy: read
+          sys/policies/acl/*: read list
+          """);
+
+  /** A pause restores a snapshot too. */
+  private static final String ANY_RESTORE =
       """
       sys/storage/raft/snapshot: read update
       sys/storage/raft/configuration: read
@@ -58,20 +64,13 @@ public enum Permissions {
       sys/ha-status: read
       sys/config/state/sanitized: read
       sys/plugins/catalog: read
-      sys/plugins/catalog/*: read sudo
       sys/quotas/config: read update
       sys/quotas/rate-limit/*: create read update delete list
-      sys/audit: read sudo
-      sys/mounts: read
-      sys/auth: read
-      sys/namespaces/*: read list
-      sys/policy: read
-      sys/policies/acl/*: read list
-      """);
+      """;
 
   private final String rows;
 
-  Permissions(String rows) {
+  RequiredCapabilities(String rows) {
     this.rows = rows;
   }
 

@@ -12,23 +12,23 @@ import java.util.stream.Stream;
  * @param attached the policies that can get more holders
  * @param widened the policies and group IDs whose holders can get more rights
  */
-public record Grants(Set<String> attached, Set<String> widened) {
+public record AccessGain(Set<String> attached, Set<String> widened) {
   private static final String ANY = "*";
-  public static final Grants NONE = new Grants(Set.of(), Set.of());
+  public static final AccessGain NONE = new AccessGain(Set.of(), Set.of());
 
   /** For a write that lets somebody in whose policies aren't known. */
-  public static final Grants ANY_POLICY = attaching(Set.of(ANY));
+  public static final AccessGain ANY_POLICY = attaching(Set.of(ANY));
 
-  public static Grants attaching(Set<String> policies) {
-    return new Grants(policies, Set.of());
+  public static AccessGain attaching(Set<String> policies) {
+    return new AccessGain(policies, Set.of());
   }
 
-  public Grants widening(Collection<String> more) {
-    return new Grants(
+  public AccessGain widening(Collection<String> more) {
+    return new AccessGain(
         attached, Stream.concat(widened.stream(), more.stream()).collect(Collectors.toSet()));
   }
 
-  boolean includeAnyOf(Grants other) {
+  boolean includeAnyOf(AccessGain other) {
     return (attached.contains(ANY) && !other.attached.isEmpty())
         || !Collections.disjoint(attached, other.attached)
         || !Collections.disjoint(widened, other.widened);

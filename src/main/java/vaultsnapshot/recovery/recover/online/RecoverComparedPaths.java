@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.recovery.plan.Coverage;
+import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.recover.plan.Findings;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.write.compare.LiveComparison;
 /**
  * Knows where {@code recover} has looked. Only saved plans ask, so it reads the cluster on demand.
  */
-final class RecoveryCoverage implements Coverage {
+final class RecoverComparedPaths implements ComparedPaths {
   private final Engines older;
   private final LiveEngines liveEngines;
   private final Findings findings;
@@ -30,7 +30,7 @@ final class RecoveryCoverage implements Coverage {
   /** The current paths of the snapshot's mounts, by UUID. */
   private final Map<String, Optional<String>> places = new HashMap<>();
 
-  RecoveryCoverage(Engines older, LiveEngines liveEngines, Findings findings) {
+  RecoverComparedPaths(Engines older, LiveEngines liveEngines, Findings findings) {
     this.older = older;
     this.liveEngines = liveEngines;
     this.findings = findings;
