@@ -41,7 +41,7 @@ public final class Remount {
     Polling.REAL_TIME.until(LIMIT, () -> hasEnded(api, id, target));
     if (!isAt(api, target)) {
       throw new ExplainedException(
-          "Vault failed to move the mount. See the active node's writer; the usual cause is a lease that can't be revoked.");
+          "Vault failed to move the mount. See the active node's log; the usual cause is a lease that can't be revoked.");
     }
     // The server changes a quota's path only in its memory, and stores the one from before the
     // move.
