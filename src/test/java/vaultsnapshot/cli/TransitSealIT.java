@@ -163,7 +163,8 @@ final class TransitSealIT {
     Result refused = cli(old, reader, "").run("restore", snapshot, "--dry-run");
 
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(refused.err()).contains("Your token lacks permission to restore snapshots");
+    assertThat(refused.err())
+        .contains("path \"sys/storage/raft/snapshot\" { capabilities = [\"read\", \"update\"");
   }
 
   private static String token(LocalCluster cluster, String path, String... capabilities) {

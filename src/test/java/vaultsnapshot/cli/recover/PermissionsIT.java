@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 
@@ -64,7 +65,8 @@ final class PermissionsIT {
   }
 
   private static void assertNothingIsMissing(Result result) {
-    assertThat(output(result, 0))
+    // The autopilot of a test's Vault is idle. AutopilotTickIT checks that permission.
+    assertThat(output(result, 0).replace(StageTexts.UNGUARDED, ""))
         .doesNotContainIgnoringCase(
             "your token can't", "token lacks", "permission denied", "Couldn't", "403 ");
     vault.logIn("auth/userpass/login/ann", "{'password':'right'}");

@@ -85,7 +85,6 @@ final class PlanReviewIT {
             "undo " + start + " " + end,
             variables,
             "d",
-            "",
             "o",
             "e nothing/here",
             "e",
@@ -124,11 +123,16 @@ final class PlanReviewIT {
             "stty cols 80; " + CommandLineProcess.inShell(LocalAws.shared()) + " " + command,
             text ->
                 prompt.matcher(text.substring(Math.max(0, text.length() - 20))).find()
-                    ? input.next()
+                    ? answer(text, input)
                     : "")
         .replace("\r\n", "\n")
         .replaceAll("(?md)^.*\r", "")
         .replaceAll("\\e\\[[\\d;]*[mK]", "");
+  }
+
+  /** Reads all pages, whose number depends on the window. */
+  private static String answer(String screen, Iterator<String> input) {
+    return screen.endsWith("path): ") ? " " : input.next();
   }
 
   @Test

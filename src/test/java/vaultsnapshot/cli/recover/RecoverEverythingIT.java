@@ -18,6 +18,7 @@ import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.WritingClient;
+import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.SideEffect;
@@ -69,7 +70,8 @@ final class RecoverEverythingIT {
       // That connection leads nowhere.
       assertThat(result.err().lines())
           .map(String::strip)
-          .filteredOn(line -> !line.isEmpty())
+          // The autopilot of a test's Vault is idle.
+          .filteredOn(line -> !line.isEmpty() && !line.equals(StageTexts.UNGUARDED))
           .allMatch(line ->
               line.matches(
                   "Reading .*|Needs manual repair \\(1\\)|! database/"

@@ -468,7 +468,7 @@ final class RecoverWholeIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"1h, lacks the capability 'delete'", "5m, expires too soon"})
+  @CsvSource({"1h, sys/quotas/rate-limit/vault-snapshot-pause", "5m, expires too soon"})
   void tokenThatCouldNotEndThePauseIsRefused(String life, String message) {
     JsonObject policy = new JsonObject();
     policy.addProperty(

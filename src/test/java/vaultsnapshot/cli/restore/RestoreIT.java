@@ -269,7 +269,9 @@ final class RestoreIT {
       assertThat(failed.exitCode()).as(failed.err()).isEqualTo(ExitCode.FAILED);
       assertThat(failed.err())
           .contains(
-              "It is unclear whether the cluster was changed", "the node's log", "a full disk");
+              "It is unclear whether the cluster was changed",
+              "the node's log",
+              "no space left on device");
     }
   }
 
