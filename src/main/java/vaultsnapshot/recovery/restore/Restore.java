@@ -45,7 +45,7 @@ public final class Restore {
   /** An election takes up to 15 s. */
   private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(1);
 
-  private static final String FULL_DISK = "'no space left on device'";
+  private static final String FULL_DISK = "a full disk ('no space left on device')";
 
   private final VaultSession cluster;
   private final TargetCluster target;
@@ -349,6 +349,6 @@ public final class Restore {
         "%s is sealed after accepting the snapshot, and no other node is active. %s Then restart and unseal all nodes, and check whether the cluster has the snapshot's data."
             .formatted(
                 target.address(),
-                logAdvice("a failed audit device, lost leadership, or a full disk")));
+                logAdvice("a failed audit device, lost leadership, or " + FULL_DISK)));
   }
 }
