@@ -83,7 +83,7 @@ public final class RecoverBench {
                   "recover",
                   jar ->
                       Cost.ofCommand(
-                          "%s recover secret/ --to new-%d/ --snapshot '%s' < '%s' >&2"
+                          "%s recover secret/ --to new-%d/ --snapshot '%s' < '%s' > /dev/null"
                               .formatted(
                                   CommandJvm.command(jar), runs.incrementAndGet(), snapshot, input),
                           environment)));
