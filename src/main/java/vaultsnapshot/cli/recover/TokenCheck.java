@@ -2,9 +2,16 @@ package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
@@ -40,15 +47,58 @@ record TokenCheck(ClusterAccess access) {
 
   /** Items that the API reaches need no administrator, so most requests aren't checked. */
   void forRecovery(RecoveryRequest request) throws IOException, InterruptedException {
-    List<String> mounts = new ArrayList<>();
+    List<String> withRecords = new ArrayList<>();
+    List<String> withoutMount = new ArrayList<>();
     for (WantedPath path : request.selection().paths().stream().limit(MAX_PATHS).toList()) {
-      findMountWithRecords(request, path).ifPresent(mounts::add);
+      String typed = request.show(path.target());
+      // This also shows an expired token.
+      Optional<LiveEngine> live = LiveEngine.find(request.api(), typed);
+      if (path.onlyPlace()) {
+        continue;
+      }
+      if (!path.isCopy() && needsRecords(request, typed, live)) {
+        withRecords.add(live.map(LiveEngine::fullPath).orElse(path.path()));
+      } else if (live.isEmpty()) {
+        withoutMount.add(typed);
+      }
     }
-    if (!mounts.isEmpty()) {
+    if (!withoutMount.isEmpty()) {
+      warnAboutMounts(withoutMount);
+    }
+    if (!withRecords.isEmpty()) {
       PermissionCheck check =
-          new PermissionCheck(access.logIn(), RequiredCapabilities.PAUSE, () -> mounts);
+          new PermissionCheck(access.logIn(), RequiredCapabilities.PAUSE, () -> withRecords);
       RateLimits limits = requireReading(check);
       check.run(() -> ClientPause.checkToken(check.cluster(), limits));
+    }
+  }
+
+  /** Only warns, because the mount may have moved to a path that the token can use. */
+  private void warnAboutMounts(List<String> paths) throws IOException, InterruptedException {
+    Set<String> listed = access.api().readIfAllowed("sys/mounts").keySet();
+    String namespace = FullPath.prefixOf(access.context().namespace());
+    Map<String, Set<String>> needed = new LinkedHashMap<>();
+    for (String path : paths) {
+      // Only the snapshot shows where an unlisted mount ends, and most have one segment.
+      String first = path.split("/", 2)[0];
+      Optional<String> mount = listed.stream().filter((path + "/")::startsWith).findFirst();
+      needed.put(namespace + mount.orElse(first + "/") + "*", RequiredCapabilities.inMount());
+      if (mount.isEmpty()) {
+        needed.put(namespace + "sys/mounts/" + first, new TreeSet<>(List.of("read", "update")));
+      }
+    }
+    Map<String, Set<String>> missing =
+        Task.unlessRefused(() -> PermissionCheck.findMissing(access.logIn(), needed))
+            .orElse(Map.of());
+    if (!missing.isEmpty()) {
+      access
+          .context()
+          .err()
+          .println(
+              "Warning: Your token can't see a mount for %s. Either there is none, or the token has no access to it. If the path is right, you may need these rules (sys/mounts only to enable a missing mount):\n%s"
+                  .formatted(
+                      Problems.firstOf(paths.stream().map(Printable::line).toList(), ", "),
+                      RequiredCapabilities.policy(missing).indent(2)));
     }
   }
 
@@ -59,20 +109,13 @@ record TokenCheck(ClusterAccess access) {
     return check.run(() -> RateLimits.read(check.cluster().data("")));
   }
 
-  /** Returns the path's mount if recovering it is known to take a snapshot of the cluster. */
-  private static Optional<String> findMountWithRecords(RecoveryRequest request, WantedPath path)
-      throws IOException, InterruptedException {
-    String typed = request.show(path.target());
-    // This also shows an expired token.
-    Optional<LiveEngine> live = LiveEngine.find(request.api(), typed);
-    boolean needsRecords =
-        request.may(Permission.WHOLE)
-            || typed.startsWith("auth/")
-            || (request.may(Permission.EXACT) && typed.startsWith("identity/"))
-            || live.filter(
-                    engine -> ApiKind.of(new Mount("mounts", engine.description())).isEmpty())
-                .isPresent();
-    return Optional.of(live.map(LiveEngine::fullPath).orElse(path.path()))
-        .filter(_ -> needsRecords && !path.onlyPlace() && !path.isCopy());
+  /** Returns whether recovering the path is known to take a snapshot of the cluster. */
+  private static boolean needsRecords(
+      RecoveryRequest request, String typed, Optional<LiveEngine> live) {
+    return request.may(Permission.WHOLE)
+        || typed.startsWith("auth/")
+        || (request.may(Permission.EXACT) && typed.startsWith("identity/"))
+        || live.filter(engine -> ApiKind.of(new Mount("mounts", engine.description())).isEmpty())
+            .isPresent();
   }
 }

@@ -67,7 +67,7 @@ public record PermissionCheck(
           .add(first.capability);
     }
     Map<String, Set<String>> missing =
-        Task.unlessRefused(() -> findMissing(needed)).orElse(Map.of());
+        Task.unlessRefused(() -> findMissing(cluster, needed)).orElse(Map.of());
     if (missing.isEmpty()) {
       return denied;
     }
@@ -92,9 +92,11 @@ public record PermissionCheck(
   }
 
   /**
-   * Vault applies only the most specific rule, so a new one must repeat what broader ones allow.
+   * Returns the rules that the token lacks. Vault applies only the most specific rule, so a new one
+   * must repeat what broader ones allow.
    */
-  private Map<String, Set<String>> findMissing(Map<String, Set<String>> needed)
+  public static Map<String, Set<String>> findMissing(
+      VaultSession cluster, Map<String, Set<String>> needed)
       throws IOException, InterruptedException {
     Map<String, Set<String>> missing = new LinkedHashMap<>();
     for (Map.Entry<String, Set<String>> rule : needed.entrySet()) {

@@ -88,7 +88,7 @@ public enum RequiredCapabilities {
     return rules;
   }
 
-  static Set<String> inMount() {
+  public static Set<String> inMount() {
     return new LinkedHashSet<>(List.of("create", "read", "update", "list"));
   }
 

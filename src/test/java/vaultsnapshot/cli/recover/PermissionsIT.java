@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
@@ -21,6 +22,7 @@ import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
+import vaultsnapshot.recovery.plan.Problem;
 
 /** Runs each command with exactly its documented policy, or with the one that the CLI prints. */
 @Tag("both-products")
@@ -77,6 +79,10 @@ final class PermissionsIT {
     TestCommandLine cli = with(held);
     assertThat(cli.run(List.of(), arguments)).as(cli::err).isEqualTo(3);
     assertThat(cli.err()).contains("Add these rules");
+    return rulesIn(cli);
+  }
+
+  private static String rulesIn(TestCommandLine cli) {
     return cli.err()
         .lines()
         .filter(line -> line.startsWith("  path "))
@@ -102,6 +108,38 @@ final class PermissionsIT {
                 command,
                 vault.snapshot()))
         .containsPattern("raft/snapshot\" .*\"read\".*\"delete\"");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+  void rulesForAnInvisibleMountComeBeforeTheKeys(boolean isAdmin, boolean isDisabled) {
+    String mount = "team" + policies;
+    String held = isAdmin ? TYPICAL_ADMIN : "# nothing\n";
+    vault.enable(mount, "kv2");
+    vault.write(mount + "/data/a", "{'data':{'a':'b'}}");
+    String snapshot = vault.snapshot();
+    vault.delete(isDisabled ? "sys/mounts/" + mount : mount + "/metadata/a");
+    TestCommandLine withoutKeys = with(held);
+
+    withoutKeys.run(List.of(), "recover", mount + "/a", "--snapshot", snapshot);
+
+    assertNothingIsMissing(
+        vault.recover(with(held + rulesIn(withoutKeys)), snapshot, mount + "/a"));
+    assertThat(vault.has(mount + "/data/a")).isTrue();
+  }
+
+  @Test
+  void enabledMountThatTheTokenCantUseIsNotCalledUntouched() {
+    vault.enable("hidden", "kv");
+    vault.write("hidden/a", "{'a':'b'}");
+    String snapshot = vault.snapshot();
+    vault.delete("sys/mounts/hidden");
+
+    JsonPlan result =
+        JsonPlan.of(vault.recover(with(TYPICAL_ADMIN), snapshot, "hidden/a", "--json"), 3);
+
+    assertThat(vault.read("sys/mounts").has("hidden/")).isTrue();
+    assertThat(result.codes("hidden/")).doesNotContain(Problem.UNTOUCHED);
   }
 
   @Test

@@ -90,7 +90,7 @@ final class MissingEngine {
   }
 
   private Probe.Reading read() throws IOException, InterruptedException {
-    if (LiveEngine.find(live.api(), live.path()).isEmpty()) {
+    if (!isMounted()) {
       return new Probe.Pending(this::enable);
     }
     if (!isRequested) {
@@ -103,6 +103,12 @@ final class MissingEngine {
       live.read("config");
     }
     return Probe.DONE;
+  }
+
+  /** A token can be allowed to enable a mount that it may not use. */
+  private boolean isMounted() throws IOException, InterruptedException {
+    return LiveEngine.find(live.api(), live.path()).isPresent()
+        || live.api().readIfAllowed("sys/mounts").has(live.path());
   }
 
   /** Enables it with its stored type, options and settings. */
@@ -126,7 +132,6 @@ final class MissingEngine {
       throw failure;
     }
     // A standby of OpenBao learns of it a moment later.
-    Polling.REAL_TIME.until(
-        UPGRADE_LIMIT, () -> LiveEngine.find(live.api(), live.path()).isPresent());
+    Polling.REAL_TIME.until(UPGRADE_LIMIT, this::isMounted);
   }
 }
