@@ -77,7 +77,7 @@ public final class PlanRunner {
       plan.steps().forEach(step -> outcomes.fail(step.paths(), reason));
     } catch (InterruptedException | ClosedByInterruptException interrupted) {
       throw new InterruptedException(
-          "Interrupted after writing %d of %d items. Run the same command again, with the same snapshots, to write the rest."
+          "Interrupted after writing %d of %d items. Run the same command again, with the same snapshots, to write the rest. A partly written item, such as a new mount without its settings, can need a new plan or --overwrite: see docs/recover/failed-writes.md"
               .formatted(result().written().size(), plan.plan().changes().size()));
     }
     return result();

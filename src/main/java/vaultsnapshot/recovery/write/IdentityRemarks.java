@@ -43,7 +43,13 @@ public final class IdentityRemarks {
     }
     List<FieldDiff> fields = changesOf(write).stream().map(FieldDiffs::of).toList();
     if (write.expected().isEmpty()) {
-      return Difference.MISSING.changing(State.MISSING, fields);
+      return Difference.MISSING
+          .changing(State.MISSING, fields)
+          .plus(
+              State.MISSING,
+              write.wanted().get().isDisabled()
+                  ? List.of(SideEffect.RETURNS_DISABLED.note())
+                  : List.of());
     }
     // Logins change the members of external groups. The fields show every link that is written.
     JsonObject replaced = write.expected().get().fields();

@@ -202,6 +202,19 @@ final class FailedWritesIT {
   }
 
   @ParameterizedTest
+  @CsvSource({"recover,true", "undo,true", "recover,false"})
+  void planShowsThatAnEntityReturnsDisabled(String command, boolean isDisabled) {
+    String entity = "identity/entity/name/" + name;
+    vault.identity("entity", name, "{'disabled':" + isDisabled + "}");
+    String snapshot = vault.snapshot();
+    vault.delete(entity);
+
+    Result result = run(connection.cli(), command, snapshot, entity, "--dry-run");
+
+    assertThat(output(result, 0).contains("returns-disabled")).isEqualTo(isDisabled);
+  }
+
+  @ParameterizedTest
   @CsvSource({"recover,true", "undo,true", "recover,false", "undo,false"})
   void ownAccessIsRevertedLast(String command, boolean throughGroup) {
     String group = "identity/group/name/" + name;

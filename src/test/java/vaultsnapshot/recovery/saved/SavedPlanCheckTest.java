@@ -178,7 +178,13 @@ final class SavedPlanCheckTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"FROM_DESTROYED_VERSION", "IN_MOVED_MOUNT", "GAINS_ALIAS_MEMBERS"})
+  @EnumSource(
+      names = {
+        "FROM_DESTROYED_VERSION",
+        "IN_MOVED_MOUNT",
+        "GAINS_ALIAS_MEMBERS",
+        "RETURNS_DISABLED"
+      })
   void onlyLegacyFilesMayLackTheNewerNotes(SideEffect code) throws Exception {
     assertThat(covers(update("a"), update("a", code.note()))).isFalse();
     isLegacy = true;
