@@ -184,7 +184,8 @@ public final class DiffCommand implements Callable<Integer> {
     }
   }
 
-  private SnapshotDiff compare(OpenSnapshot before, OpenSnapshot after) throws IOException {
+  private SnapshotDiff compare(OpenSnapshot before, OpenSnapshot after)
+      throws IOException, InterruptedException {
     String namespace = scope().namespace();
     if (!namespace.isEmpty() && !before.namespaces().contains(namespace)) {
       after.namespace(context.namespace()); // Explains that it doesn't exist.

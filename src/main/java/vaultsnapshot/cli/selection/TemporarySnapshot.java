@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -31,6 +32,9 @@ public final class TemporarySnapshot implements AutoCloseable {
 
   /** Whether counted entries show the progress instead of bytes. */
   private boolean counts;
+
+  /** Passes can run at the same time, but only the first gets the progress line. */
+  private final AtomicBoolean showsPass = new AtomicBoolean();
 
   private Optional<String> sha256 = Optional.empty();
 
@@ -147,12 +151,19 @@ public final class TemporarySnapshot implements AutoCloseable {
 
   /** Reads the snapshot. Each later pass over it shows its progress too. */
   public SealedSnapshot read() throws IOException {
-    return new SealedSnapshot(
-        () ->
-            counts
-                ? content.open(_ -> {}, () -> {})
-                : content.open(progress.forStage("Reading", content.sizeBytes()), progress::clear),
-        source);
+    return new SealedSnapshot(this::openPass, source);
+  }
+
+  private InputStream openPass() {
+    if (counts || showsPass.getAndSet(true)) {
+      return content.open(_ -> {}, () -> {});
+    }
+    return content.open(
+        progress.forStage("Reading", content.sizeBytes()),
+        () -> {
+          progress.clear();
+          showsPass.set(false);
+        });
   }
 
   /**

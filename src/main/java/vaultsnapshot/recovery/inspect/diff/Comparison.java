@@ -27,8 +27,6 @@ final class Comparison {
   private final Side before;
   private final Side after;
   private final Scope scope;
-  private final boolean findsExpiries;
-  private final ExpiredSecrets expired;
   private final Map<String, Long> noise = new TreeMap<>();
   private final ChangedItems items;
   private final Map<String, Long> lockedNamespaces = new HashMap<>();
@@ -38,16 +36,14 @@ final class Comparison {
   private boolean rekeyed;
   private boolean paused;
 
-  Comparison(Side before, Side after, Scope scope, boolean findsExpiries) {
-    this.findsExpiries = findsExpiries;
+  Comparison(Side before, Side after, Scope scope) {
     this.before = before;
     this.after = after;
     this.scope = scope;
-    this.expired = new ExpiredSecrets(before, after.takenAt, scope);
     this.items = new ChangedItems(before, after, this::countNoise);
   }
 
-  SnapshotDiff run() throws IOException {
+  void run() throws IOException {
     before.advance();
     after.advance();
     while (before.hasRecord() || after.hasRecord()) {
@@ -60,15 +56,12 @@ final class Comparison {
       rememberSalt(side);
       if (!equal) {
         compare(side, order == 0);
-      } else if (findsExpiries) {
-        expired.checkRecord();
       }
       side.advance();
       if (order == 0) {
         after.advance();
       }
     }
-    return result();
   }
 
   /** The salt tells to which KV secret the data of a version belongs. */
@@ -168,8 +161,8 @@ final class Comparison {
     noise.merge(kind, 1L, Long::sum);
   }
 
-  private SnapshotDiff result() throws IOException {
-    List<ChangedItem> changes = new ArrayList<>(expired.found());
+  SnapshotDiff result(List<ChangedItem> expired) throws IOException {
+    List<ChangedItem> changes = new ArrayList<>(expired);
     long outside = items.describe(scope, changes::add);
     for (Map.Entry<String, Long> locked : lockedNamespaces.entrySet()) {
       if (scope.touches(locked.getKey())) {

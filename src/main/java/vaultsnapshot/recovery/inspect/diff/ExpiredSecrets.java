@@ -3,73 +3,80 @@ package vaultsnapshot.recovery.inspect.diff;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
-import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
+import vaultsnapshot.recovery.snapshot.kv.KvMount;
 
 /**
  * Finds the KV secrets that expired between two snapshots. Vault writes nothing when a secret
  * expires, so its record is the same in both.
  */
 final class ExpiredSecrets {
-  private static final String METADATA = "/metadata/";
-
   private final Side before;
-  private final Instant until;
+  private final Side after;
   private final Scope scope;
-  private final List<ChangedItem> found = new ArrayList<>();
+  private final List<String> metadataPrefixes = new ArrayList<>();
 
-  /** Keys are sorted, so one lookup in the item table serves all metadata of a mount. */
-  private @Nullable MetadataPrefix current;
+  /** The metadata of the secrets that were due to expire, by storage key. */
+  private final Map<String, byte[]> due = new HashMap<>();
 
-  private record MetadataPrefix(String text, boolean isInScope) {
-    boolean contains(String key) {
-      return key.length() > text.length() && key.startsWith(text);
-    }
-  }
-
-  ExpiredSecrets(Side before, Instant until, Scope scope) {
+  ExpiredSecrets(Side before, Side after, Scope scope) throws IOException {
     this.before = before;
-    this.until = until;
+    this.after = after;
     this.scope = scope;
-  }
-
-  /** Checks the first snapshot's current record, which must be the same in the second. */
-  void checkRecord() throws IOException {
-    String key = before.reader.key();
-    if (current == null || !current.contains(key)) {
-      current = key.contains(METADATA) ? prefixOf(before.name()) : null;
-    }
-    if (current != null && current.isInScope()) {
-      KvMetadata secret = KvMetadata.read(key, before.content());
-      if (secret.isDeleted(until) && !secret.isDeleted(before.takenAt)) {
-        add(before.name(), secret);
+    Engines engines = new Engines(before.snapshot);
+    for (Engine engine : engines.all()) {
+      if (scope.touches(engine.fullPath()) && after.names.hasUserEngine(engines.folderOf(engine))) {
+        KvMount.of(engine.mount(), engines.home(engine))
+            .filter(KvMount::versioned)
+            .ifPresent(mount -> metadataPrefixes.add(mount.namePrefix()));
       }
     }
   }
 
-  List<ChangedItem> found() {
+  /** Decrypts all KV metadata. It has its own reader, so it can run beside the comparison. */
+  void findDue(Instant until) throws IOException {
+    before.snapshot.scan(
+        metadataPrefixes,
+        (key, content) -> {
+          byte[] metadata = content.read();
+          KvMetadata secret = KvMetadata.read(key, metadata);
+          if (secret.isDeleted(until) && !secret.isDeleted(before.takenAt)) {
+            due.put(key, metadata);
+          }
+        });
+  }
+
+  /** Returns the due secrets that nobody has written since. The comparison reports the others. */
+  List<ChangedItem> found() throws IOException {
+    List<ChangedItem> found = new ArrayList<>();
+    after.snapshot.scan(
+        due.keySet(),
+        (key, content) -> {
+          byte[] metadata = due.get(key);
+          if (metadata != null && Arrays.equals(metadata, content.read())) {
+            describe(before.names.of(key), KvMetadata.read(key, metadata)).ifPresent(found::add);
+          }
+        });
     return found;
   }
 
-  private @Nullable MetadataPrefix prefixOf(RecordName name) {
-    if (name.type().form() != Form.KV_METADATA) {
-      return null;
-    }
-    int end = name.name().indexOf(METADATA) + METADATA.length();
-    return new MetadataPrefix(
-        name.folder() + name.name().substring(0, end), scope.touches(name.enginePath()));
-  }
-
-  private void add(RecordName name, KvMetadata secret) {
+  private Optional<ChangedItem> describe(RecordName name, KvMetadata secret) {
     String path = name.enginePath() + secret.name();
-    if (scope.contains(path)) {
-      Change change =
-          Change.of(Change.Kind.DELETED, scope.shorten(path), Change.Subject.EXPIRED_SECRET);
-      found.add(new ChangedItem(change, name, Set.of(name.folder() + secret.name()), Set.of(path)));
+    if (!scope.contains(path)) {
+      return Optional.empty();
     }
+    Change change =
+        Change.of(Change.Kind.DELETED, scope.shorten(path), Change.Subject.EXPIRED_SECRET);
+    return Optional.of(
+        new ChangedItem(change, name, Set.of(name.folder() + secret.name()), Set.of(path)));
   }
 }

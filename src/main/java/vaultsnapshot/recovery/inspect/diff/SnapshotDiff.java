@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /**
@@ -35,20 +36,26 @@ public record SnapshotDiff(
   /** Compares what was written. Memory grows with the differences, not with the snapshots' size. */
   public static SnapshotDiff between(OpenSnapshot from, OpenSnapshot to, Scope scope)
       throws IOException {
-    return compare(from, to, scope, false);
+    try (Side before = new Side(from);
+        Side after = new Side(to)) {
+      Comparison comparison = new Comparison(before, after, scope);
+      comparison.run();
+      return comparison.result(List.of());
+    }
   }
 
   /** Also finds the KV secrets that have expired. For that, it decrypts the metadata of all. */
   public static SnapshotDiff withExpiries(OpenSnapshot from, OpenSnapshot to, Scope scope)
-      throws IOException {
-    return compare(from, to, scope, true);
-  }
-
-  private static SnapshotDiff compare(
-      OpenSnapshot from, OpenSnapshot to, Scope scope, boolean findsExpiries) throws IOException {
+      throws IOException, InterruptedException {
     try (Side before = new Side(from);
         Side after = new Side(to)) {
-      return new Comparison(before, after, scope, findsExpiries).run();
+      Comparison comparison = new Comparison(before, after, scope);
+      ExpiredSecrets expired = new ExpiredSecrets(before, after, scope);
+      ParallelCalls.run(calls -> {
+        calls.add(() -> expired.findDue(after.takenAt));
+        comparison.run();
+      });
+      return comparison.result(expired.found());
     }
   }
 

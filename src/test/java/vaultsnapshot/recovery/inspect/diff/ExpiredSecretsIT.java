@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,47 +21,50 @@ import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Waiting;
 
-/** The lookup for one mount's metadata must not be reused for other records or mounts. */
 final class ExpiredSecretsIT {
-  private static OpenSnapshot snapshot;
+  @AutoClose private static OpenSnapshot first;
+  @AutoClose private static OpenSnapshot second;
 
   @BeforeAll
-  static void takeSnapshot(@TempDir Path folder) throws IOException {
+  static void takeSnapshots(@TempDir Path folder) throws IOException {
     try (LocalCluster cluster = LocalCluster.start(1)) {
       BaoApi api = cluster.admin();
-      for (String mount : List.of("a", "b")) {
+      for (String mount : List.of("a", "b", "disabled")) {
         api.post("sys/mounts/" + mount, Json.of("type", "kv-v2"));
         Waiting.until(
             "KV v2 responds",
             Duration.ofSeconds(30),
             () -> api.statusOf(mount + "/config").equals(Optional.of(200)));
-        for (String ttl : List.of("1h", "2h", "99h")) {
+        for (String ttl : List.of("1h", "2h", "3h", "99h")) {
           api.post(mount + "/metadata/" + ttl, Json.of("delete_version_after", ttl));
           api.post(mount + "/data/" + ttl, Json.of("data", Json.of("password", "1")));
         }
       }
       api.post("sys/mounts/v1", Json.of("type", "kv"));
       api.post("v1/app/metadata/db", Json.of("password", "1"));
-      byte[] key = OpenableSnapshots.combine(cluster.keys().unsealKeys().toArray(String[]::new));
-      byte[] archive = Files.readAllBytes(api.snapshot(folder.resolve("kv.snap")));
-      snapshot = OpenableSnapshots.sealed(archive).unseal(SealKeyUnwrapper.of(key));
+      first = open(cluster, folder.resolve("first.snap"));
+      api.post("a/undelete/3h", Json.of("versions", List.of(1)));
+      api.delete("b/metadata/3h");
+      api.delete("sys/mounts/disabled");
+      second = open(cluster, folder.resolve("second.snap"));
     }
   }
 
-  @AfterAll
-  static void close() {
-    snapshot.close();
+  private static OpenSnapshot open(LocalCluster cluster, Path file) throws IOException {
+    byte[] key = OpenableSnapshots.combine(cluster.keys().unsealKeys().toArray(String[]::new));
+    byte[] archive = Files.readAllBytes(cluster.admin().snapshot(file));
+    return OpenableSnapshots.sealed(archive).unseal(SealKeyUnwrapper.of(key));
   }
 
   @ParameterizedTest
   @CsvSource({"'', a/1h a/2h b/1h b/2h", "a/, a/1h a/2h", "b/2h, b/2h"})
-  void findsTheSecretsThatExpireWithinADay(String path, String expected) throws IOException {
-    try (Side side = new Side(snapshot)) {
-      ExpiredSecrets expired =
-          new ExpiredSecrets(side, side.takenAt.plus(Duration.ofDays(1)), new Scope("", path));
-      for (side.advance(); side.hasRecord(); side.advance()) {
-        expired.checkRecord();
-      }
+  void findsTheUnchangedSecretsThatExpireWithinADay(String path, String expected)
+      throws IOException {
+    try (Side before = new Side(first);
+        Side after = new Side(second)) {
+      ExpiredSecrets expired = new ExpiredSecrets(before, after, new Scope("", path));
+
+      expired.findDue(before.takenAt.plus(Duration.ofDays(1)));
 
       assertThat(expired.found())
           .map(item -> item.change().path())
