@@ -17,17 +17,20 @@ public final class AutopilotTick {
   /** Autopilot also reconciles every 10 s, but that coincides with every fifth tick. */
   public static final Duration PERIOD = Duration.ofSeconds(2);
 
+  private static final String STATE = "sys/storage/raft/autopilot/state";
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration TOLERANCE = Duration.ofMillis(300);
   private static final Duration CHANGE_LIMIT = PERIOD.plusMillis(500);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
 
   private final DataApi api;
+  private final DataApi patientApi;
   private final Polling time;
 
   public AutopilotTick(VaultSession cluster, Polling time) {
     // A response that has waited for a quota says nothing about the time of a tick.
     this.api = cluster.with(RateLimitWait.none()).data("").within(ANSWER_LIMIT);
+    this.patientApi = cluster.data("");
     this.time = time;
   }
 
@@ -48,7 +51,19 @@ public final class AutopilotTick {
           .filter(seen -> Duration.between(expected, seen).abs().compareTo(TOLERANCE) < 0)
           .map(seen -> seen.isBefore(expected) ? seen : expected);
     } catch (IOException unobservable) {
+      awaitQuota();
       return Optional.empty();
+    }
+  }
+
+  /**
+   * Polling can trigger a quota's block_interval, which must not fail the caller's next request.
+   */
+  private void awaitQuota() throws InterruptedException {
+    try {
+      patientApi.answerTo(STATE);
+    } catch (VaultException _) {
+      // The caller's own requests report an outage.
     }
   }
 
@@ -78,7 +93,6 @@ public final class AutopilotTick {
   }
 
   private JsonObject readServers() throws VaultException, InterruptedException {
-    return Json.objectOrEmpty(
-        api.read("sys/storage/raft/autopilot/state").orElse(Json.of()), "servers");
+    return Json.objectOrEmpty(api.read(STATE).orElse(Json.of()), "servers");
   }
 }

@@ -19,6 +19,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.docs.Page;
 import vaultsnapshot.support.servers.LocalCluster;
@@ -45,6 +46,31 @@ final class AutopilotTickIT {
       assertThat(Polling.REAL_TIME.until(Duration.ofMinutes(1), () -> tick.observe().isPresent()))
           .isTrue();
       assertThat(session.data("").list("cubbyhole")).isEmpty();
+    }
+  }
+
+  @Test
+  void pollingDoesNotLeaveTheClientBlocked(@TempDir Path folder) throws Exception {
+    try (LocalCluster cluster = LocalCluster.startWithAutopilot(Product.VAULT, 1);
+        VaultClient client = connect(cluster, folder)) {
+      VaultSession session =
+          new VaultSession(
+              client,
+              client.findActiveNode(),
+              VaultToken.given(new Secret(cluster.keys().rootToken())));
+      cluster
+          .admin()
+          .post(
+              "sys/quotas/rate-limit/all",
+              Json.of("rate", 3, "interval", "5s", "block_interval", "5s"));
+
+      assertThat(
+              new AutopilotTick(
+                      session.with(RateLimitWait.upTo(Duration.ofMinutes(1))), Polling.REAL_TIME)
+                  .observe())
+          .isEmpty();
+
+      assertThat(cluster.admin().statusOf("sys/mounts")).hasValue(200);
     }
   }
 
