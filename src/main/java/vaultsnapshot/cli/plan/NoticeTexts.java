@@ -106,7 +106,7 @@ final class NoticeTexts {
   }
 
   private static String recoveredWithout(String lost, NoteText note) {
-    return "%s will be recovered without %s.\nFor a complete recovery, cancel and rerun with --whole (brief downtime; only in the cluster that took the snapshot). That needs a missing or empty mount, so it no longer works once a plan has written to this one."
+    return "%s will be recovered without %s.\nFor a complete recovery, cancel and rerun with --whole (brief downtime; works only in the cluster that took the snapshot). --whole needs the mount to be missing or empty, so you can't use it after this plan."
         .formatted(note.paths(), lost);
   }
 }

@@ -143,7 +143,7 @@ final class ProblemTexts {
           "Your own token would gain the policy %s, which has a deny rule."
               .formatted(note.values());
       case NEEDS_OTHER_TOKEN ->
-          "Your token could lose access before the command finishes. Use a root token, leave that change out with --exclude, or create an orphan token whose policies (including 'default') this plan doesn't change:\n  vault token create -orphan -policy=POLICY -ttl=1h";
+          "Your token could lose access before the command finishes. Use a root token, use --exclude for the item that affects your token, or create the orphan token below. That only helps if this plan changes neither POLICY nor 'default':\n  vault token create -orphan -policy=POLICY -ttl=1h";
       case STILL_DIFFERS ->
           "This item still differs from the snapshot after the write. Run the command again.";
       case BLOCKED ->

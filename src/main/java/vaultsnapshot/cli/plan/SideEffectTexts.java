@@ -62,7 +62,7 @@ final class SideEffectTexts {
       case SETS_DEFAULT_ISSUER -> "makes the snapshot's default issuer the default again";
       case ORIGINAL_ID -> "with its original ID";
       case NEW_ID -> "gets a new ID";
-      case RETURNS_DISABLED -> "will be disabled, as in the snapshot";
+      case RECREATED_DISABLED -> "recreated as a disabled entity, as it was in the snapshot";
       case TAKES_ALIAS ->
           "reassigns its alias to it, from the duplicate entity that Vault created at login: "
               + note.values();

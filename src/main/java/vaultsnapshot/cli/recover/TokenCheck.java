@@ -47,27 +47,27 @@ record TokenCheck(ClusterAccess access) {
 
   /** Items that the API reaches need no administrator, so most requests aren't checked. */
   void forRecovery(RecoveryRequest request) throws IOException, InterruptedException {
-    List<String> withRecords = new ArrayList<>();
+    List<String> needingSnapshot = new ArrayList<>();
     List<String> withoutMount = new ArrayList<>();
     for (WantedPath path : request.selection().paths().stream().limit(MAX_PATHS).toList()) {
-      String typed = request.show(path.target());
+      String target = request.show(path.target());
       // This also shows an expired token.
-      Optional<LiveEngine> live = LiveEngine.find(request.api(), typed);
+      Optional<LiveEngine> live = LiveEngine.find(request.api(), target);
       if (path.onlyPlace()) {
         continue;
       }
-      if (!path.isCopy() && needsRecords(request, typed, live)) {
-        withRecords.add(live.map(LiveEngine::fullPath).orElse(path.path()));
+      if (!path.isCopy() && needsClusterSnapshot(request, target, live)) {
+        needingSnapshot.add(live.map(LiveEngine::fullPath).orElse(path.path()));
       } else if (live.isEmpty()) {
-        withoutMount.add(typed);
+        withoutMount.add(target);
       }
     }
     if (!withoutMount.isEmpty()) {
       warnAboutMounts(withoutMount);
     }
-    if (!withRecords.isEmpty()) {
+    if (!needingSnapshot.isEmpty()) {
       PermissionCheck check =
-          new PermissionCheck(access.logIn(), RequiredCapabilities.PAUSE, () -> withRecords);
+          new PermissionCheck(access.logIn(), RequiredCapabilities.PAUSE, () -> needingSnapshot);
       RateLimits limits = requireReading(check);
       check.run(() -> ClientPause.checkToken(check.cluster(), limits));
     }
@@ -93,12 +93,11 @@ record TokenCheck(ClusterAccess access) {
     if (!missing.isEmpty()) {
       access
           .context()
-          .err()
-          .println(
-              "Warning: Your token can't see a mount for %s. Either there is none, or the token has no access to it. If the path is right, you may need these rules (sys/mounts only to enable a missing mount):\n%s"
+          .warn(
+              "Warning: Your token can't see a mount for %s. Either there is none, or the token has no access to it. If the path is right, you may need these rules:\n%s"
                   .formatted(
                       Problems.firstOf(paths.stream().map(Printable::line).toList(), ", "),
-                      RequiredCapabilities.policy(missing).indent(2)));
+                      RequiredCapabilities.policy(missing).indent(2).stripTrailing()));
     }
   }
 
@@ -110,11 +109,11 @@ record TokenCheck(ClusterAccess access) {
   }
 
   /** Returns whether recovering the path is known to take a snapshot of the cluster. */
-  private static boolean needsRecords(
-      RecoveryRequest request, String typed, Optional<LiveEngine> live) {
+  private static boolean needsClusterSnapshot(
+      RecoveryRequest request, String target, Optional<LiveEngine> live) {
     return request.may(Permission.WHOLE)
-        || typed.startsWith("auth/")
-        || (request.may(Permission.EXACT) && typed.startsWith("identity/"))
+        || target.startsWith("auth/")
+        || (request.may(Permission.EXACT) && target.startsWith("identity/"))
         || live.filter(engine -> ApiKind.of(new Mount("mounts", engine.description())).isEmpty())
             .isPresent();
   }

@@ -34,7 +34,7 @@ public final class TemporarySnapshot implements AutoCloseable {
   private boolean counts;
 
   /** Passes can run at the same time, but only the first gets the progress line. */
-  private final AtomicBoolean showsPass = new AtomicBoolean();
+  private final AtomicBoolean isProgressLineTaken = new AtomicBoolean();
 
   private Optional<String> sha256 = Optional.empty();
 
@@ -155,14 +155,14 @@ public final class TemporarySnapshot implements AutoCloseable {
   }
 
   private InputStream openPass() {
-    if (counts || showsPass.getAndSet(true)) {
+    if (counts || isProgressLineTaken.getAndSet(true)) {
       return content.open(_ -> {}, () -> {});
     }
     return content.open(
         progress.forStage("Reading", content.sizeBytes()),
         () -> {
           progress.clear();
-          showsPass.set(false);
+          isProgressLineTaken.set(false);
         });
   }
 

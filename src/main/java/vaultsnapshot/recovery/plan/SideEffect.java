@@ -49,7 +49,7 @@ public enum SideEffect implements Note.Code {
   SETS_DEFAULT_ISSUER,
   ORIGINAL_ID,
   NEW_ID,
-  RETURNS_DISABLED,
+  RECREATED_DISABLED,
   /** Value: the name of the entity that has it now. */
   TAKES_ALIAS,
   /** Value: its name. */

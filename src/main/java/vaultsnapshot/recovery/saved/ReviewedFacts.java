@@ -53,7 +53,7 @@ final class ReviewedFacts {
           Set.of(
               Omission.UNREADABLE_LIMITS,
               SideEffect.FROM_DESTROYED_VERSION,
-              SideEffect.RETURNS_DISABLED,
+              SideEffect.RECREATED_DISABLED,
               SideEffect.GAINS_ALIAS_MEMBERS,
               SideEffect.LOSES_ALIAS_MEMBERS));
       if (isUndo) {

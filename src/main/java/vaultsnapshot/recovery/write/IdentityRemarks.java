@@ -48,7 +48,7 @@ public final class IdentityRemarks {
           .plus(
               State.MISSING,
               write.wanted().get().isDisabled()
-                  ? List.of(SideEffect.RETURNS_DISABLED.note())
+                  ? List.of(SideEffect.RECREATED_DISABLED.note())
                   : List.of());
     }
     // Logins change the members of external groups. The fields show every link that is written.

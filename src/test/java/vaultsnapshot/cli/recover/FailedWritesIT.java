@@ -211,7 +211,7 @@ final class FailedWritesIT {
 
     Result result = run(connection.cli(), command, snapshot, entity, "--dry-run");
 
-    assertThat(output(result, 0).contains("returns-disabled")).isEqualTo(isDisabled);
+    assertThat(output(result, 0).contains("recreated-disabled")).isEqualTo(isDisabled);
   }
 
   @ParameterizedTest

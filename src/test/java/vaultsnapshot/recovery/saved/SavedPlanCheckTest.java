@@ -183,7 +183,7 @@ final class SavedPlanCheckTest {
         "FROM_DESTROYED_VERSION",
         "IN_MOVED_MOUNT",
         "GAINS_ALIAS_MEMBERS",
-        "RETURNS_DISABLED"
+        "RECREATED_DISABLED"
       })
   void onlyLegacyFilesMayLackTheNewerNotes(SideEffect code) throws Exception {
     assertThat(covers(update("a"), update("a", code.note()))).isFalse();

@@ -56,7 +56,7 @@ final class ExpiredSecrets {
   }
 
   /** Returns the due secrets that nobody has written since. The comparison reports the others. */
-  List<ChangedItem> found() throws IOException {
+  List<ChangedItem> confirmDue() throws IOException {
     List<ChangedItem> found = new ArrayList<>();
     after.snapshot.scan(
         due.keySet(),

@@ -55,7 +55,7 @@ public record SnapshotDiff(
         calls.add(() -> expired.findDue(after.takenAt));
         comparison.run();
       });
-      return comparison.result(expired.found());
+      return comparison.result(expired.confirmDue());
     }
   }
 

@@ -66,7 +66,7 @@ final class ExpiredSecretsIT {
 
       expired.findDue(before.takenAt.plus(Duration.ofDays(1)));
 
-      assertThat(expired.found())
+      assertThat(expired.confirmDue())
           .map(item -> item.change().path())
           .containsExactlyInAnyOrder(expected.split(" "));
     }
