@@ -3,22 +3,28 @@ package vaultsnapshot.core.tasks;
 import java.io.IOException;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 
 /** Sends a few requests at a time, because most of their time is waiting for the server. */
 public final class ParallelCalls {
   private static final int THREADS = 8;
 
   /** Limits the memory for calls that wait for a thread. */
-  private static final int MAX_PENDING = 3 * THREADS;
+  private static final int MAX_QUEUED = 2 * THREADS;
 
-  private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+  private final IntSupplier maxThreads;
+  private final ThreadPoolExecutor threads =
+      new ThreadPoolExecutor(THREADS, THREADS, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
   private final CompletionService<Boolean> results = new ExecutorCompletionService<>(threads);
   private int pending;
 
-  private ParallelCalls() {}
+  private ParallelCalls(IntSupplier maxThreads) {
+    this.maxThreads = maxThreads;
+  }
 
   /**
    * Runs the calls that {@code source} adds, and waits for all of them.
@@ -26,7 +32,16 @@ public final class ParallelCalls {
    * @throws IOException if one of them failed. The others are then interrupted
    */
   public static void run(Receiver<ParallelCalls> source) throws IOException, InterruptedException {
-    ParallelCalls calls = new ParallelCalls();
+    run(() -> THREADS, source);
+  }
+
+  /**
+   * Like {@link #run(Receiver)}, but adds a thread for each finished call while {@code maxThreads}
+   * allows it.
+   */
+  public static void run(IntSupplier maxThreads, Receiver<ParallelCalls> source)
+      throws IOException, InterruptedException {
+    ParallelCalls calls = new ParallelCalls(maxThreads);
     try {
       source.accept(calls);
       calls.awaitAllBut(0);
@@ -43,7 +58,7 @@ public final class ParallelCalls {
    * @throws IOException if an earlier call failed
    */
   public void add(Step call) throws IOException, InterruptedException {
-    awaitAllBut(MAX_PENDING);
+    awaitAllBut(Math.min(threads.getCorePoolSize(), maxThreads.getAsInt()) + MAX_QUEUED);
     pending++;
     results.submit(() -> {
       call.run();
@@ -57,6 +72,10 @@ public final class ParallelCalls {
     while ((done = pending > others ? results.take() : results.poll()) != null) {
       pending--;
       Task.await(done);
+      if (threads.getCorePoolSize() < maxThreads.getAsInt()) {
+        threads.setMaximumPoolSize(threads.getCorePoolSize() + 1);
+        threads.setCorePoolSize(threads.getMaximumPoolSize());
+      }
     }
   }
 }

@@ -4,8 +4,10 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.security.cert.X509Certificate;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import vaultsnapshot.core.config.Pem;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.config.VaultSettings;
@@ -37,6 +39,22 @@ public record SystemApi(RequestSender sender) {
             .json()
             .flatMap(status -> Json.flag(status, "sealed"))
             .orElseThrow(() -> response.lacks("seal status"));
+  }
+
+  /**
+   * Reads the seal status with a body of random text, which the server discards without logging it.
+   *
+   * @param bytes Go's HTTP server reads up to 256 KiB of an unused body before it responds
+   */
+  public void ping(URI node, int bytes) throws VaultException, InterruptedException {
+    VaultRequest request = VaultRequest.of(VaultOperation.SEAL_STATUS);
+    if (bytes > 0) {
+      // A VPN could compress a pattern, but not a snapshot.
+      byte[] random = new byte[bytes * 3 / 4];
+      ThreadLocalRandom.current().nextBytes(random);
+      request = request.withBody(Json.of("padding", Base64.getEncoder().encodeToString(random)));
+    }
+    sender.sendForJson(node, request);
   }
 
   /** The keys of a new cluster. */

@@ -5,6 +5,7 @@ import java.net.URI;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import vaultsnapshot.core.config.Login;
@@ -14,6 +15,7 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.discovery.ClusterDiscovery;
 import vaultsnapshot.core.vault.discovery.LeaderStatus;
 import vaultsnapshot.core.vault.discovery.NodeStatusReader;
+import vaultsnapshot.core.vault.http.ActiveNodePin;
 import vaultsnapshot.core.vault.http.HttpTransport;
 import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.RequestSender;
@@ -58,7 +60,8 @@ public final class VaultClient implements AutoCloseable {
             new HttpTransport(settings),
             new TrustedHosts(settings),
             deadline,
-            RateLimitWait.none()),
+            RateLimitWait.none(),
+            Optional.empty()),
         awsSigner);
   }
 
@@ -75,6 +78,10 @@ public final class VaultClient implements AutoCloseable {
   /** Returns the same client with another wait for rate limit quotas. A new one doesn't wait. */
   public VaultClient with(RateLimitWait wait) {
     return new VaultClient(sender.with(wait), awsSigner);
+  }
+
+  VaultClient pinnedTo(Optional<ActiveNodePin> pin) {
+    return new VaultClient(sender.pinnedTo(pin), awsSigner);
   }
 
   /** Returns the configured addresses. */
@@ -116,9 +123,7 @@ public final class VaultClient implements AutoCloseable {
   public ActiveNode refreshRaftIndex(ActiveNode node) throws VaultException, InterruptedException {
     LeaderStatus leadership = new NodeStatusReader(sender).findLeader(node.address());
     if (!leadership.isLeader()) {
-      throw VaultException.temporary(
-          VaultOperation.LEADER.at(node.address())
-              + "the node is no longer the leader. Try again in a minute");
+      throw ActiveNodePin.lostAt(node.address());
     }
     return node.withIndexAtLeast(leadership.appliedIndex());
   }

@@ -22,6 +22,8 @@ import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.tasks.BoundedCall;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.http.ActiveNodePin;
+import vaultsnapshot.core.vault.http.OpenResponse;
 import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.RequestSender;
 import vaultsnapshot.core.vault.http.VaultException;
@@ -52,6 +54,37 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
   /** Returns the same session at another node, which has become active since. */
   public VaultSession at(ActiveNode active) {
     return new VaultSession(vault, active, token);
+  }
+
+  /**
+   * Returns a session whose requests reach only the node that is active at the first of them. See
+   * {@link ActiveNodePin}.
+   */
+  public VaultSession pinned() {
+    return new VaultSession(vault.pinnedTo(Optional.of(new ActiveNodePin())), node, token);
+  }
+
+  public VaultSession unpinned() {
+    return new VaultSession(vault.pinnedTo(Optional.empty()), node, token);
+  }
+
+  public boolean isPinned() {
+    return vault.sender().pin().isPresent();
+  }
+
+  /** Opens the connections for this many simultaneous requests in advance. */
+  public void openConnections(int count) throws IOException, InterruptedException {
+    if (count == 0) {
+      return;
+    }
+    // An unread response occupies its connection, so the next request needs another.
+    try (OpenResponse unread =
+        vault
+            .sender()
+            .send(node.address(), VaultRequest.of(VaultOperation.SEAL_STATUS), open -> open)) {
+      openConnections(count - 1);
+      unread.read();
+    }
   }
 
   /** Returns the calls that show and change the Raft cluster. */

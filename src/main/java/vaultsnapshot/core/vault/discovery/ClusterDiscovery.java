@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.vault.http.HttpTransport;
 import vaultsnapshot.core.vault.http.RequestSender;
 import vaultsnapshot.core.vault.http.TrustedHosts;
 import vaultsnapshot.core.vault.http.VaultErrorHints;
@@ -26,14 +27,15 @@ import vaultsnapshot.core.vault.http.VaultOperation;
 /**
  * Finds the active node.
  *
- * <p>The search always asks every address. A node that lost contact with its cluster can still
- * report itself as the leader. Only the higher Raft indexes of the other nodes show that its data
- * is old.
+ * <p>The search always asks every configured address. A node that lost contact with its cluster can
+ * still report itself as the leader. Only the higher Raft indexes of the other nodes show that its
+ * data is old.
  */
 public final class ClusterDiscovery {
   private final List<URI> addresses;
 
   private final TrustedHosts trustedHosts;
+  private final HttpTransport transport;
   private final NodeStatusReader statusReader;
 
   private final List<NodeStatus> nodes = new ArrayList<>();
@@ -43,6 +45,7 @@ public final class ClusterDiscovery {
   public ClusterDiscovery(List<URI> addresses, RequestSender sender) {
     this.addresses = addresses;
     this.trustedHosts = sender.trustedHosts();
+    this.transport = sender.transport();
     this.statusReader = new NodeStatusReader(sender);
   }
 
@@ -53,10 +56,14 @@ public final class ClusterDiscovery {
    * @throws VaultException if there is no active node now, or you must change something first
    */
   public ActiveNode find() throws VaultException, InterruptedException {
-    readStatuses(addresses);
-    readStatuses(otherLeaders());
-    if (nodes.stream().noneMatch(node -> node.leadership().isLeader())) {
+    Set<URI> postponed = new LinkedHashSet<>();
+    readStatuses(withinReach(addresses, postponed));
+    readStatuses(withinReach(otherLeaders(), postponed));
+    if (!hasLeader()) {
       searchBehindAddresses();
+    }
+    if (!hasLeader()) {
+      readStatuses(postponed);
     }
     requireSingleCluster();
     NodeStatus active =
@@ -73,6 +80,18 @@ public final class ClusterDiscovery {
         seal.type(),
         seal.shares(),
         seal.threshold());
+  }
+
+  private boolean hasLeader() {
+    return nodes.stream().anyMatch(node -> node.leadership().isLeader());
+  }
+
+  /**
+   * Adds the others to {@code postponed}, because paused clients may be waiting for this search.
+   */
+  private List<URI> withinReach(Collection<URI> targets, Set<URI> postponed) {
+    targets.stream().filter(transport::isOutOfReach).forEach(postponed::add);
+    return targets.stream().filter(address -> !postponed.contains(address)).toList();
   }
 
   /** Asks all nodes at the same time, because each unreachable address takes a full timeout. */
@@ -100,7 +119,7 @@ public final class ClusterDiscovery {
   private void searchBehindAddresses() throws InterruptedException {
     for (URI address : addresses) {
       VaultException failure = failures.get(address);
-      if (failure != null && failure.canRetry()) {
+      if (transport.isOutOfReach(address) || (failure != null && failure.canRetry())) {
         // Nothing answered, and each attempt would take a full timeout.
         continue;
       }

@@ -17,13 +17,14 @@ public record LeaderStatus(boolean isLeader, Optional<String> leaderAddress, lon
 
   /** Returns empty if the node doesn't use Raft. */
   static Optional<LeaderStatus> read(JsonObject json) {
-    Optional<Boolean> isLeader = Json.flag(json, "is_self");
+    // A standby of OpenBao 2.6.1 omits the field.
+    boolean isLeader = Json.flag(json, "is_self").orElse(false);
     Optional<Long> applied = Json.wholeNumber(json, "raft_applied_index");
-    if (isLeader.isEmpty() || applied.isEmpty()) {
+    if (applied.isEmpty()) {
       return Optional.empty();
     }
     Optional<String> leader =
         Json.line(json, "leader_address").filter(address -> !address.isBlank());
-    return Optional.of(new LeaderStatus(isLeader.get(), leader, applied.get()));
+    return Optional.of(new LeaderStatus(isLeader, leader, applied.get()));
   }
 }

@@ -1,9 +1,12 @@
 package vaultsnapshot.core.vault.discovery;
 
+import com.google.gson.JsonObject;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.http.ActiveNodePin;
+import vaultsnapshot.core.vault.http.HttpTransport;
 import vaultsnapshot.core.vault.http.RequestSender;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
@@ -13,9 +16,6 @@ import vaultsnapshot.core.vault.http.VaultResponse;
 /** Reads a node's health, seal and leader status. These requests need no token. */
 public record NodeStatusReader(RequestSender sender) {
   private static final Duration MAX_SEARCH_TIME = Duration.ofSeconds(10);
-
-  /** Through a load balancer that chooses at random, this finds one of three nodes in 99.9 %. */
-  private static final int MAX_CONNECTIONS = 20;
 
   /**
    * Returns the status of a node that belongs to an unsealed Raft cluster.
@@ -53,8 +53,14 @@ public record NodeStatusReader(RequestSender sender) {
    * lead to another node. The last connection stays open, so the next requests reach the same node.
    */
   public LeaderStatus findLeader(URI address) throws VaultException, InterruptedException {
+    if (sender.pin().isPresent()) {
+      // Another leader won't do, and the search would close the proven connections.
+      return leadership(address);
+    }
     Instant limit = Instant.now().plus(MAX_SEARCH_TIME);
-    for (int i = 1; i < MAX_CONNECTIONS && Instant.now().isBefore(limit); i++) {
+    for (int i = 1;
+        i < HttpTransport.TRIES_THROUGH_BALANCER && Instant.now().isBefore(limit);
+        i++) {
       try {
         LeaderStatus status = leadership(address);
         if (status.isLeader()) {
@@ -69,7 +75,11 @@ public record NodeStatusReader(RequestSender sender) {
   }
 
   public LeaderStatus leadership(URI address) throws VaultException, InterruptedException {
-    return LeaderStatus.read(sender.sendForJson(address, VaultRequest.of(VaultOperation.LEADER)))
+    JsonObject leader = sender.sendForJson(address, VaultRequest.of(VaultOperation.LEADER));
+    if (sender.pin().isPresent() && !sender.pin().get().accepts(leader)) {
+      throw ActiveNodePin.lostAt(address);
+    }
+    return LeaderStatus.read(leader)
         .orElseThrow(() ->
             VaultOperation.LEADER.missing(
                 address,

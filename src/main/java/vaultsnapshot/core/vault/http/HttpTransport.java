@@ -3,13 +3,15 @@ package vaultsnapshot.core.vault.http;
 import com.google.gson.JsonObject;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.hc.client5.http.ClientProtocolException;
 import org.apache.hc.client5.http.DnsResolver;
@@ -26,16 +28,10 @@ import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuil
 import org.apache.hc.client5.http.io.HttpClientConnectionOperator;
 import org.apache.hc.client5.http.protocol.HttpClientContext;
 import org.apache.hc.client5.http.ssl.TlsSocketStrategy;
-import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.ContentType;
-import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.HttpHeaders;
-import org.apache.hc.core5.http.impl.io.HttpRequestExecutor;
-import org.apache.hc.core5.http.io.HttpClientConnection;
-import org.apache.hc.core5.http.io.HttpResponseInformationCallback;
 import org.apache.hc.core5.http.io.entity.StringEntity;
-import org.apache.hc.core5.http.protocol.HttpContext;
 import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.pool.PoolReusePolicy;
 import org.apache.hc.core5.util.TimeValue;
@@ -51,8 +47,11 @@ import vaultsnapshot.core.config.VaultSettings;
  * download still occupies the first, and for recovering many secrets.
  */
 public final class HttpTransport implements Closeable {
-  private static final int CONNECTIONS_PER_ADDRESS = 8;
-  private static final int CONNECTIONS = 64;
+  private static final int CONNECTIONS_PER_ADDRESS = 2 * ConcurrencyLimit.DISTANT;
+  private static final int CONNECTIONS = 2 * CONNECTIONS_PER_ADDRESS;
+
+  /** Through a load balancer that chooses at random, this finds one of three nodes in 99.9 %. */
+  public static final int TRIES_THROUGH_BALANCER = 20;
 
   private final VaultSettings settings;
   private final PoolingHttpClientConnectionManager connections;
@@ -61,6 +60,11 @@ public final class HttpTransport implements Closeable {
 
   /** Where new connections begin in a DNS name's list of addresses. */
   private final AtomicInteger firstIpAddress = new AtomicInteger();
+
+  private final ConcurrencyLimit concurrency = new ConcurrencyLimit();
+
+  /** For each address that was tried, whether it has ever responded. */
+  private final Map<URI, Boolean> responded = new ConcurrentHashMap<>();
 
   public HttpTransport(VaultSettings settings) {
     this.settings = settings;
@@ -83,7 +87,7 @@ public final class HttpTransport implements Closeable {
             .setConnectionManager(connections)
             .setRoutePlanner(new ProxyRoutes(settings.proxy(), settings.proxy()))
             .setDefaultCredentialsProvider(ProxyRoutes.credentials(settings.proxy()))
-            .setRequestExecutor(new RequestExecutor())
+            .setRequestExecutor(new RequestExecutor(settings))
             .setUserAgent("vault-snapshot-lambda")
             .disableRedirectHandling()
             .disableAutomaticRetries()
@@ -113,18 +117,63 @@ public final class HttpTransport implements Closeable {
   }
 
   /** Sends the request and waits for the response headers. */
-  OpenResponse send(URI address, VaultRequest request, HttpUriRequestBase http) throws IOException {
-    try {
-      // Unlike the other methods, executeOpen returns before the body is read.
-      return new OpenResponse(
-          request.hiding(settings.headers().secrets()),
-          address,
-          http,
-          client.executeOpen(null, http, HttpClientContext.create()));
-    } catch (IllegalArgumentException invalidStatus) {
-      // The HTTP client throws this for status 000.
-      throw new ClientProtocolException(invalidStatus);
+  OpenResponse send(
+      URI address, VaultRequest request, HttpUriRequestBase http, Optional<ActiveNodePin> pin)
+      throws IOException, InterruptedException {
+    if (!request.operation().transfersData()) {
+      return sendNow(address, request, http, pin);
     }
+    int limit =
+        concurrency.acquire(http.getEntity() == null ? 0 : http.getEntity().getContentLength());
+    try {
+      OpenResponse response = sendNow(address, request, http, pin);
+      if (response.status() == 429) {
+        concurrency.rateLimited(limit);
+      }
+      return response;
+    } finally {
+      concurrency.release();
+    }
+  }
+
+  private OpenResponse sendNow(
+      URI address, VaultRequest request, HttpUriRequestBase http, Optional<ActiveNodePin> pin)
+      throws IOException {
+    for (int i = 0; i < TRIES_THROUGH_BALANCER; i++) {
+      HttpClientContext context = HttpClientContext.create();
+      pin.ifPresent(node ->
+          context.setAttribute(
+              RequestExecutor.PINNED, new RequestExecutor.Pinned(node, request.path())));
+      try {
+        long start = System.nanoTime();
+        // Unlike the other methods, executeOpen returns before the body is read.
+        ClassicHttpResponse response = client.executeOpen(null, http, context);
+        concurrency.respondedIn(Duration.ofNanos(System.nanoTime() - start));
+        responded.put(address, true);
+        return new OpenResponse(
+            request.hiding(settings.headers().secrets()), address, http, response);
+      } catch (RequestExecutor.UnprovenConnectionException otherNode) {
+        firstIpAddress.incrementAndGet();
+      } catch (IllegalArgumentException invalidStatus) {
+        // The HTTP client throws this for status 000.
+        throw new ClientProtocolException(invalidStatus);
+      } finally {
+        responded.putIfAbsent(address, false);
+      }
+    }
+    throw ActiveNodePin.lostAt(address);
+  }
+
+  /**
+   * Returns whether an address that a node has reported was tried, and has never responded. Behind
+   * a firewall, each further try takes a full timeout.
+   */
+  public boolean isOutOfReach(URI address) {
+    return !settings.addresses().contains(address) && !responded.getOrDefault(address, true);
+  }
+
+  ConcurrencyLimit concurrency() {
+    return concurrency;
   }
 
   /** Makes the next requests open new connections. A load balancer may choose other nodes. */
@@ -153,7 +202,7 @@ public final class HttpTransport implements Closeable {
         .build();
   }
 
-  private static Timeout timeout(Duration duration) {
+  static Timeout timeout(Duration duration) {
     return Timeout.ofMilliseconds(Math.max(1, duration.toMillis()));
   }
 
@@ -177,39 +226,6 @@ public final class HttpTransport implements Closeable {
       InetAddress[] addresses = super.resolve(host);
       Collections.rotate(Arrays.asList(addresses), -firstIpAddress.get());
       return addresses;
-    }
-  }
-
-  /**
-   * Sets a separate timeout for the response body. The headers of a snapshot can take minutes,
-   * because Vault reads its whole database first. Also reports a proxy's refusal, which the HTTP
-   * client would return as Vault's response.
-   */
-  private final class RequestExecutor extends HttpRequestExecutor {
-
-    /** Returns false also if the HTTP client will repeat the request with the proxy's password. */
-    private boolean isRefusal(ClassicHttpRequest request, ClassicHttpResponse response) {
-      boolean willLogIn =
-          response.getCode() == 407
-              && settings.proxy().credentials().isPresent()
-              && !request.containsHeader(HttpHeaders.PROXY_AUTHORIZATION);
-      return response.getCode() >= 300 && !willLogIn;
-    }
-
-    @Override
-    public ClassicHttpResponse execute(
-        ClassicHttpRequest request,
-        HttpClientConnection connection,
-        @Nullable HttpResponseInformationCallback informationCallback,
-        HttpContext context)
-        throws IOException, HttpException {
-      ClassicHttpResponse response =
-          super.execute(request, connection, informationCallback, context);
-      if (request.getMethod().equals("CONNECT") && isRefusal(request, response)) {
-        throw new ConnectException("the proxy returned " + response.getCode());
-      }
-      connection.setSocketTimeout(timeout(settings.timeouts().stall()));
-      return response;
     }
   }
 }

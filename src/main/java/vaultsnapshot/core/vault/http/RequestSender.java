@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.core5.http.HttpEntity;
@@ -23,12 +24,14 @@ import vaultsnapshot.core.tasks.BoundedCall;
  * <p>A Vault standby answers 307 with the leader's address if it can't serve a request.
  *
  * @param deadline when all requests end
+ * @param pin the only node that may get the requests
  */
 public record RequestSender(
     HttpTransport transport,
     TrustedHosts trustedHosts,
     Instant deadline,
-    RateLimitWait rateLimitWait) {
+    RateLimitWait rateLimitWait,
+    Optional<ActiveNodePin> pin) {
   private static final int MAX_ADDRESSES = 4;
 
   /** If api_addr is a load balancer's, its standbys redirect to it, and it chooses again. */
@@ -40,11 +43,20 @@ public record RequestSender(
 
   /** Returns the same sender with another deadline. */
   public RequestSender until(Instant other) {
-    return new RequestSender(transport, trustedHosts, other, rateLimitWait);
+    return new RequestSender(transport, trustedHosts, other, rateLimitWait, pin);
   }
 
   public RequestSender with(RateLimitWait other) {
-    return new RequestSender(transport, trustedHosts, deadline, other);
+    return new RequestSender(transport, trustedHosts, deadline, other, pin);
+  }
+
+  public RequestSender pinnedTo(Optional<ActiveNodePin> other) {
+    return new RequestSender(transport, trustedHosts, deadline, rateLimitWait, other);
+  }
+
+  /** Returns how many reads and writes of data may be in flight now. */
+  public int concurrency() {
+    return transport.concurrency().current();
   }
 
   /** Reads a response on the thread that sent the request. */
@@ -60,7 +72,11 @@ public record RequestSender(
    */
   public VaultResponse send(URI address, VaultRequest request)
       throws VaultException, InterruptedException {
-    return send(address, request, OpenResponse::read);
+    VaultResponse response = send(address, request, OpenResponse::read);
+    if (request.operation().transfersData()) {
+      transport.concurrency().transferred(response.body().length());
+    }
+    return response;
   }
 
   /** Sends a request and throws if the response is an error or isn't JSON. */
@@ -95,7 +111,7 @@ public record RequestSender(
    */
   public <T> T send(URI first, VaultRequest request, Reader<T> reader)
       throws VaultException, InterruptedException {
-    return waitingForQuota(each -> followRedirects(first, request, each), reader, () -> true);
+    return waitingForQuota(each -> reachActiveNode(first, request, each), reader, () -> true);
   }
 
   /** Sends a request once. */
@@ -124,7 +140,27 @@ public record RequestSender(
     }
   }
 
-  private <T> T followRedirects(URI first, VaultRequest request, Reader<T> reader)
+  /**
+   * Behind a load balancer, a standby's redirect often leads to an address that is unusable from
+   * here. The standby hasn't processed the request, so the balancer gets to choose again.
+   */
+  private <T> T reachActiveNode(URI first, VaultRequest request, Reader<T> reader)
+      throws VaultException, InterruptedException {
+    for (int attempt = 1; attempt < HttpTransport.TRIES_THROUGH_BALANCER; attempt++) {
+      try {
+        return followRedirects(first, request, reader, transport::isOutOfReach);
+      } catch (VaultException.Redirected unusable) {
+        if (!Instant.now().isBefore(deadline)) {
+          throw unusable;
+        }
+        transport.connectToOtherNodes();
+      }
+    }
+    return followRedirects(first, request, reader, _ -> false);
+  }
+
+  private <T> T followRedirects(
+      URI first, VaultRequest request, Reader<T> reader, Predicate<URI> skipped)
       throws VaultException, InterruptedException {
     List<URI> visited = new ArrayList<>();
     URI address = first;
@@ -137,16 +173,26 @@ public record RequestSender(
         boolean unreachable =
             failure.canRetry() && !failure.unanswered() && failure.getCause() != null;
         throw unreachable && !address.equals(first)
-            ? VaultException.temporary(
-                "%s. The request was redirected to that address by %s. %s"
-                    .formatted(failure.getMessage(), first, VaultErrorHints.BALANCER))
+            ? deadEnd(failure.getMessage(), first)
             : failure;
       }
       if (result.value().isPresent()) {
         return result.value().get();
       }
+      if (pin.isPresent() && result.response().status() == 307) {
+        throw ActiveNodePin.lostAt(address);
+      }
       address = redirectTarget(result.response(), visited);
+      if (skipped.test(address)) {
+        throw deadEnd(request.operation().at(address) + "no connection", first);
+      }
     }
+  }
+
+  private static VaultException deadEnd(String problem, URI first) {
+    return new VaultException.Redirected(
+        "%s. The request was redirected to that address by %s. %s"
+            .formatted(problem, first, VaultErrorHints.BALANCER));
   }
 
   /**
@@ -175,7 +221,7 @@ public record RequestSender(
     return exchange(address, request, http, reader)
         .value()
         .orElseThrow(() ->
-            VaultException.temporary(
+            new VaultException.Redirected(
                 "%sthe node redirected the request, so it is no longer the leader. Run the command again. %s"
                     .formatted(request.operation().at(address), VaultErrorHints.BALANCER)));
   }
@@ -185,7 +231,7 @@ public record RequestSender(
       throws VaultException, InterruptedException {
     try {
       return BoundedCall.run(
-          () -> read(transport.send(address, request, http), reader), deadline, http::abort);
+          () -> read(transport.send(address, request, http, pin), reader), deadline, http::abort);
     } catch (VaultException explained) {
       throw explained;
     } catch (IOException failure) {
@@ -252,7 +298,7 @@ public record RequestSender(
     try {
       return trustedHosts.checkLeader(prefix, node, leader);
     } catch (VaultException refused) {
-      throw VaultException.temporary(refused.getMessage());
+      throw new VaultException.Redirected(refused.getMessage());
     }
   }
 

@@ -61,6 +61,13 @@ public sealed class VaultException extends ExplainedException {
     return retryAfter;
   }
 
+  /** A standby has redirected the request, and no node has processed it. */
+  public static final class Redirected extends VaultException {
+    Redirected(String message) {
+      super(message, true, false, Duration.ZERO, null);
+    }
+  }
+
   /** Vault has returned 403, so it hasn't processed the request. */
   public static final class PermissionDenied extends VaultException {
     PermissionDenied(String message) {

@@ -67,6 +67,11 @@ public enum VaultOperation {
     return this == SNAPSHOT || this == RESTORE || this == FORCE_RESTORE;
   }
 
+  /** Returns whether a recovery can send thousands of these. */
+  boolean transfersData() {
+    return this == READ_SECRET || this == WRITE_SECRET;
+  }
+
   /** Returns the maximum wait for the response headers. */
   Duration timeout(VaultSettings settings) {
     return switch (this) {

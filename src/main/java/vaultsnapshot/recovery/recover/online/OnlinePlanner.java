@@ -347,17 +347,19 @@ public final class OnlinePlanner {
     private void readItems(Consumer<Item> first, Receiver<Item> then)
         throws IOException, InterruptedException {
       List<Item> last = new ArrayList<>();
-      ParallelCalls.run(calls ->
-          items.read(item -> {
-            first.accept(item);
-            if (items.areOrdered()) {
-              then.accept(item);
-            } else if (items.disturbsOthers(item)) {
-              last.add(item);
-            } else {
-              calls.add(() -> then.accept(item));
-            }
-          }));
+      ParallelCalls.run(
+          live.api().sender()::concurrency,
+          calls ->
+              items.read(item -> {
+                first.accept(item);
+                if (items.areOrdered()) {
+                  then.accept(item);
+                } else if (items.disturbsOthers(item)) {
+                  last.add(item);
+                } else {
+                  calls.add(() -> then.accept(item));
+                }
+              }));
       for (Item item : last) {
         then.accept(item);
       }

@@ -32,26 +32,28 @@ record SecretWrites(LiveEngine live, StepWriter writer) {
   void run(Engines older, List<Wanted.KvSecret> secrets) throws IOException, InterruptedException {
     Map<String, Wanted.KvSecret> withValue = new HashMap<>();
     Engine old = older.byUuid(live.uuid()).orElseThrow();
-    ParallelCalls.run(calls -> {
-      for (Wanted.KvSecret secret : secrets) {
-        if (secret.getsOldValue()) {
-          withValue.put(secret.old().name(), secret);
-        } else {
-          calls.add(() -> write(secret, Optional::empty));
-        }
-      }
-      new KvSecrets(older.home(old))
-          .read(
-              old.mount(),
-              withValue.size() < MANY ? withValue.keySet() : List.of(""),
-              new Newest(withValue.keySet()),
-              (path, value) -> {
-                Wanted.KvSecret secret =
-                    Objects.requireNonNull(
-                        withValue.get(path.substring(old.mount().path().length())));
-                calls.add(() -> write(secret, () -> Optional.of(value.read())));
-              });
-    });
+    ParallelCalls.run(
+        live.api().sender()::concurrency,
+        calls -> {
+          for (Wanted.KvSecret secret : secrets) {
+            if (secret.getsOldValue()) {
+              withValue.put(secret.old().name(), secret);
+            } else {
+              calls.add(() -> write(secret, Optional::empty));
+            }
+          }
+          new KvSecrets(older.home(old))
+              .read(
+                  old.mount(),
+                  withValue.size() < MANY ? withValue.keySet() : List.of(""),
+                  new Newest(withValue.keySet()),
+                  (path, value) -> {
+                    Wanted.KvSecret secret =
+                        Objects.requireNonNull(
+                            withValue.get(path.substring(old.mount().path().length())));
+                    calls.add(() -> write(secret, () -> Optional.of(value.read())));
+                  });
+        });
   }
 
   private void write(Wanted.KvSecret secret, Content<Optional<KvSecret>> value)

@@ -112,7 +112,7 @@ final class GatewayTest {
     gateway.answer("/vault" + DATA, redirect(307, at("/wiki" + DATA)));
     assertThatThrownBy(() -> api("/vault").read("secret/db"))
         .hasMessageContaining("add " + at("/wiki") + " to VAULT_ADDR");
-    assertThat(targets()).containsExactly("/vault" + DATA);
+    assertThat(targets()).containsOnly("/vault" + DATA);
   }
 
   /** Each node can have an ingress of its own. */

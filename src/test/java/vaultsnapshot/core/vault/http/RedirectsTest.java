@@ -48,6 +48,20 @@ final class RedirectsTest {
     assertThat(atLeader.getHeaders().get("X-Vault-Token")).isEqualTo("hvs.a-token");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void balancerChoosesAgainIfTheLeadersAddressIsUnusable(boolean isTrusted) throws Exception {
+    URI unreachable = closeables.add(new RefusingPort()).address();
+    MockResponse redirect =
+        redirect(307, (isTrusted ? "https://" : "http://") + unreachable.getAuthority() + SNAPSHOT);
+    standby.answer(SNAPSHOT, redirect, redirect, archive());
+
+    try (SnapshotDownload download = download(TestVaultClient.settings(standby.address()))) {
+      assertThat(download.readAllBytes()).asString().isEqualTo("archive");
+    }
+    assertThat(standby.requests()).map(RecordedRequest::getConnectionIndex).doesNotHaveDuplicates();
+  }
+
   @Test
   void redirectedLoginKeepsBody() throws IOException, InterruptedException {
     String path = "/v1/auth/approle/login";
@@ -159,7 +173,7 @@ final class RedirectsTest {
         .hasMessageStartingWith(standby.address() + " (snapshot): ")
         .hasMessageContaining(reason)
         .hasMessageNotContaining("user:word");
-    assertThat(standby.requests(SNAPSHOT)).hasSize(1);
+    assertThat(standby.requests(SNAPSHOT)).hasSizeBetween(1, HttpTransport.TRIES_THROUGH_BALANCER);
     assertThat(leader.requests()).isEmpty();
   }
 

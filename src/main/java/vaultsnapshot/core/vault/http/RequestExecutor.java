@@ -1,0 +1,115 @@
+package vaultsnapshot.core.vault.http;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.HttpHeaders;
+import org.apache.hc.core5.http.impl.DefaultConnectionReuseStrategy;
+import org.apache.hc.core5.http.impl.io.HttpRequestExecutor;
+import org.apache.hc.core5.http.io.HttpClientConnection;
+import org.apache.hc.core5.http.io.HttpResponseInformationCallback;
+import org.apache.hc.core5.http.io.entity.EntityUtils;
+import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
+import org.apache.hc.core5.http.protocol.HttpContext;
+import org.jspecify.annotations.Nullable;
+import vaultsnapshot.core.config.VaultSettings;
+import vaultsnapshot.core.text.Json;
+
+/** Exchanges one request on an open connection. Only here is it known which connection that is. */
+final class RequestExecutor extends HttpRequestExecutor {
+  /** The context's attribute for a {@link Pinned}. */
+  static final String PINNED = "vaultsnapshot.pinned";
+
+  private static final int MAX_PROOF_BYTES = 64 << 10;
+
+  private final VaultSettings settings;
+
+  /**
+   * Marks a request that needs a proven connection.
+   *
+   * @param path the request's path without a gateway's prefix
+   */
+  record Pinned(ActiveNodePin pin, String path) {}
+
+  /** The request wasn't sent. The HTTP client closes the connection after any exception. */
+  static final class UnprovenConnectionException extends IOException {}
+
+  RequestExecutor(VaultSettings settings) {
+    this.settings = settings;
+  }
+
+  @Override
+  public ClassicHttpResponse execute(
+      ClassicHttpRequest request,
+      HttpClientConnection connection,
+      @Nullable HttpResponseInformationCallback informationCallback,
+      HttpContext context)
+      throws IOException, HttpException {
+    boolean opensTunnel = request.getMethod().equals("CONNECT");
+    if (!opensTunnel
+        && context.getAttribute(PINNED) instanceof Pinned(ActiveNodePin pin, String path)
+        && pin.needsProof(connection)) {
+      ClassicHttpResponse leader =
+          super.execute(leaderRequest(request, path), connection, null, context);
+      if (leader.getCode() == 429 || leader.getCode() == 407) {
+        // The caller waits for the quota, or logs in to the proxy, and then repeats its request.
+        return leader;
+      }
+      boolean staysOpen = DefaultConnectionReuseStrategy.INSTANCE.keepAlive(null, leader, context);
+      if (!pin.prove(connection, jsonOf(leader), staysOpen)) {
+        throw new UnprovenConnectionException();
+      }
+    }
+    ClassicHttpResponse response = super.execute(request, connection, informationCallback, context);
+    if (opensTunnel && isRefusal(request, response)) {
+      // The HTTP client would return the proxy's refusal as Vault's response.
+      throw new ConnectException("the proxy returned " + response.getCode());
+    }
+    if (response.getCode() == 307) {
+      // This connection leads to a standby. Through a load balancer, the next one may not.
+      response.setHeader(HttpHeaders.CONNECTION, "close");
+    }
+    // The headers of a snapshot can take minutes, because Vault reads its whole database first. The
+    // body gets a shorter timeout.
+    connection.setSocketTimeout(HttpTransport.timeout(settings.timeouts().stall()));
+    return response;
+  }
+
+  /** Keeps the prefix and headers that a gateway or proxy needs. */
+  private static ClassicHttpRequest leaderRequest(ClassicHttpRequest request, String path) {
+    String prefix = request.getPath().substring(0, request.getPath().length() - path.length());
+    BasicClassicHttpRequest leader =
+        new BasicClassicHttpRequest(
+            "GET",
+            request.getScheme(),
+            request.getAuthority(),
+            prefix + VaultOperation.LEADER.path());
+    leader.setAbsoluteRequestUri(!request.getRequestUri().startsWith("/"));
+    leader.setHeaders(request.getHeaders());
+    List.of("Content-Length", "Content-Type", "Expect", "Connection", "X-Vault-Token")
+        .forEach(leader::removeHeaders);
+    return leader;
+  }
+
+  private static JsonObject jsonOf(ClassicHttpResponse response) throws IOException {
+    if (response.getCode() != 200) {
+      return Json.of();
+    }
+    byte[] body = EntityUtils.toByteArray(response.getEntity(), MAX_PROOF_BYTES);
+    return Json.object(new String(body, StandardCharsets.UTF_8)).orElse(Json.of());
+  }
+
+  /** Returns false if the HTTP client will repeat the request with the proxy's password. */
+  private boolean isRefusal(ClassicHttpRequest request, ClassicHttpResponse response) {
+    boolean willLogIn =
+        response.getCode() == 407
+            && settings.proxy().credentials().isPresent()
+            && !request.containsHeader(HttpHeaders.PROXY_AUTHORIZATION);
+    return response.getCode() >= 300 && !willLogIn;
+  }
+}
