@@ -9,7 +9,7 @@ import java.util.Optional;
 import javax.net.ssl.SSLException;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkClientException;
-import software.amazon.awssdk.profiles.ProfileProperty;
+import software.amazon.awssdk.services.sts.model.RegionDisabledException;
 import software.amazon.awssdk.services.sts.model.StsException;
 import vaultsnapshot.core.errors.AwsAnswer;
 import vaultsnapshot.core.errors.Failures;
@@ -29,39 +29,57 @@ final class LoginFailure {
    * @param problem continues the sentence "The AWS profile ..."
    */
   static SdkClientException of(String profile, String problem) {
+    return withMessage("The AWS profile '%s' %s".formatted(profile, problem));
+  }
+
+  private static SdkClientException withMessage(String message) {
     InvalidInputException explained =
-        new InvalidInputException(
-            "Configuration error",
-            Printable.line("The AWS profile '%s' %s".formatted(profile, problem)));
+        new InvalidInputException("Configuration error", Printable.line(message));
     return SdkClientException.create(explained.problems().getFirst(), explained);
   }
 
+  static SdkClientException withoutCredentials(String profile) {
+    return of(
+        profile,
+        "has no credentials. Choose another profile, or run: aws configure" + option(profile));
+  }
+
+  static SdkClientException ofWebIdentity(RuntimeException failure) {
+    return withMessage(
+        "The web identity in your environment failed to provide AWS credentials: %s. %s"
+            .formatted(
+                cause(ProfileChain.Source.WEB_IDENTITY, Failures.chain(failure).getLast()),
+                connectionRemedy(failure)
+                    .orElse("Correct or unset AWS_WEB_IDENTITY_TOKEN_FILE and AWS_ROLE_ARN.")));
+  }
+
   static SdkClientException explain(ProfileChain chain, RuntimeException failure) {
-    if (failure instanceof SdkClientException explained
-        && failure.getCause() instanceof InvalidInputException) {
-      return explained;
-    }
-    if (!chain.hasOwnSource()) {
-      return of(
-          chain.name(),
-          "has no credentials. Choose another profile, or run: aws configure"
-              + option(chain.name()));
-    }
     List<Throwable> causes = Failures.chain(failure);
+    if (causes.getLast() instanceof InvalidInputException explained) {
+      return SdkClientException.create(explained.problems().getFirst(), explained);
+    }
     return of(
         chain.name(),
         "failed to provide credentials: %s. %s"
-            .formatted(cause(chain, causes.getLast()), remedy(chain, causes)));
+            .formatted(
+                cause(chain.last().source(), causes.getLast()),
+                connectionRemedy(failure).orElse(remedy(chain, causes))));
   }
 
-  private static String cause(ProfileChain chain, Throwable root) {
+  /** Returns whether STS is down or disabled in the Region, whatever the credentials. */
+  static boolean isOfStsRegion(Throwable cause) {
+    return cause instanceof RegionDisabledException
+        || (cause instanceof StsException error && error.statusCode() >= 500);
+  }
+
+  private static String cause(ProfileChain.Source source, Throwable root) {
     // The parser quotes what it has read, which can be a key.
     if (root.getClass().getName().contains(".jackson.")) {
       return "the credential data isn't valid JSON";
     }
     String text =
         switch (root) {
-          case NoSuchFileException _ when chain.withIdentityCenter().isPresent() ->
+          case NoSuchFileException _ when source == ProfileChain.Source.IDENTITY_CENTER ->
               "you aren't logged in";
           case NoSuchFileException missing -> "the file " + missing.getFile() + " doesn't exist";
           case UnknownHostException _ ->
@@ -74,10 +92,20 @@ final class LoginFailure {
     return line.length() > MAX_CAUSE_LENGTH ? line.substring(0, MAX_CAUSE_LENGTH) + ".." : line;
   }
 
-  private static String remedy(ProfileChain chain, List<Throwable> causes) {
-    if (causes.stream().anyMatch(LoginFailure::isOfNetwork)) {
-      return "Check your network and HTTPS_PROXY.";
+  private static Optional<String> connectionRemedy(RuntimeException failure) {
+    List<Throwable> causes = Failures.chain(failure);
+    if (causes.stream().anyMatch(LoginFailure::isOfStsRegion)) {
+      return Optional.of(
+          "STS is unavailable in this Region. Retry, or choose another Region with --region.");
     }
+    if (causes.stream().anyMatch(LoginFailure::isOfNetwork)) {
+      return Optional.of(
+          CaBundle.adviceFor(failure).orElse("Check the Region, your network and HTTPS_PROXY."));
+    }
+    return Optional.empty();
+  }
+
+  private static String remedy(ProfileChain chain, List<Throwable> causes) {
     // If STS has answered, the login before the role has worked.
     return logInAgain(chain)
         .filter(_ -> causes.stream().noneMatch(StsException.class::isInstance))
@@ -94,19 +122,16 @@ final class LoginFailure {
   }
 
   private static Optional<String> logInAgain(ProfileChain chain) {
-    return chain
-        .withIdentityCenter()
-        .map(name -> "To log in, run: aws sso login" + option(name))
-        .or(() ->
-            chain
-                .with(ProfileProperty.LOGIN_SESSION)
-                .map(name -> "To log in, run: aws login" + option(name)))
-        .or(() ->
-            chain
-                .with(ProfileProperty.CREDENTIAL_PROCESS)
-                .map(name ->
-                    "The profile '%s' gets its credentials from an external tool. Log in to that tool, or correct credential_process in your AWS config file."
-                        .formatted(name)));
+    String name = chain.last().profile();
+    return switch (chain.last().source()) {
+      case IDENTITY_CENTER -> Optional.of("To log in, run: aws sso login" + option(name));
+      case CONSOLE_LOGIN -> Optional.of("To log in, run: aws login" + option(name));
+      case PROCESS ->
+          Optional.of(
+              "The profile '%s' gets its credentials from an external tool. Log in to that tool, or correct credential_process in your AWS config file."
+                  .formatted(name));
+      default -> Optional.empty();
+    };
   }
 
   private static String option(String profile) {

@@ -7,26 +7,15 @@ import java.io.RandomAccessFile;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
-import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.EnvironmentVariableCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
-import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.exception.SdkClientException;
-import software.amazon.awssdk.profiles.Profile;
-import software.amazon.awssdk.profiles.ProfileProperty;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.model.AssumeRoleRequest;
 import software.amazon.awssdk.services.sts.model.Credentials;
-import vaultsnapshot.core.config.AwsHttpClients;
 import vaultsnapshot.core.errors.AwsAnswer;
-import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 
 /**
@@ -37,41 +26,24 @@ final class MfaProfile implements AwsCredentialsProvider {
   private static final String TERMINAL = "/dev/tty";
   private static final Duration RENEW_BEFORE_END = Duration.ofMinutes(1);
 
-  private final Profile profile;
+  private final String profile;
+  private final String serial;
   private final AwsCredentialsProvider source;
+  private final StsClient sts;
+  private final AssumeRoleRequest withoutCode;
   private Optional<Credentials> session = Optional.empty();
 
-  private MfaProfile(Profile profile, AwsCredentialsProvider source) {
+  MfaProfile(
+      String profile,
+      String serial,
+      AwsCredentialsProvider source,
+      StsClient sts,
+      AssumeRoleRequest withoutCode) {
     this.profile = profile;
+    this.serial = serial;
     this.source = source;
-  }
-
-  /** Returns the credentials of a role that needs a code, or is reached through such a role. */
-  static MfaProfile of(Profile role) throws InvalidInputException {
-    return new MfaProfile(role, sourceOf(role));
-  }
-
-  private static AwsCredentialsProvider sourceOf(Profile role) throws InvalidInputException {
-    Optional<String> source = role.property(ProfileProperty.SOURCE_PROFILE);
-    if (source.isEmpty()) {
-      return switch (role.property(ProfileProperty.CREDENTIAL_SOURCE).orElse("")) {
-        case "Ec2InstanceMetadata" -> InstanceProfileCredentialsProvider.create();
-        case "EcsContainer" -> ContainerCredentialsProvider.builder().build();
-        default -> EnvironmentVariableCredentialsProvider.create();
-      };
-    }
-    if (!source.get().equals(role.name())) {
-      return ProfileLogin.of(source.get());
-    }
-    return () ->
-        AwsBasicCredentials.create(
-            required(role, ProfileProperty.AWS_ACCESS_KEY_ID),
-            required(role, ProfileProperty.AWS_SECRET_ACCESS_KEY));
-  }
-
-  private static String required(Profile role, String property) {
-    return role.property(property)
-        .orElseThrow(() -> LoginFailure.of(role.name(), "has no " + property + "."));
+    this.sts = sts;
+    this.withoutCode = withoutCode;
   }
 
   @Override
@@ -86,48 +58,28 @@ final class MfaProfile implements AwsCredentialsProvider {
   }
 
   private Credentials assumeRole() {
-    AwsCredentials user = source.resolveCredentials();
-    AssumeRoleRequest.Builder request =
-        AssumeRoleRequest.builder()
-            .roleArn(required(profile, ProfileProperty.ROLE_ARN))
-            .roleSessionName(
-                profile.property(ProfileProperty.ROLE_SESSION_NAME).orElse("vault-snapshot"));
-    profile.property(ProfileProperty.EXTERNAL_ID).ifPresent(request::externalId);
-    profile
-        .property(ProfileProperty.DURATION_SECONDS)
-        .filter(seconds -> seconds.matches("\\d{1,6}"))
-        .ifPresent(seconds -> request.durationSeconds(Integer.valueOf(seconds)));
-
+    // The source can prompt too, and a code would expire in the meantime.
+    source.resolveCredentials();
+    AssumeRoleRequest.Builder request = withoutCode.toBuilder();
     // Without a terminal, the request goes out without a code: not each role insists on one.
-    Optional<String> serial = profile.property(ProfileChain.MFA_SERIAL);
-    Optional<String> code = serial.flatMap(MfaProfile::askForCode);
-    code.ifPresent(typed -> request.serialNumber(serial.orElseThrow()).tokenCode(typed));
-    try (StsClient sts =
-        StsClient.builder()
-            .region(Region.of(region()))
-            .httpClientBuilder(AwsHttpClients.builder())
-            .credentialsProvider(StaticCredentialsProvider.create(user))
-            .build()) {
+    Optional<String> code = askForCode(serial);
+    code.ifPresent(typed -> request.serialNumber(serial).tokenCode(typed));
+    try {
       return sts.assumeRole(request.build()).credentials();
     } catch (AwsServiceException refused) {
+      if (LoginFailure.isOfStsRegion(refused)) {
+        throw refused;
+      }
       String problem =
-          serial.isPresent() && code.isEmpty()
+          code.isEmpty()
               ? "needs an MFA code, but there is no terminal to prompt for it. Instead of the profile, use the temporary credentials from: aws configure export-credentials --format env --profile "
-                  + Printable.shellWord(profile.name())
+                  + Printable.shellWord(profile)
               : "couldn't assume its role (%s). Check the MFA code. Each code works only once."
                   .formatted(new AwsAnswer(refused).code());
-      SdkClientException failure = LoginFailure.of(profile.name(), problem);
+      SdkClientException failure = LoginFailure.of(profile, problem);
       failure.addSuppressed(refused);
       throw failure;
     }
-  }
-
-  private String region() {
-    return SdkSystemSetting.AWS_REGION
-        .getStringValue()
-        .filter(region -> !region.isBlank())
-        .or(() -> profile.property(ProfileProperty.REGION))
-        .orElse(Region.US_EAST_1.id());
   }
 
   private static Optional<String> askForCode(String serial) {

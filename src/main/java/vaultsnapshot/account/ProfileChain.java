@@ -5,89 +5,99 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import software.amazon.awssdk.profiles.Profile;
-import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.profiles.ProfileProperty;
-import vaultsnapshot.core.errors.InvalidInputException;
 
 /**
  * A profile, followed by those through which it reaches its role ({@code source_profile}).
  *
- * @param profiles empty if the profile doesn't exist
- * @param isCircle whether the profiles are each other's sources. The SDK explains that
+ * @param links empty if the profile doesn't exist. It ends early at a missing or circular source
  */
-record ProfileChain(String name, List<Profile> profiles, boolean isCircle) {
-  static final String MFA_SERIAL = "mfa_serial";
+record ProfileChain(String name, List<Link> links) {
+  /**
+   * Where credentials come from. If a profile has several, the AWS CLI takes the first of these.
+   */
+  enum Source {
+    ROLE,
+    WEB_IDENTITY,
+    IDENTITY_CENTER,
+    CREDENTIALS_FILE,
+    CONSOLE_LOGIN,
+    PROCESS,
+    CONFIG_FILE,
+    NONE
+  }
 
-  private static final String[] IDENTITY_CENTER = {
-    "sso_session",
-    ProfileProperty.SSO_START_URL,
-    ProfileProperty.SSO_ACCOUNT_ID,
-    ProfileProperty.SSO_ROLE_NAME
-  };
+  record Link(String profile, Source source) {}
 
-  static ProfileChain of(String name) throws InvalidInputException {
-    ProfileFile file = AwsProfileChoice.profiles();
-    List<Profile> profiles = new ArrayList<>();
-    Optional<Profile> next = file.profile(name);
-    while (next.isPresent() && !profiles.contains(next.get())) {
+  static ProfileChain of(ProfileFiles files, String name) {
+    List<Link> links = new ArrayList<>();
+    Optional<Profile> next = files.all().profile(name);
+    while (next.isPresent()) {
       Profile profile = next.get();
-      profiles.add(profile);
+      // A source profile's keys override its role. That is how a profile can be its own source.
+      boolean usesRole = isRole(profile) && (links.isEmpty() || !hasKeys(profile));
+      Link link = new Link(profile.name(), usesRole ? Source.ROLE : sourceOf(files, profile));
+      if (links.contains(link)) {
+        break;
+      }
+      links.add(link);
       next =
-          profile
-              .property(ProfileProperty.SOURCE_PROFILE)
-              .filter(source -> isRole(profile) && !source.equals(profile.name()))
-              .flatMap(file::profile);
+          usesRole
+              ? profile.property(ProfileProperty.SOURCE_PROFILE).flatMap(files.all()::profile)
+              : Optional.empty();
     }
-    return new ProfileChain(name, profiles, next.isPresent());
+    return new ProfileChain(name, List.copyOf(links));
   }
 
-  /** Whether the profile says where its credentials come from, and not only a Region or such. */
-  boolean hasOwnSource() {
-    return !profiles.isEmpty()
-        && (has(profiles.getFirst(), IDENTITY_CENTER)
-            || has(
-                profiles.getFirst(),
-                ProfileProperty.ROLE_ARN,
-                ProfileProperty.LOGIN_SESSION,
-                ProfileProperty.CREDENTIAL_PROCESS,
-                ProfileProperty.AWS_ACCESS_KEY_ID,
-                ProfileProperty.AWS_SECRET_ACCESS_KEY,
-                ProfileProperty.AWS_SESSION_TOKEN));
+  Link first() {
+    return links.isEmpty() ? new Link(name, Source.NONE) : links.getFirst();
   }
 
-  /** Whether the profile reaches a role from other credentials, and not from a web identity. */
-  boolean assumesRole() {
-    return !profiles.isEmpty()
-        && isRole(profiles.getFirst())
-        && !has(profiles.getFirst(), ProfileProperty.WEB_IDENTITY_TOKEN_FILE);
+  /** Returns the profile with which the user logs in. */
+  Link last() {
+    return links.isEmpty() ? first() : links.getLast();
   }
 
-  boolean needsMfaCode() {
-    return !isCircle
-        && profiles.stream().anyMatch(profile -> isRole(profile) && has(profile, MFA_SERIAL));
+  /** Returns the chain of the first profile's {@code source_profile}. */
+  Optional<ProfileChain> rest() {
+    return links.size() < 2
+        ? Optional.empty()
+        : Optional.of(new ProfileChain(links.get(1).profile(), links.subList(1, links.size())));
   }
 
-  /** Returns the profile with which a person logs in to IAM Identity Center. */
-  Optional<String> withIdentityCenter() {
-    return with(IDENTITY_CENTER);
-  }
-
-  /** Returns the first profile that has one of these settings. */
-  Optional<String> with(String... settings) {
-    return profiles.stream().filter(one -> has(one, settings)).map(Profile::name).findFirst();
+  private static Source sourceOf(ProfileFiles files, Profile profile) {
+    if (has(profile, ProfileProperty.ROLE_ARN)
+        && has(profile, ProfileProperty.WEB_IDENTITY_TOKEN_FILE)) {
+      return Source.WEB_IDENTITY;
+    } else if (has(profile, ProfileProperty.SSO_ACCOUNT_ID, ProfileProperty.SSO_ROLE_NAME)) {
+      return Source.IDENTITY_CENTER;
+    } else if (files.credentials().profile(profile.name()).flatMap(AccessKeys::of).isPresent()) {
+      return Source.CREDENTIALS_FILE;
+    } else if (has(profile, ProfileProperty.LOGIN_SESSION)) {
+      return Source.CONSOLE_LOGIN;
+    } else if (has(profile, ProfileProperty.CREDENTIAL_PROCESS)) {
+      return Source.PROCESS;
+    } else if (hasKeys(profile) || has(profile, ProfileProperty.AWS_SESSION_TOKEN)) {
+      return Source.CONFIG_FILE;
+    }
+    // An incomplete login must fail, rather than lead to this machine's role.
+    if (has(profile, "sso_session", ProfileProperty.SSO_START_URL)) {
+      return Source.IDENTITY_CENTER;
+    }
+    return has(profile, ProfileProperty.ROLE_ARN) ? Source.ROLE : Source.NONE;
   }
 
   private static boolean isRole(Profile profile) {
-    return has(profile, ProfileProperty.ROLE_ARN);
+    return has(profile, ProfileProperty.ROLE_ARN)
+        && has(profile, ProfileProperty.SOURCE_PROFILE, ProfileProperty.CREDENTIAL_SOURCE)
+        && !has(profile, ProfileProperty.WEB_IDENTITY_TOKEN_FILE);
+  }
+
+  private static boolean hasKeys(Profile profile) {
+    return has(profile, ProfileProperty.AWS_ACCESS_KEY_ID, ProfileProperty.AWS_SECRET_ACCESS_KEY);
   }
 
   private static boolean has(Profile profile, String... settings) {
     return Stream.of(settings).anyMatch(profile.properties()::containsKey);
-  }
-
-  /** The profiles contain keys. */
-  @Override
-  public String toString() {
-    return name;
   }
 }

@@ -18,6 +18,7 @@ import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
+import vaultsnapshot.account.CaBundle;
 import vaultsnapshot.cli.backups.ListCommand;
 import vaultsnapshot.cli.backups.SnapshotCommand;
 import vaultsnapshot.cli.backups.SpareKeyCommand;
@@ -250,7 +251,7 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
       RedirectedOutput.startKeeping();
     }
     try {
-      aws.apply();
+      aws.applyTo(context.aws());
       if (cluster.isPresent()
           && STORE_BACKUPS.contains(command.getCommandName())
           && !command.isUsageHelpRequested()) {
@@ -284,8 +285,10 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
     } else if (failure instanceof BackupException backup
         ? backup.isExpected()
         : failure instanceof IOException) {
-      context.fail(Failures.message(failure));
-      onFailure.accept(Failures.message(failure));
+      String message =
+          Failures.message(failure) + CaBundle.adviceFor(failure).map("\n"::concat).orElse("");
+      context.fail(message);
+      onFailure.accept(message);
     } else {
       context.fail("Internal error. Please report it with this stack trace:");
       onFailure.accept("Internal error. Standard error has its stack trace.");

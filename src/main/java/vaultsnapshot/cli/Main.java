@@ -8,7 +8,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.cli.terminal.CheckedStandardOutput;
 import vaultsnapshot.cli.terminal.ClusterChoice;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -17,7 +16,6 @@ import vaultsnapshot.cli.terminal.InterruptHandler;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.RedirectedOutput;
 import vaultsnapshot.cli.terminal.SafeOutput;
-import vaultsnapshot.core.config.AwsHttpClients;
 import vaultsnapshot.core.config.NativeCrypto;
 
 /** Starts the command line. */
@@ -35,9 +33,8 @@ public final class Main {
         Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
     if (needsCrypto(List.of(arguments))) {
       NativeCrypto.install();
-      AwsHttpClients.useByDefault();
     }
-    AwsProfileChoice.useVariables(System.getenv());
+    hideProfilesFromSdk();
     ClusterChoice cluster = new ClusterChoice(Optional.of(Path.of("samconfig.toml")));
     CommandContext context =
         new CommandContext(
@@ -54,7 +51,16 @@ public final class Main {
     System.exit(exitCode);
   }
 
-  /** Without the crypto provider and AWS, the help needs a third less time. */
+  /**
+   * Each client gets its profile from an {@code AwsSession}. Parts of the SDK would still read the
+   * shell's profile themselves, and crash on files that the AWS CLI accepts.
+   */
+  private static void hideProfilesFromSdk() {
+    System.setProperty("aws.configFile", "/dev/null");
+    System.setProperty("aws.sharedCredentialsFile", "/dev/null");
+  }
+
+  /** Without the crypto provider, the help starts faster. */
   private static boolean needsCrypto(List<String> arguments) {
     return !arguments.isEmpty()
         && !HELP_COMMANDS.contains(arguments.getFirst())

@@ -8,12 +8,12 @@ import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.SdkClientException;
-import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.utils.SdkAutoCloseable;
 import vaultsnapshot.account.AwsProfileChoice;
+import vaultsnapshot.account.AwsSession;
 import vaultsnapshot.core.config.AwsHttpClients;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.AwsAnswer;
@@ -25,31 +25,34 @@ import vaultsnapshot.core.s3.S3Clients;
 import vaultsnapshot.core.text.Printable;
 
 /** The Region and the profile of a stack. */
-public record AwsAccount(String region, Optional<String> profile) {
+public record AwsAccount(AwsProfileChoice aws, String region, Optional<String> profile) {
   private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(30);
 
   /**
    * As for {@code sam deploy}, the options come first, then the file's settings, then the shell's.
    */
-  public static AwsAccount of(SamConfig config) throws InvalidInputException {
-    Optional<String> profile = AwsProfileChoice.typedProfile().or(() -> config.setting("profile"));
-    Optional<String> region = AwsProfileChoice.typedRegion().or(() -> config.setting("region"));
-    return region.isPresent() ? new AwsAccount(region.get(), profile) : inRegionOf(profile);
+  public static AwsAccount of(AwsProfileChoice aws, SamConfig config) throws InvalidInputException {
+    Optional<String> profile = aws.typedProfile().or(() -> config.setting("profile"));
+    Optional<String> region = aws.typedRegion().or(() -> config.setting("region"));
+    return region.isPresent()
+        ? new AwsAccount(aws, region.get(), profile)
+        : inRegionOf(aws, profile);
   }
 
   /** Returns the account of the options and the variables. */
-  public static AwsAccount ofShell() throws InvalidInputException {
-    return inRegionOf(AwsProfileChoice.typedProfile());
+  public static AwsAccount ofShell(AwsProfileChoice aws) throws InvalidInputException {
+    return inRegionOf(aws, aws.typedProfile());
   }
 
-  private static AwsAccount inRegionOf(Optional<String> profile) throws InvalidInputException {
-    Optional<String> region = AwsProfileChoice.region(profile);
+  private static AwsAccount inRegionOf(AwsProfileChoice aws, Optional<String> profile)
+      throws InvalidInputException {
+    Optional<String> region = aws.region(profile);
     if (region.isEmpty()) {
       throw new InvalidInputException(
           "Configuration error",
           "AWS_REGION isn't set, and your AWS profile has no Region. Specify the Region of the stack and its bucket in AWS_REGION or with --region, for example --region eu-central-1");
     }
-    return new AwsAccount(region.get(), profile);
+    return new AwsAccount(aws, region.get(), profile);
   }
 
   /** Returns the account ID, or nothing if STS fails: a private network may have no route to it. */
@@ -78,10 +81,9 @@ public record AwsAccount(String region, Optional<String> profile) {
 
   /** Returns a client that the caller must close. */
   public S3Client s3(StorageSettings settings) throws InvalidInputException {
-    S3ClientBuilder builder = S3Clients.builder(settings, AwsHttpClients.builder());
+    Apache5HttpClient.Builder http = AwsHttpClients.builder();
     // The first request logs in. Scripts expect a failed login to have that request's exit code.
-    builder.credentialsProvider(AwsProfileChoice.credentials(profile));
-    return builder.region(Region.of(region)).build();
+    return aws.session(profile, region).client(S3Clients.builder(settings, http), http);
   }
 
   /**
@@ -101,12 +103,12 @@ public record AwsAccount(String region, Optional<String> profile) {
   <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C extends SdkAutoCloseable, T>
       T call(B builder, Duration timeout, String action, Function<C, T> request)
           throws ExplainedException {
-    builder.credentialsProvider(AwsProfileChoice.logIn(profile));
-    builder
-        .region(Region.of(region))
-        .httpClientBuilder(AwsHttpClients.builder().socketTimeout(timeout).tcpKeepAlive(true));
+    AwsSession session = aws.session(profile, region);
+    session.logIn();
+    Apache5HttpClient.Builder http =
+        AwsHttpClients.builder().socketTimeout(timeout).tcpKeepAlive(true);
     String failed = "%s in %s failed: ".formatted(action, region);
-    try (C client = builder.build()) {
+    try (C client = session.client(builder, http)) {
       return request.apply(client);
     } catch (AbortedException interrupted) {
       throw new ExplainedException("Interrupted.", interrupted);

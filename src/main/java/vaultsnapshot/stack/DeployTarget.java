@@ -36,14 +36,15 @@ public record DeployTarget(
    *
    * @param given the template parameters on the command line
    */
-  static DeployTarget find(SamConfig config, Set<String> given) throws ExplainedException {
+  static DeployTarget find(AwsProfileChoice aws, SamConfig config, Set<String> given)
+      throws ExplainedException {
     AwsAccount account;
     Optional<String> accountId;
     try {
-      account = AwsAccount.of(config);
+      account = AwsAccount.of(aws, config);
       accountId = account.findId();
     } catch (InvalidInputException noLogin) {
-      throw withProfileHint(config, noLogin);
+      throw aws.typedProfile().isPresent() ? noLogin : withProfileHint(config, noLogin);
     }
     return of(config, given, account, accountId);
   }
@@ -53,9 +54,7 @@ public record DeployTarget(
    */
   private static InvalidInputException withProfileHint(
       SamConfig config, InvalidInputException failure) throws InvalidInputException {
-    if (config.isUsed()
-        || config.setting("profile").isPresent()
-        || AwsProfileChoice.typedProfile().isPresent()) {
+    if (config.isUsed() || config.setting("profile").isPresent()) {
       return failure;
     }
     for (SamConfig other : config.used()) {

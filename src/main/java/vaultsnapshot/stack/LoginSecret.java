@@ -113,7 +113,7 @@ record LoginSecret(AwsAccount account, String id) {
   private <T> T call(String action, Function<SecretsManagerClient, T> request)
       throws ExplainedException {
     String region = Arn.tryFromString(id).flatMap(Arn::region).orElse(account.region());
-    return new AwsAccount(region, account.profile())
+    return new AwsAccount(account.aws(), region, account.profile())
         .call(SecretsManagerClient.builder(), "secretsmanager:" + action, request);
   }
 }

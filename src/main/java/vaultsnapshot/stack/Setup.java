@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.core.config.ClusterSecret;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Login;
@@ -33,14 +34,14 @@ import vaultsnapshot.stack.SetupPlan.Part;
  *
  * @param vault how the user reaches the cluster
  */
-public record Setup(VaultSession admin, VaultSettings vault) {
+public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aws) {
   /** The template's limit for VaultAddr. */
   private static final int MAX_ADDRESSES_LENGTH = 1_000;
 
   /** Compares the request with Vault, AWS and the file. Changes nothing. */
   public SetupPlan plan(SetupRequest request) throws IOException, InterruptedException {
     SamConfig config = request.readConfig();
-    DeployTarget target = DeployTarget.find(config, request.parameters().keySet());
+    DeployTarget target = DeployTarget.find(aws, config, request.parameters().keySet());
     Optional<String> secret = findSecret(config, target);
     Map<String, String> present = config.parameters();
     Map<String, String> wanted = new LinkedHashMap<>(Map.of("ClusterName", request.cluster()));

@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -39,7 +38,7 @@ public record StackBackup(BackupStack stack, Consumer<String> notes) {
           failure.getMessage()
               + " The backup may still be running, for up to 15 minutes. Before you start another, look for it with: vault-snapshot list --cluster "
               + stack.cluster()
-              + AwsProfileChoice.typedOptions(),
+              + stack.account().aws().typedOptions(),
           failure);
     }
     if (answer.failed()) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 
@@ -15,9 +16,9 @@ import vaultsnapshot.core.errors.InvalidInputException;
  *
  * @param clusters the environments of samconfig.toml that {@code setup} or a person has filled in
  */
-public record StackFinder(List<SamConfig> clusters) {
+public record StackFinder(AwsProfileChoice aws, List<SamConfig> clusters) {
   /** Reads samconfig.toml, if this file exists. */
-  public static StackFinder of(Path file) throws IOException {
+  public static StackFinder of(AwsProfileChoice aws, Path file) throws IOException {
     List<SamConfig> clusters = new ArrayList<>();
     if (Files.exists(file)) {
       for (SamConfig config : SamConfig.read(file).used()) {
@@ -26,7 +27,7 @@ public record StackFinder(List<SamConfig> clusters) {
         }
       }
     }
-    return new StackFinder(clusters);
+    return new StackFinder(aws, clusters);
   }
 
   /**
@@ -39,7 +40,8 @@ public record StackFinder(List<SamConfig> clusters) {
       return Optional.empty();
     }
     BackupStack stack =
-        BackupStack.require(AwsAccount.of(config.get()), config.get().stackName().orElseThrow());
+        BackupStack.require(
+            AwsAccount.of(aws, config.get()), config.get().stackName().orElseThrow());
     if (cluster.isPresent() && !stack.cluster().equals(cluster.get())) {
       throw new InvalidInputException(
           config.get().file()
@@ -71,7 +73,7 @@ public record StackFinder(List<SamConfig> clusters) {
     if (configured.isPresent()) {
       return configured.get();
     }
-    AwsAccount account = AwsAccount.ofShell();
+    AwsAccount account = AwsAccount.ofShell(aws);
     List<BackupStack> all = BackupStack.findAll(account);
     List<BackupStack> matching =
         all.stream()

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.support.fakes.NoAws;
 
 final class BackupStackTest {
   @ParameterizedTest
@@ -21,7 +22,7 @@ final class BackupStackTest {
     "CREATE_FAILED, Deploy the stack again"
   })
   void stackWithoutFunctionGetsAdviceThatCloudFormationAccepts(String state, String advice) {
-    AwsAccount account = new AwsAccount("eu-west-1", Optional.empty());
+    AwsAccount account = new AwsAccount(NoAws.choice(), "eu-west-1", Optional.empty());
     BackupStack stack =
         new BackupStack(
             account, "backups", "id", state, Instant.EPOCH, Instant.EPOCH, Map.of(), Map.of());

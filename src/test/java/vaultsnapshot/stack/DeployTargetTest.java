@@ -10,11 +10,13 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.stack.InheritedSettings.Reason;
+import vaultsnapshot.support.fakes.NoAws;
 
 final class DeployTargetTest {
   private static final String ACCOUNT = "111122223333";
   private static final String OTHER = "444455556666";
-  private static final AwsAccount SHELL = new AwsAccount("eu-west-1", Optional.empty());
+  private static final AwsAccount SHELL =
+      new AwsAccount(NoAws.choice(), "eu-west-1", Optional.empty());
   private static final String COMPANY =
       """
       [prod.global.parameters]
@@ -64,7 +66,10 @@ final class DeployTargetTest {
   @Test
   void otherRegionSkipsTheBucket() throws IOException {
     DeployTarget target =
-        target(COMPANY, new AwsAccount("us-east-1", Optional.empty()), Optional.of(ACCOUNT));
+        target(
+            COMPANY,
+            new AwsAccount(NoAws.choice(), "us-east-1", Optional.empty()),
+            Optional.of(ACCOUNT));
     assertThat(target.inherited().orElseThrow().skipped())
         .containsEntry(Reason.OTHER_REGION, List.of("s3_bucket"));
     assertThat(target.config().setting("resolve_s3")).contains("true");
@@ -94,7 +99,7 @@ final class DeployTargetTest {
     DeployTarget target =
         target(
             COMPANY + "[eu.deploy.parameters]\ntags = 'a=b'\ns3_prefix = 'ours'",
-            new AwsAccount("eu-west-1", Optional.of("typed")),
+            new AwsAccount(NoAws.choice(), "eu-west-1", Optional.of("typed")),
             Optional.of(ACCOUNT));
     assertThat(target.tags()).isEqualTo(Map.of("a", "b"));
     assertThat(target.config().setting("s3_prefix")).contains("ours");
@@ -119,7 +124,7 @@ final class DeployTargetTest {
 
   @Test
   void profileThatDiffersFromTheOptionIsReported() throws IOException {
-    AwsAccount typed = new AwsAccount("eu-west-1", Optional.of("other"));
+    AwsAccount typed = new AwsAccount(NoAws.choice(), "eu-west-1", Optional.of("other"));
     String table = "[eu.global.parameters]\n";
     assertThat(target(table + "profile = 'prod'", typed, Optional.of(OTHER)).overriddenProfile())
         .contains("prod");

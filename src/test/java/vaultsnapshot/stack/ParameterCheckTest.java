@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.stack.StackCheck.Finding;
 import vaultsnapshot.stack.StackCheck.Result;
+import vaultsnapshot.support.fakes.NoAws;
 import vaultsnapshot.template.Template;
 
 final class ParameterCheckTest {
@@ -21,7 +22,7 @@ final class ParameterCheckTest {
       "arn:aws:secretsmanager:eu-west-1:111111111111:secret:a-GhIjKl";
 
   static BackupStack stack(Map<String, String> parameters) {
-    AwsAccount account = new AwsAccount("eu-west-1", Optional.of("ops"));
+    AwsAccount account = new AwsAccount(NoAws.choice(), "eu-west-1", Optional.of("ops"));
     return new BackupStack(
         account,
         "stack",

@@ -19,10 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.stack.StackCheck.Finding;
 import vaultsnapshot.support.SampleSamConfig;
 import vaultsnapshot.support.Seed;
+import vaultsnapshot.support.fakes.NoAws;
 
 final class SamConfigTest {
   private static final String TABLE = "[default.deploy.parameters]\n";
@@ -65,7 +67,8 @@ final class SamConfigTest {
             "[ 'default' . global.parameters ]\nregion='a'\nprofile='p'\n"
                 + TABLE
                 + "\"region\" = \"b\"");
-    assertThat(AwsAccount.of(config)).isEqualTo(new AwsAccount("b", Optional.of("p")));
+    AwsProfileChoice aws = NoAws.choice();
+    assertThat(AwsAccount.of(aws, config)).isEqualTo(new AwsAccount(aws, "b", Optional.of("p")));
   }
 
   @Test

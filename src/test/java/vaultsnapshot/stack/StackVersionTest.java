@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.Version;
 import vaultsnapshot.docs.Page;
+import vaultsnapshot.support.fakes.NoAws;
 
 final class StackVersionTest {
   @ParameterizedTest
@@ -38,7 +39,7 @@ final class StackVersionTest {
   void reportThatIsNoVersionLeavesItUnknown(String reported) {
     BackupStack stack =
         new BackupStack(
-            new AwsAccount("eu-west-1", Optional.empty()),
+            new AwsAccount(NoAws.choice(), "eu-west-1", Optional.empty()),
             "backups",
             "id",
             "CREATE_COMPLETE",

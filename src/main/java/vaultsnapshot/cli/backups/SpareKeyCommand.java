@@ -13,7 +13,6 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.cli.options.SnapshotArgument;
 import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.KeyDialog;
@@ -77,7 +76,7 @@ public final class SpareKeyCommand implements Callable<Integer> {
               .formatted(
                   Printable.shellWord(snapshot.location()),
                   file.isPresent() ? " --spare-key " + Printable.shellWord(location) : "",
-                  AwsProfileChoice.typedOptions()));
+                  context.aws().typedOptions()));
     }
     return ExitCode.SUCCESS;
   }

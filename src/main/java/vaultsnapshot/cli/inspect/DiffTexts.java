@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.cli.plan.Line;
 import vaultsnapshot.cli.plan.PolicyDiff;
 import vaultsnapshot.cli.selection.UncoveredTime;
@@ -159,7 +158,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
                         Printable.shellWord(worst.from()),
                         Printable.shellWord(worst.to()),
                         withLines ? " --path " + Printable.shellWord(scope.path()) : "",
-                        AwsProfileChoice.typedOptions())));
+                        context.aws().typedOptions())));
     if (!leftOut.isEmpty()) {
       context.note(
           "Warning: Some changes may be missing, because %s couldn't be read. The lines above say why."

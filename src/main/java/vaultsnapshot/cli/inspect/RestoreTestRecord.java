@@ -50,7 +50,7 @@ final class RestoreTestRecord {
     try (CatalogConnection store = CatalogConnection.openFor(context, snapshot)) {
       requireOneCluster(context, snapshot, store.settings().cluster());
       Optional<AwsAccount> ofStack = context.cluster().accountOf(store.settings().bucket());
-      AwsAccount account = ofStack.isPresent() ? ofStack.get() : AwsAccount.ofShell();
+      AwsAccount account = ofStack.isPresent() ? ofStack.get() : AwsAccount.ofShell(context.aws());
       return new RestoreTestRecord(
           context, new ClusterMetrics(account, store.settings().cluster()));
     }

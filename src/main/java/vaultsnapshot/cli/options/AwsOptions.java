@@ -22,10 +22,10 @@ public final class AwsOptions {
   }
 
   /** Lets all requests to AWS use them. */
-  public void apply() throws InvalidInputException {
+  public void applyTo(AwsProfileChoice aws) throws InvalidInputException {
     if (region.isPresent() && !region.get().matches("[a-z0-9][a-z0-9-]{0,39}")) {
       throw new InvalidInputException("--region must be a Region name, such as eu-central-1");
     }
-    AwsProfileChoice.useOptions(profile, region);
+    aws.useOptions(profile, region);
   }
 }

@@ -6,7 +6,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.cli.plan.AccessTexts;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Folding;
@@ -37,7 +36,7 @@ final class NextSteps {
   private NextSteps() {}
 
   /** Returns how to undo the restore. */
-  static String undo(ClusterComparison comparison, String backup) {
+  static String undo(ClusterComparison comparison, String backup, String awsOptions) {
     if (comparison.target().contents().isEmpty()) {
       return "Backed up this new cluster's current data (only the default mounts and policies) to %s"
           .formatted(backup);
@@ -58,7 +57,7 @@ final class NextSteps {
             word(comparison.target().addressForCommands()),
             Printable.shellWord(backup),
             move,
-            AwsProfileChoice.typedOptions(),
+            awsOptions,
             rootTokens);
   }
 

@@ -57,7 +57,7 @@ final class OptionalDecryption implements AutoCloseable {
         new SnapshotUnsealer(
             asking == Asking.REQUIRED ? dialog : new SkippableDialog(dialog),
             _ -> new SpareKeySource.Found(List.of(), ""),
-            context.environment().variables());
+            context.sealAccess());
   }
 
   Decrypted open(VaultSession cluster, SelectedSnapshot selected, ClusterComparison comparison)

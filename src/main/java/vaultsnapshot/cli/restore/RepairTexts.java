@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.restore.Rotations;
@@ -20,7 +19,8 @@ import vaultsnapshot.recovery.restore.Rotations.Repair;
  * @param backup the address or file of the data from before the restore
  * @param inNamespace whether the user has set {@code VAULT_NAMESPACE}
  */
-record RepairTexts(Rotations rotations, URI cluster, String backup, boolean inNamespace) {
+record RepairTexts(
+    Rotations rotations, URI cluster, String backup, boolean inNamespace, String awsOptions) {
   private static final String REPLACE = " --overwrite --old-credentials";
 
   /** Returns the steps in order, each as whole lines. A step that doesn't apply is empty. */
@@ -81,7 +81,7 @@ record RepairTexts(Rotations rotations, URI cluster, String backup, boolean inNa
                 paths.stream().map(Printable::shellWord).collect(Collectors.joining(" ")),
                 shellWord(backup),
                 options,
-                AwsProfileChoice.typedOptions()));
+                awsOptions));
   }
 
   private String line(String command) {

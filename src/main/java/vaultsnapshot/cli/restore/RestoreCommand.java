@@ -371,7 +371,7 @@ public final class RestoreCommand implements Callable<Integer> {
               cluster, plan.target(), () -> context.warn(StageTexts.UNGUARDED), Polling.REAL_TIME);
       if (backup.isPresent()) {
         stored = Optional.of(backup.get().backUp(cluster));
-        context.print(NextSteps.undo(comparison, stored.get()));
+        context.print(NextSteps.undo(comparison, stored.get(), context.aws().typedOptions()));
       }
       result = plan.run(restore, guard);
     } catch (IOException | InterruptedException | RuntimeException failure) {
@@ -417,7 +417,11 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     boolean inNamespace = !context.namespace().isEmpty();
     return new RepairTexts(
-            rotations.get(), plan.target().addressForCommands(), backup.get(), inNamespace)
+            rotations.get(),
+            plan.target().addressForCommands(),
+            backup.get(),
+            inNamespace,
+            context.aws().typedOptions())
         .steps();
   }
 }

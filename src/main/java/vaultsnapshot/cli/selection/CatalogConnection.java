@@ -202,7 +202,7 @@ To see how it has changed, run:
   public static S3Client connect(CommandContext context, StorageSettings settings)
       throws InvalidInputException {
     Optional<AwsAccount> account = context.cluster().accountOf(settings.bucket());
-    return (account.isPresent() ? account.get() : AwsAccount.ofShell()).s3(settings);
+    return (account.isPresent() ? account.get() : AwsAccount.ofShell(context.aws())).s3(settings);
   }
 
   /** Whether {@code text} has the form {@code s3://BUCKET/CLUSTER/SNAPSHOT}. */

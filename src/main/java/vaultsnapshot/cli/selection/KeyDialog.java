@@ -25,9 +25,7 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
   public static SnapshotUnsealer unsealer(CommandContext context, Optional<Path> spareKey)
       throws InvalidInputException {
     return new SnapshotUnsealer(
-        new KeyDialog(context),
-        SpareKeySearch.of(context, spareKey),
-        context.environment().variables());
+        new KeyDialog(context), SpareKeySearch.of(context, spareKey), context.sealAccess());
   }
 
   @Override

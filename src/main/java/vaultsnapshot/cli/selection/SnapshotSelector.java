@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.NewestSnapshot;
@@ -70,7 +69,7 @@ public final class SnapshotSelector {
             "Reading",
             file ->
                 ForeignFile.refusal(
-                    file, selected.location(), AwsProfileChoice.typedOptions(), Path.of("")));
+                    file, selected.location(), context.aws().typedOptions(), Path.of("")));
     if (refusal.isPresent()) {
       throw refusal.get();
     }

@@ -3,7 +3,6 @@ package vaultsnapshot.cli.stack;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
-import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
@@ -40,13 +39,13 @@ final class SamOptions {
   }
 
   /** Returns the options with which the next commands find the same stack. */
-  static String of(SamConfig config) {
+  static String of(CommandContext context, SamConfig config) {
     return (config.file().equals(DEFAULT_FILE)
             ? ""
             : " --config-file " + Printable.shellWord(config.file().toAbsolutePath().toString()))
         + (config.environment().equals(SamConfig.DEFAULT)
             ? ""
             : " --config-env " + Printable.shellWord(config.environment()))
-        + AwsProfileChoice.typedOptions();
+        + context.aws().typedOptions();
   }
 }

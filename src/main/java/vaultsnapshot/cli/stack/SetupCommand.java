@@ -91,7 +91,7 @@ public final class SetupCommand implements Callable<Integer> {
     Map<String, String> parameters = parameters();
     try (VaultClient vault = ClusterLogin.connectWithRetries(context)) {
       VaultSettings settings = VaultVariables.settings(context.environment());
-      Setup setup = new Setup(ClusterLogin.logIn(context, vault), settings);
+      Setup setup = new Setup(ClusterLogin.logIn(context, vault), settings, context.aws());
       SetupPlan plan =
           setup.plan(
               new SetupRequest(cluster, role, sam.locate(context), sam.environment, parameters));
@@ -125,7 +125,7 @@ public final class SetupCommand implements Callable<Integer> {
         context.print("Nothing was changed.");
         return ExitCode.FAILED;
       }
-      String options = SamOptions.of(plan.config());
+      String options = SamOptions.of(context, plan.config());
       // The archive contains the built function.
       String build = Files.exists(sam.file.resolveSibling("function.zip")) ? "" : "  sam build\n";
       context.print(
@@ -161,7 +161,7 @@ public final class SetupCommand implements Callable<Integer> {
 
   /** Unlike SAM, the command {@code backup} doesn't choose the default among several clusters. */
   private String backupOptions(SamConfig config) {
-    String options = SamOptions.of(config);
+    String options = SamOptions.of(context, config);
     return config.environment().equals(SamConfig.DEFAULT)
         ? options + " --cluster " + cluster
         : options;

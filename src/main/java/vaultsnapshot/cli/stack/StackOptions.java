@@ -39,7 +39,7 @@ final class StackOptions {
     }
     // A mistyped name must not lead to the stacks of the Region.
     SamConfig.read(sam.file);
-    return StackFinder.of(sam.file);
+    return StackFinder.of(context.aws(), sam.file);
   }
 
   /** Without options, finds the same stack as {@code sam deploy}. */
@@ -57,7 +57,7 @@ final class StackOptions {
       if (sam.environment.isPresent()) {
         throw new InvalidInputException("--stack-name can't be used with --config-env.");
       }
-      AwsAccount account = AwsAccount.ofShell();
+      AwsAccount account = AwsAccount.ofShell(context.aws());
       return new ChosenStack(BackupStack.require(account, stackName.get()), Optional.empty());
     }
     SamConfig config =
@@ -68,7 +68,7 @@ final class StackOptions {
           sam.file
               + " has no stack_name in this environment. Check --config-env, or use --stack-name.");
     }
-    BackupStack stack = BackupStack.require(AwsAccount.of(config), name.get());
+    BackupStack stack = BackupStack.require(AwsAccount.of(context.aws(), config), name.get());
     Optional<String> variable = context.environment().text("CLUSTER_NAME");
     if (variable.isPresent() && !variable.get().equals(stack.cluster())) {
       context.warn(

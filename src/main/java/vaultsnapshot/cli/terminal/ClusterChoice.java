@@ -59,7 +59,9 @@ public final class ClusterChoice {
             context.warn(
                 "Warning: %s is ignored, because this CLI reads only samconfig.toml. If the ignored file sets an AWS profile or Region, pass them with --profile and --region."
                     .formatted(yaml)));
-    return samConfig.isPresent() ? StackFinder.of(samConfig.get()) : new StackFinder(List.of());
+    return samConfig.isPresent()
+        ? StackFinder.of(context.aws(), samConfig.get())
+        : new StackFinder(context.aws(), List.of());
   }
 
   /** Finds the stack, unless the variables name a bucket. Asks CloudFormation only once. */
@@ -124,6 +126,11 @@ public final class ClusterChoice {
    */
   Map<String, String> forWriting(Map<String, String> variables) {
     return option.isPresent() ? forReading(variables) : variables;
+  }
+
+  /** Returns the AWS profile of the stack that {@link #findBucket} has found. */
+  Optional<String> stackProfile() {
+    return stack.flatMap(found -> found.account().profile());
   }
 
   /** Returns the Region and profile of a stack's bucket. For other buckets, the shell's apply. */

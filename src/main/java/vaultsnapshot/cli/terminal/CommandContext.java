@@ -19,6 +19,7 @@ import vaultsnapshot.core.config.VaultVariables;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.seal.KeyLine;
+import vaultsnapshot.recovery.snapshot.seal.SealAccess;
 
 /**
  * The environment variables, streams and clock of a command.
@@ -34,7 +35,8 @@ public record CommandContext(
     InstantSource clock,
     ClusterChoice cluster,
     Layout.Streams layouts,
-    LoginToken loginToken) {
+    LoginToken loginToken,
+    AwsProfileChoice aws) {
   public static final String DRY_RUN = "This was a dry run. Nothing was changed.";
 
   /** Creates a context that ignores a samconfig.toml in the current folder. */
@@ -66,7 +68,8 @@ public record CommandContext(
         clock,
         cluster,
         Layout.Streams.PLAIN,
-        new LoginToken(variables));
+        new LoginToken(variables),
+        new AwsProfileChoice(variables));
   }
 
   /** Prints a line of the command's result. */
@@ -142,7 +145,7 @@ public record CommandContext(
   /** Returns the same context with another standard input. */
   public CommandContext with(InputStream input) {
     return new CommandContext(
-        variables, input, out, err, terminal, clock, cluster, layouts, loginToken);
+        variables, input, out, err, terminal, clock, cluster, layouts, loginToken, aws);
   }
 
   /** Returns the same context, which leaves standard output free for a JSON document. */
@@ -156,7 +159,8 @@ public record CommandContext(
         clock,
         cluster,
         new Layout.Streams(layouts.err(), layouts.err()),
-        loginToken);
+        loginToken,
+        aws);
   }
 
   /** Returns how to start the CLI again. The launcher sets the property if it isn't on the PATH. */
@@ -167,12 +171,13 @@ public record CommandContext(
   /** Returns the same context with another standard output. */
   public CommandContext with(PrintStream output) {
     return new CommandContext(
-        variables, in, output, err, terminal, clock, cluster, layouts, loginToken);
+        variables, in, output, err, terminal, clock, cluster, layouts, loginToken, aws);
   }
 
   /** Returns the same context with other layouts. */
   public CommandContext with(Layout.Streams other) {
-    return new CommandContext(variables, in, out, err, terminal, clock, cluster, other, loginToken);
+    return new CommandContext(
+        variables, in, out, err, terminal, clock, cluster, other, loginToken, aws);
   }
 
   /** Returns the same context, whose messages on standard error don't repeat these secrets. */
@@ -186,7 +191,8 @@ public record CommandContext(
         clock,
         cluster,
         layouts,
-        loginToken);
+        loginToken,
+        aws);
   }
 
   /** Returns the same context, which prints nothing to standard error. */
@@ -200,12 +206,17 @@ public record CommandContext(
         clock,
         cluster,
         layouts,
-        loginToken);
+        loginToken,
+        aws);
   }
 
   /** Returns the options, each after a blank, with which another command finds the same bucket. */
   public String sharedOptions() {
-    return cluster.option().map(" --cluster "::concat).orElse("") + AwsProfileChoice.typedOptions();
+    return cluster.option().map(" --cluster "::concat).orElse("") + aws.typedOptions();
+  }
+
+  public SealAccess sealAccess() {
+    return new SealAccess(environment().variables(), aws, cluster::stackProfile);
   }
 
   /** Returns the namespace for secrets. It is empty for the root namespace. */

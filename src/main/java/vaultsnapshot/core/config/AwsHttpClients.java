@@ -1,22 +1,13 @@
 package vaultsnapshot.core.config;
 
 import java.util.Map;
-import software.amazon.awssdk.http.SdkHttpService;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 import vaultsnapshot.core.errors.Problems;
 
 /** Builds HTTP clients for AWS that use the same proxies as those for Vault. */
-public final class AwsHttpClients implements SdkHttpService {
-  /** The SDK builds some clients itself, such as those that get credentials from STS and SSO. */
-  public static void useByDefault() {
-    System.setProperty("software.amazon.awssdk.http.service.impl", AwsHttpClients.class.getName());
-  }
-
-  @Override
-  public Apache5HttpClient.Builder createHttpClientBuilder() {
-    return builder();
-  }
+public final class AwsHttpClients {
+  private AwsHttpClients() {}
 
   /** Returns a builder with the proxies of this process's environment. */
   public static Apache5HttpClient.Builder builder() {

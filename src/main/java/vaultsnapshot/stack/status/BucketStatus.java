@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.core.catalog.LastAudit;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.ReplicaCopy;
@@ -97,7 +96,9 @@ final class BucketStatus {
   }
 
   private String backupCommand() {
-    return "vault-snapshot backup --cluster " + stack.cluster() + AwsProfileChoice.typedOptions();
+    return "vault-snapshot backup --cluster "
+        + stack.cluster()
+        + stack.account().aws().typedOptions();
   }
 
   /** An audit from before the last deployment can be that of another version. */

@@ -31,7 +31,7 @@ public record StackSearch(
       throws ExplainedException {
     Map<AwsAccount, List<SamConfig>> accounts = new LinkedHashMap<>();
     for (SamConfig config : finder.clusters()) {
-      AwsAccount account = AwsAccount.of(config);
+      AwsAccount account = AwsAccount.of(finder.aws(), config);
       // With --region, the stack of another Region isn't missing.
       if (config.setting("region").orElse(account.region()).equals(account.region())) {
         accounts.computeIfAbsent(account, _ -> new ArrayList<>()).add(config);
@@ -40,7 +40,7 @@ public record StackSearch(
     List<String> configured = accounts.keySet().stream().map(AwsAccount::region).toList();
     if (accounts.isEmpty()
         || (shellRegion.isPresent() && !configured.contains(shellRegion.get()))) {
-      accounts.putIfAbsent(AwsAccount.ofShell(), List.of());
+      accounts.putIfAbsent(AwsAccount.ofShell(finder.aws()), List.of());
     }
     // Two profiles can lead to the same account.
     Map<String, BackupStack> stacks = new TreeMap<>();

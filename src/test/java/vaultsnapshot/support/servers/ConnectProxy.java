@@ -8,19 +8,28 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** An HTTP proxy that knows one name and requires a password. */
+/** An HTTP proxy that leads to one server and requires a password. */
 public final class ConnectProxy implements AutoCloseable {
   private static final String CREDENTIALS = "me:pass";
 
   private final TcpListener listener = TcpListener.onLoopback();
-  private final URI name;
+  private final String allowedRequest;
   private final URI server;
 
   /** Starts a proxy that connects clients of {@code name} to {@code server}. */
   public ConnectProxy(URI name, URI server) {
-    this.name = name;
+    this("CONNECT " + name.getRawAuthority() + " ", server);
+  }
+
+  private ConnectProxy(String allowedRequest, URI server) {
+    this.allowedRequest = allowedRequest;
     this.server = server;
     listener.start(this::serve);
+  }
+
+  /** Starts a proxy that connects every client to {@code server}, whatever host it asks for. */
+  public static ConnectProxy forAllNames(URI server) {
+    return new ConnectProxy("CONNECT ", server);
   }
 
   /** Returns the value for {@code HTTPS_PROXY}. */
@@ -42,7 +51,7 @@ public final class ConnectProxy implements AutoCloseable {
         answer(
             client,
             "407 Proxy Authentication Required\r\nProxy-Authenticate: Basic realm=\"test\"\r\nContent-Length: 0");
-      } else if (!request.startsWith("CONNECT " + name.getRawAuthority() + " ")) {
+      } else if (!request.startsWith(allowedRequest)) {
         answer(client, "403 Forbidden\r\nContent-Length: 0");
       } else {
         answer(client, "200 Connection established");

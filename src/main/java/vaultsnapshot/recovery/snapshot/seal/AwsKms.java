@@ -1,7 +1,6 @@
 package vaultsnapshot.recovery.snapshot.seal;
 
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -9,15 +8,14 @@ import java.util.regex.Pattern;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.core.exception.SdkException;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.kms.KmsClient;
-import software.amazon.awssdk.services.kms.KmsClientBuilder;
 import software.amazon.awssdk.services.kms.model.DisabledException;
 import software.amazon.awssdk.services.kms.model.IncorrectKeyException;
 import software.amazon.awssdk.services.kms.model.InvalidCiphertextException;
 import software.amazon.awssdk.services.kms.model.KmsInvalidStateException;
 import software.amazon.awssdk.services.kms.model.NotFoundException;
 import vaultsnapshot.account.AwsProfileChoice;
+import vaultsnapshot.account.AwsSession;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.config.AwsHttpClients;
@@ -25,7 +23,6 @@ import vaultsnapshot.core.errors.AwsAnswer;
 import vaultsnapshot.core.errors.AwsSettingsError;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
-import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 
 /** Decrypts with the AWS KMS key of a cluster that has auto-unseal. */
@@ -42,9 +39,39 @@ final class AwsKms implements KeyService {
     return Optional.of(SealEntries.withoutReplicaRegion(keyArn));
   }
 
+  /** The shell's credentials come first, because a profile for deployments may not have the key. */
   @Override
   public byte[] unwrap(
-      String keyArn, byte[] wrappedKey, Map<String, String> variables, Consumer<String> beforeUse)
+      String keyArn, byte[] wrappedKey, SealAccess access, Consumer<String> beforeUse)
+      throws IOException {
+    try {
+      return unwrapAs(access.aws(), Optional.empty(), keyArn, wrappedKey, beforeUse);
+    } catch (UnavailableKeyException ofShell) {
+      Optional<String> profile = access.stackProfile().get();
+      if (profile.isEmpty() || access.aws().typedProfile().isPresent()) {
+        throw ofShell;
+      }
+      try {
+        return unwrapAs(access.aws(), profile, keyArn, wrappedKey, beforeUse);
+      } catch (UnavailableKeyException ofStack) {
+
+        throw new UnavailableKeyException(
+            "%s With the stack's profile '%s', %s"
+                .formatted(
+                    Failures.sentence(ofShell),
+                    Printable.line(profile.get()),
+                    Failures.message(ofStack)),
+            ofStack);
+      }
+    }
+  }
+
+  private static byte[] unwrapAs(
+      AwsProfileChoice aws,
+      Optional<String> profile,
+      String keyArn,
+      byte[] wrappedKey,
+      Consumer<String> beforeUse)
       throws IOException {
     Matcher arn = ARN.matcher(keyArn);
     if (!arn.matches()) {
@@ -53,19 +80,22 @@ final class AwsKms implements KeyService {
               + " another snapshot.");
     }
     // The key's own Region can be lost. A replica in AWS_REGION has the same ID.
-    Optional<String> replica = replicaInUsersRegion(keyArn);
+    Optional<String> usersRegion =
+        isMultiRegion(keyArn) ? aws.region(profile) : aws.namedRegion(profile);
+    AwsSession session = aws.session(profile, usersRegion.orElse(arn.group(1)));
+    Optional<String> replica = usersRegion.flatMap(region -> replicaIn(region, keyArn));
     String aboutReplica =
         isMultiRegion(keyArn)
             ? " Or set AWS_REGION to a replica's Region, if the KMS key has a replica."
             : "";
     if (replica.isPresent()) {
-      try (KmsClient kms = client().build()) {
+      try (KmsClient kms = client(session)) {
         return decrypt(kms, replica.get(), wrappedKey, beforeUse);
       } catch (SdkException failure) {
         aboutReplica = describeReplica(failure, replica.get());
       }
     }
-    try (KmsClient kms = client().region(Region.of(arn.group(1))).build()) {
+    try (KmsClient kms = client(session.inRegion(arn.group(1)))) {
       return decrypt(kms, keyArn, wrappedKey, beforeUse);
     } catch (InvalidCiphertextException | IncorrectKeyException notOfThisKey) {
       throw DamagedArchiveException.unusable(
@@ -84,13 +114,11 @@ final class AwsKms implements KeyService {
   }
 
   /** Returns the ARN that a replica would have, unless the user is in the key's own Region. */
-  private static Optional<String> replicaInUsersRegion(String keyArn) throws InvalidInputException {
-    if (!isMultiRegion(keyArn)) {
-      return Optional.empty();
-    }
-    return AwsProfileChoice.region(Optional.empty())
-        .map(region -> keyArn.replaceFirst("(:kms:)[^:]*", "$1" + region))
-        .filter(replica -> !replica.equals(keyArn));
+  private static Optional<String> replicaIn(String region, String keyArn) {
+    String replica = keyArn.replaceFirst("(:kms:)[^:]*", "$1" + region);
+    return isMultiRegion(keyArn) && !replica.equals(keyArn)
+        ? Optional.of(replica)
+        : Optional.empty();
   }
 
   private static String describeReplica(SdkException failure, String replicaArn) {
@@ -123,10 +151,8 @@ final class AwsKms implements KeyService {
     };
   }
 
-  private static KmsClientBuilder client() throws InvalidInputException {
-    return KmsClient.builder()
-        .httpClientBuilder(AwsHttpClients.builder())
-        .credentialsProvider(AwsProfileChoice.credentials(Optional.empty()));
+  private static KmsClient client(AwsSession session) {
+    return session.client(KmsClient.builder(), AwsHttpClients.builder());
   }
 
   private static byte[] decrypt(

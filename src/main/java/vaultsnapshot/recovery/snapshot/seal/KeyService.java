@@ -2,7 +2,6 @@ package vaultsnapshot.recovery.snapshot.seal;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -56,13 +55,11 @@ interface KeyService {
    * Asks the service for the AES key of one message. The caller erases it after use.
    *
    * @param keyId as the server stored it, such as an ARN. Check it, because it can be forged
-   * @param variables the environment, for settings that a snapshot doesn't contain
    * @param beforeUse call it with the key's name before each request, so that the user sees it
    * @throws UnavailableKeyException with advice for the user, if the key is disabled, deleted,
    *     denied or out of reach, or if the settings name another key. The commands add which
    *     snapshot or cluster is meant
    */
-  byte[] unwrap(
-      String keyId, byte[] wrappedKey, Map<String, String> variables, Consumer<String> beforeUse)
+  byte[] unwrap(String keyId, byte[] wrappedKey, SealAccess access, Consumer<String> beforeUse)
       throws IOException;
 }

@@ -1,7 +1,6 @@
 package vaultsnapshot.recovery.snapshot.seal;
 
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -11,20 +10,19 @@ import vaultsnapshot.core.text.Printable;
 /**
  * Decrypts with the keys that are outside a cluster: in a transit engine or a {@link KeyService}.
  *
- * @param variables the environment variables
  * @param beforeUse receives the name of a key before each request, such as {@code KMS key ARN}
  */
-public record SealServices(Map<String, String> variables, Consumer<String> beforeUse) {
+public record SealServices(SealAccess access, Consumer<String> beforeUse) {
 
   /** Returns what has this seal's key. For an unknown seal, each use of it fails. */
   public SealKeyUnwrapper of(Seal seal) {
     if (seal.isTransit()) {
-      return new TransitSeal(variables, beforeUse);
+      return new TransitSeal(access.variables(), beforeUse);
     }
     return (keyId, wrappedKey) ->
         seal.keyService()
             .orElseThrow(() -> unknownSeal(seal))
-            .unwrap(keyId, wrappedKey, variables, beforeUse);
+            .unwrap(keyId, wrappedKey, access, beforeUse);
   }
 
   private static UnavailableKeyException unknownSeal(Seal seal) {
@@ -37,7 +35,8 @@ public record SealServices(Map<String, String> variables, Consumer<String> befor
 
   /** Returns whether this is a transit seal, and the user has said where its server is. */
   public boolean hasTransitSettings(Seal seal) {
-    return seal.isTransit() && !variables.getOrDefault(TransitSeal.PREFIX + "ADDR", "").isBlank();
+    return seal.isTransit()
+        && !access.variables().getOrDefault(TransitSeal.PREFIX + "ADDR", "").isBlank();
   }
 
   /** Returns whether the user's credentials can decrypt snapshots with this seal. */
@@ -55,11 +54,5 @@ public record SealServices(Map<String, String> variables, Consumer<String> befor
     } catch (IOException denied) {
       return Optional.of(Failures.message(denied));
     }
-  }
-
-  /** The variables contain tokens. */
-  @Override
-  public String toString() {
-    return "seal services";
   }
 }

@@ -2,7 +2,6 @@ package vaultsnapshot.recovery.snapshot.unseal;
 
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,6 +12,7 @@ import vaultsnapshot.recovery.snapshot.OtherClusterException;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest.Owner;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.recovery.snapshot.seal.SealAccess;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.SealServices;
 import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
@@ -34,13 +34,9 @@ public final class SnapshotUnsealer implements AutoCloseable {
   /** The seal of the last stored snapshot that was opened with its own keys. */
   private Optional<Seal> knownSeal = Optional.empty();
 
-  /**
-   * @param variables the environment, which has the settings of a transit seal
-   */
-  public SnapshotUnsealer(
-      UnsealDialog dialog, SpareKeySource spareKeys, Map<String, String> variables) {
+  public SnapshotUnsealer(UnsealDialog dialog, SpareKeySource spareKeys, SealAccess access) {
     this.dialog = dialog;
-    this.services = new SealServices(variables, this::showKey);
+    this.services = new SealServices(access, this::showKey);
     this.entered = new EnteredKeyUnsealer(dialog);
     this.spare = new SpareKeyUnsealer(dialog, spareKeys);
   }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.support.fakes.NoAws;
 
 /** The AWS SDK reads its settings from system properties, which other tests must not see. */
 @Isolated
@@ -23,7 +24,8 @@ final class AwsKmsTest {
   private static final String REPLICA = "arn:aws:kms:eu-west-1:111122223333:key/mrk-1234";
 
   private final SealKeyUnwrapper key =
-      new SealServices(Map.of(), _ -> {}).of(new Seal("awskms", LOST, ByteBuffer.allocate(0)));
+      new SealServices(NoAws.sealAccess(), _ -> {})
+          .of(new Seal("awskms", LOST, ByteBuffer.allocate(0)));
 
   @AutoClose private final MockWebServer kms = new MockWebServer();
   private Map<String, String> properties = Map.of();

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.support.fakes.NoAws;
 
 final class SealServicesTest {
   /** A forger mustn't avoid the comparison with earlier snapshots by leaving the ID out. */
@@ -19,7 +19,7 @@ final class SealServicesTest {
 
   @Test
   void unknownSealIsRefusedWithTheKnownOnes() {
-    SealKeyUnwrapper service = new SealServices(Map.of(), _ -> {}).of(seal("other"));
+    SealKeyUnwrapper service = new SealServices(NoAws.sealAccess(), _ -> {}).of(seal("other"));
 
     assertThatThrownBy(() -> service.unwrap("key", new byte[] {1}))
         .isInstanceOf(UnavailableKeyException.class)

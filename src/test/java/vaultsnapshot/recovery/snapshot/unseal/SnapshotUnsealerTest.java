@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
@@ -24,6 +23,7 @@ import vaultsnapshot.recovery.snapshot.seal.EnteredKeys;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.support.fakes.NoAws;
 
 /** Which keys the user is asked for, and which doubts are shown. */
 final class SnapshotUnsealerTest {
@@ -41,7 +41,8 @@ final class SnapshotUnsealerTest {
 
   @AutoClose
   private final SnapshotUnsealer unsealer =
-      new SnapshotUnsealer(user, _ -> new SpareKeySource.Found(List.of(), "none"), Map.of());
+      new SnapshotUnsealer(
+          user, _ -> new SpareKeySource.Found(List.of(), "none"), NoAws.sealAccess());
 
   @Test
   void keysOfTheRunningClusterOpenSnapshotsFromBeforeARekey() throws Exception {

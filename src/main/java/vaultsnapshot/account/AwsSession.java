@@ -1,0 +1,46 @@
+package vaultsnapshot.account;
+
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
+import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import vaultsnapshot.core.errors.AwsSettingsError;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.InvalidInputException;
+
+/**
+ * One profile in one Region, like boto3's {@code Session}. It builds every AWS client of the CLI.
+ */
+public final class AwsSession {
+  private final ClientSettings settings;
+  private final AwsCredentialsProvider credentials;
+
+  AwsSession(ClientSettings settings, AwsCredentialsProvider credentials) {
+    this.settings = settings;
+    this.credentials = credentials;
+  }
+
+  /** Returns a session with the same login, for a resource in another Region. */
+  public AwsSession inRegion(String region) {
+    return new AwsSession(settings.inRegion(region), credentials);
+  }
+
+  /** Returns a client that the caller must close. Its first request logs in, if necessary. */
+  public <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C client(
+      B builder, Apache5HttpClient.Builder http) {
+    return settings.build(builder, http, credentials);
+  }
+
+  /** Gets the credentials now, so that an expired login doesn't look like a failed request. */
+  public AwsCredentials logIn() throws InvalidInputException {
+    try {
+      return credentials.resolveCredentials();
+    } catch (SdkException failure) {
+      throw new InvalidInputException(
+          "Configuration error",
+          AwsSettingsError.explain(failure).orElse(Failures.sentence(failure)));
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package vaultsnapshot.account;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.core.SdkSystemSetting;
+import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
+import software.amazon.awssdk.utils.SystemSetting;
+
+/** The shell's AWS settings. An empty variable counts as unset. */
+final class AwsVariables {
+  private final Map<String, String> variables;
+
+  AwsVariables(Map<String, String> variables) {
+    this.variables = Map.copyOf(variables);
+  }
+
+  Optional<String> get(String name) {
+    return nonBlank(variables.get(name));
+  }
+
+  /** As in the SDK, a system property overrides the variable. */
+  Optional<String> get(SystemSetting setting) {
+    return nonBlank(System.getProperty(setting.property()))
+        .or(() -> get(setting.environmentVariable()));
+  }
+
+  /** For SAM, AWS_DEFAULT_PROFILE overrides AWS_PROFILE. */
+  String profile() {
+    return get("AWS_DEFAULT_PROFILE")
+        .or(() -> get(ProfileFileSystemSetting.AWS_PROFILE))
+        .orElse("default");
+  }
+
+  Optional<String> region() {
+    return get(SdkSystemSetting.AWS_REGION).or(() -> get("AWS_DEFAULT_REGION"));
+  }
+
+  /** Returns the access keys, if both of their parts are set. */
+  Optional<AwsCredentials> keys() {
+    return AccessKeys.of(
+        get(SdkSystemSetting.AWS_ACCESS_KEY_ID),
+        get(SdkSystemSetting.AWS_SECRET_ACCESS_KEY),
+        get(SdkSystemSetting.AWS_SESSION_TOKEN));
+  }
+
+  boolean allowsInstanceMetadata() {
+    return !Boolean.parseBoolean(get(SdkSystemSetting.AWS_EC2_METADATA_DISABLED).orElse("false"));
+  }
+
+  /** Returns a file whose name can start with {@code ~/}. */
+  Path file(String name) {
+    String home = get("HOME").orElse(System.getProperty("user.home"));
+    return name.startsWith("~/") ? Path.of(home, name.substring(2)) : Path.of(name);
+  }
+
+  private static Optional<String> nonBlank(@Nullable String value) {
+    return Optional.ofNullable(value).map(String::strip).filter(text -> !text.isEmpty());
+  }
+}

@@ -1,0 +1,88 @@
+package vaultsnapshot.account;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.TlsTrustManagersProvider;
+import vaultsnapshot.core.config.Pem;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.vault.http.TlsSockets;
+
+/** The additional CAs that AWS clients trust, such as that of a company's TLS proxy. */
+public final class CaBundle {
+  private CaBundle() {}
+
+  /** Returns what to do if a request to AWS failed because of an unknown CA. */
+  public static Optional<String> adviceFor(Throwable failure) {
+    List<Throwable> causes = Failures.chain(failure);
+    if (causes.stream().anyMatch(SdkException.class::isInstance)
+        && causes.stream()
+            .anyMatch(cause ->
+                cause instanceof CertPathBuilderException
+                    || cause instanceof CertPathValidatorException)) {
+      return Optional.of(
+          "If you reach AWS through a TLS proxy, set AWS_CA_BUNDLE to a PEM file with the proxy's CA.");
+    }
+    return Optional.empty();
+  }
+
+  /** Returns trust in Java's CAs and the bundle's, or nothing if no bundle is configured. */
+  static Optional<TlsTrustManagersProvider> find(
+      AwsVariables variables, ProfileFiles files, String profile) throws InvalidInputException {
+    Optional<String> ofShell = variables.get("AWS_CA_BUNDLE");
+    Optional<String> name = ofShell.or(() -> files.setting(profile, "ca_bundle"));
+    if (name.isEmpty()) {
+      return Optional.empty();
+    }
+    String origin =
+        ofShell.isPresent()
+            ? "AWS_CA_BUNDLE"
+            : Printable.line("ca_bundle in the AWS profile '" + profile + "'");
+    try {
+      Problems problems = new Problems();
+      String pem = new String(Files.readAllBytes(variables.file(name.get())), UTF_8);
+      List<X509Certificate> cas = Pem.certificates(origin, pem, problems);
+      problems.throwIfAny("Configuration error");
+      TrustManager[] managers = withJavaCas(cas);
+      return Optional.of(() -> managers);
+    } catch (InvalidInputException explained) {
+      throw explained;
+    } catch (IOException | GeneralSecurityException unreadable) {
+      throw new InvalidInputException(
+          "Configuration error",
+          origin + " names a file that can't be read. Set it to the path of a PEM file.");
+    }
+  }
+
+  /** Java's trust store can hold a CA that the bundle lacks, such as an S3-compatible store's. */
+  private static TrustManager[] withJavaCas(List<X509Certificate> bundle)
+      throws GeneralSecurityException, IOException {
+    List<X509Certificate> cas = new ArrayList<>(bundle);
+    for (TrustManager manager : TlsSockets.trustManagers(null)) {
+      if (manager instanceof X509TrustManager x509) {
+        cas.addAll(List.of(x509.getAcceptedIssuers()));
+      }
+    }
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    for (X509Certificate ca : cas) {
+      store.setCertificateEntry("ca-" + store.size(), ca);
+    }
+    return TlsSockets.trustManagers(store);
+  }
+}

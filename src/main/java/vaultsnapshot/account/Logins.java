@@ -1,0 +1,66 @@
+package vaultsnapshot.account;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.core.SdkSystemSetting;
+import vaultsnapshot.account.ProfileChain.Source;
+
+/** The logins of one command. The caller synchronizes access. */
+final class Logins {
+  private final AwsVariables variables;
+  private final Map<ProfileChain.Link, ProfileLogin> byProfile = new HashMap<>();
+  private Optional<AwsCredentialsProvider> shell = Optional.empty();
+
+  Logins(AwsVariables variables) {
+    this.variables = variables;
+  }
+
+  /** Returns the credentials of the profile, and never those of another source. */
+  AwsCredentialsProvider ofProfile(ClientSettings settings) {
+    ProfileChain chain = ProfileChain.of(settings.files(), settings.profile());
+    return login(chain, settings).explainedBy(failure -> LoginFailure.explain(chain, failure));
+  }
+
+  /** Returns the credentials to use if neither an option nor samconfig.toml names a profile. */
+  AwsCredentialsProvider ofShell(ClientSettings settings) {
+    if (shell.isEmpty()) {
+      shell = Optional.of(findInShell(settings));
+    }
+    return shell.orElseThrow();
+  }
+
+  /** Returns whether the variables provide credentials without a profile. */
+  boolean shellHasOwn() {
+    return variables.keys().isPresent() || hasWebIdentity();
+  }
+
+  private AwsCredentialsProvider findInShell(ClientSettings settings) {
+    Optional<AwsCredentials> keys = variables.keys();
+    if (keys.isPresent()) {
+      return StaticCredentialsProvider.create(keys.get());
+    }
+    SdkProviders providers = new SdkProviders(variables, settings);
+    Source source = ProfileChain.of(settings.files(), settings.profile()).first().source();
+    // For SAM, a profile's role overrides a web identity in the variables. Its other logins don't.
+    if (hasWebIdentity() && source != Source.ROLE) {
+      return new ProfileLogin(providers::shellWebIdentity).explainedBy(LoginFailure::ofWebIdentity);
+    }
+    return source == Source.NONE ? new ProfileLogin(providers::machineRole) : ofProfile(settings);
+  }
+
+  private boolean hasWebIdentity() {
+    return variables.get(SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE).isPresent()
+        && variables.get(SdkSystemSetting.AWS_ROLE_ARN).isPresent();
+  }
+
+  private ProfileLogin login(ProfileChain chain, ClientSettings settings) {
+    Optional<AwsCredentialsProvider> source = chain.rest().map(rest -> login(rest, settings));
+    SdkProviders providers = new SdkProviders(variables, settings);
+    return byProfile.computeIfAbsent(
+        chain.first(), link -> new ProfileLogin(() -> providers.of(link, source)));
+  }
+}

@@ -1,0 +1,89 @@
+package vaultsnapshot.account;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import software.amazon.awssdk.profiles.ProfileFile;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Printable;
+
+/**
+ * The user's AWS config and credentials files.
+ *
+ * @param all both files, merged
+ * @param credentials only the credentials file, whose keys rank higher than the config file's
+ */
+record ProfileFiles(ProfileFile all, ProfileFile credentials) {
+  private static final Pattern SETTING = Pattern.compile("([\\w.-]+)\\s*[=:](.*)");
+
+  static ProfileFiles read(AwsVariables variables) throws InvalidInputException {
+    String configName = variables.get("AWS_CONFIG_FILE").orElse("~/.aws/config");
+    String credentialsName =
+        variables.get("AWS_SHARED_CREDENTIALS_FILE").orElse("~/.aws/credentials");
+    ProfileFile config = read(variables.file(configName), ProfileFile.Type.CONFIGURATION);
+    ProfileFile credentials = read(variables.file(credentialsName), ProfileFile.Type.CREDENTIALS);
+    return new ProfileFiles(
+        ProfileFile.aggregator().addFile(credentials).addFile(config).build(), credentials);
+  }
+
+  private static ProfileFile read(Path file, ProfileFile.Type type) throws InvalidInputException {
+    try {
+      boolean exists = Files.isRegularFile(file) && Files.isReadable(file);
+      String text = exists ? new String(Files.readAllBytes(file), UTF_8) : "";
+      return ProfileFile.builder().type(type).content(normalize(text)).build();
+    } catch (IOException | IllegalArgumentException | IllegalStateException malformed) {
+      throw new InvalidInputException(
+          "Configuration error",
+          Printable.line(file + " can't be read: " + malformed.getMessage()));
+    }
+  }
+
+  /**
+   * Removes the indentation and upper case that the AWS CLI ignores, but the SDK's parser doesn't.
+   * Line numbers stay the same.
+   */
+  static String normalize(String text) {
+    StringBuilder result = new StringBuilder();
+    // Only a line that is indented further than the setting before it continues that setting.
+    int settingIndent = Integer.MAX_VALUE;
+    for (String line : text.lines().toList()) {
+      String content = line.stripLeading();
+      int indent = line.length() - content.length();
+      Matcher setting = SETTING.matcher(content);
+      if (content.isEmpty() || content.startsWith("#") || content.startsWith(";")) {
+        result.append(content);
+      } else if (indent > settingIndent) {
+        result.append(line);
+      } else if (setting.matches()) {
+        settingIndent = indent;
+        result
+            .append(setting.group(1).toLowerCase(Locale.ROOT))
+            .append(" =")
+            .append(setting.group(2));
+      } else {
+        settingIndent = content.startsWith("[") ? Integer.MAX_VALUE : indent;
+        result.append(content);
+      }
+      result.append('\n');
+    }
+    return result.toString();
+  }
+
+  Optional<String> setting(String profile, String name) {
+    return all.profile(profile)
+        .flatMap(found -> found.property(name))
+        .filter(value -> !value.isBlank());
+  }
+
+  /** The files contain keys. */
+  @Override
+  public String toString() {
+    return "AWS profile files";
+  }
+}

@@ -1,0 +1,211 @@
+package vaultsnapshot.account;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
+import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.ProcessCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.auth.token.credentials.SdkTokenProvider;
+import software.amazon.awssdk.core.SdkSystemSetting;
+import software.amazon.awssdk.profiles.Profile;
+import software.amazon.awssdk.profiles.ProfileProperty;
+import software.amazon.awssdk.services.signin.SigninClient;
+import software.amazon.awssdk.services.signin.auth.LoginCredentialsProvider;
+import software.amazon.awssdk.services.sso.SsoClient;
+import software.amazon.awssdk.services.sso.auth.SsoCredentialsProvider;
+import software.amazon.awssdk.services.sso.internal.SsoAccessTokenProvider;
+import software.amazon.awssdk.services.sso.internal.SsoTokenFileUtils;
+import software.amazon.awssdk.services.sso.model.GetRoleCredentialsRequest;
+import software.amazon.awssdk.services.ssooidc.SsoOidcClient;
+import software.amazon.awssdk.services.ssooidc.SsoOidcTokenProvider;
+import software.amazon.awssdk.services.sts.StsClient;
+import software.amazon.awssdk.services.sts.auth.StsAssumeRoleCredentialsProvider;
+import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentialsProvider;
+import software.amazon.awssdk.services.sts.model.AssumeRoleRequest;
+import vaultsnapshot.core.config.AwsHttpClients;
+
+/**
+ * Creates the SDK's credential providers with a session's clients. Left to themselves, they would
+ * build clients that ignore its Region, endpoints and CA bundle. The clients stay open for
+ * renewals.
+ */
+record SdkProviders(AwsVariables variables, ClientSettings settings) {
+  private static final String SESSION_NAME = "vault-snapshot";
+
+  /**
+   * @param sourceProfile the login of the profile's {@code source_profile}
+   */
+  AwsCredentialsProvider of(
+      ProfileChain.Link link, Optional<AwsCredentialsProvider> sourceProfile) {
+    Profile profile = settings.files().all().profile(link.profile()).orElseThrow();
+    return switch (link.source()) {
+      case ROLE -> role(profile, sourceOfRole(profile, sourceProfile));
+      case WEB_IDENTITY ->
+          webIdentity(
+              required(profile, ProfileProperty.ROLE_ARN),
+              required(profile, ProfileProperty.WEB_IDENTITY_TOKEN_FILE),
+              profile.property(ProfileProperty.ROLE_SESSION_NAME));
+      case IDENTITY_CENTER -> identityCenter(profile);
+      case CREDENTIALS_FILE ->
+          keys(settings.files().credentials().profile(profile.name()).orElseThrow());
+      case CONSOLE_LOGIN -> consoleLogin(profile);
+      case PROCESS ->
+          ProcessCredentialsProvider.builder()
+              .command(List.of("sh", "-c", required(profile, ProfileProperty.CREDENTIAL_PROCESS)))
+              .build();
+      case CONFIG_FILE -> keys(profile);
+      case NONE -> throw LoginFailure.withoutCredentials(profile.name());
+    };
+  }
+
+  AwsCredentialsProvider shellWebIdentity() {
+    return webIdentity(
+        variables.get(SdkSystemSetting.AWS_ROLE_ARN).orElseThrow(),
+        variables.get(SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE).orElseThrow(),
+        variables.get(SdkSystemSetting.AWS_ROLE_SESSION_NAME));
+  }
+
+  /** Returns the role of this container or EC2 instance. */
+  AwsCredentialsProvider machineRole() {
+    AwsCredentialsProviderChain.Builder chain =
+        AwsCredentialsProviderChain.builder()
+            .addCredentialsProvider(ContainerCredentialsProvider.builder().build());
+    if (variables.allowsInstanceMetadata()) {
+      chain.addCredentialsProvider(instanceRole());
+    }
+    return chain.build();
+  }
+
+  private AwsCredentialsProvider instanceRole() {
+    return InstanceProfileCredentialsProvider.builder()
+        .profileFile(settings.files().all())
+        .profileName(settings.profile())
+        .build();
+  }
+
+  private AwsCredentialsProvider role(Profile profile, AwsCredentialsProvider source) {
+    AssumeRoleRequest.Builder request =
+        AssumeRoleRequest.builder()
+            .roleArn(required(profile, ProfileProperty.ROLE_ARN))
+            .roleSessionName(
+                profile.property(ProfileProperty.ROLE_SESSION_NAME).orElse(SESSION_NAME));
+    profile.property(ProfileProperty.EXTERNAL_ID).ifPresent(request::externalId);
+    profile
+        .property(ProfileProperty.DURATION_SECONDS)
+        .filter(seconds -> seconds.matches("\\d{1,6}"))
+        .ifPresent(seconds -> request.durationSeconds(Integer.valueOf(seconds)));
+    StsClient sts = settings.build(StsClient.builder(), AwsHttpClients.builder(), source);
+    Optional<String> serial = profile.property("mfa_serial");
+    if (serial.isPresent()) {
+      return new MfaProfile(profile.name(), serial.get(), source, sts, request.build());
+    }
+    return StsAssumeRoleCredentialsProvider.builder()
+        .stsClient(sts)
+        .refreshRequest(request.build())
+        .build();
+  }
+
+  private AwsCredentialsProvider sourceOfRole(
+      Profile role, Optional<AwsCredentialsProvider> sourceProfile) {
+    Optional<String> named = role.property(ProfileProperty.CREDENTIAL_SOURCE);
+    if (named.isPresent() == role.property(ProfileProperty.SOURCE_PROFILE).isPresent()) {
+      throw LoginFailure.of(
+          role.name(),
+          "has a role_arn, so it needs exactly one of source_profile and credential_source.");
+    }
+    if (named.isEmpty()) {
+      return sourceProfile.orElseThrow(() ->
+          LoginFailure.of(
+              role.name(),
+              "has a source_profile that doesn't exist, or is circular. Correct it in your AWS config file."));
+    }
+    return switch (named.get().toLowerCase(Locale.ROOT)) {
+      case "ec2instancemetadata" -> instanceRole();
+      case "ecscontainer" -> ContainerCredentialsProvider.builder().build();
+      case "environment" ->
+          StaticCredentialsProvider.create(
+              variables
+                  .keys()
+                  .orElseThrow(() ->
+                      LoginFailure.of(
+                          role.name(),
+                          "needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, which aren't set.")));
+      default ->
+          throw LoginFailure.of(
+              role.name(),
+              "has an unknown credential_source. Use Environment, Ec2InstanceMetadata or EcsContainer.");
+    };
+  }
+
+  private AwsCredentialsProvider webIdentity(
+      String role, String tokenFile, Optional<String> sessionName) {
+    return StsWebIdentityTokenFileCredentialsProvider.builder()
+        .stsClient(settings.unsigned(StsClient.builder()))
+        .roleArn(role)
+        .roleSessionName(sessionName.orElse(SESSION_NAME))
+        .webIdentityTokenFile(variables.file(tokenFile))
+        .build();
+  }
+
+  private AwsCredentialsProvider identityCenter(Profile profile) {
+    GetRoleCredentialsRequest request =
+        GetRoleCredentialsRequest.builder()
+            .accountId(required(profile, ProfileProperty.SSO_ACCOUNT_ID))
+            .roleName(required(profile, ProfileProperty.SSO_ROLE_NAME))
+            .build();
+    Optional<String> session = profile.property("sso_session");
+    Optional<Profile> portal =
+        session.isPresent()
+            ? settings.files().all().getSection("sso-session", session.get())
+            : Optional.of(profile);
+    if (portal.isEmpty()) {
+      throw LoginFailure.of(
+          profile.name(), "has an sso_session that doesn't exist. Run: aws configure sso");
+    }
+    ClientSettings clients = settings.inRegion(required(portal.get(), ProfileProperty.SSO_REGION));
+    SdkTokenProvider tokens =
+        session.isPresent()
+            ? SsoOidcTokenProvider.builder()
+                .sessionName(session.get())
+                .ssoOidcClient(clients.unsigned(SsoOidcClient.builder()))
+                .build()
+            : legacyToken(required(profile, ProfileProperty.SSO_START_URL));
+    SsoCredentialsProvider.Builder provider = SsoCredentialsProvider.builder();
+    return provider
+        .ssoClient(clients.unsigned(SsoClient.builder()))
+        .refreshRequest(
+            () -> request.toBuilder().accessToken(tokens.resolveToken().token()).build())
+        .build();
+  }
+
+  /** The SDK has no public reader for the token of a profile without {@code sso_session}. */
+  private SdkTokenProvider legacyToken(String startUrl) {
+    String cache = variables.file("~/.aws/sso/cache").toString();
+    return new SsoAccessTokenProvider(SsoTokenFileUtils.generateCachedTokenPath(startUrl, cache));
+  }
+
+  private AwsCredentialsProvider consoleLogin(Profile profile) {
+    return LoginCredentialsProvider.builder()
+        .loginSession(required(profile, ProfileProperty.LOGIN_SESSION))
+        .signinClient(settings.unsigned(SigninClient.builder()))
+        .build();
+  }
+
+  private static AwsCredentialsProvider keys(Profile profile) {
+    return StaticCredentialsProvider.create(
+        AccessKeys.of(profile)
+            .orElseThrow(() ->
+                LoginFailure.of(
+                    profile.name(), "needs both aws_access_key_id and aws_secret_access_key.")));
+  }
+
+  private static String required(Profile profile, String setting) {
+    return profile
+        .property(setting)
+        .orElseThrow(() -> LoginFailure.of(profile.name(), "has no " + setting + "."));
+  }
+}
