@@ -5,12 +5,16 @@ JDK 25's AOT cache is about as fast, but before 25.0.4, Java runs its old classe
 
 from __future__ import annotations
 
+import os
 import pathlib
 import subprocess
 import tempfile
 import zlib
 
 from . import console, java_runtime
+
+# Java refuses to start with two collectors, and JAVA_TOOL_OPTIONS may have selected one.
+SERIAL_GC = ["-XX:+UseSerialGC", "-XX:-UseG1GC", "-XX:-UseParallelGC", "-XX:-UseZGC", "-XX:-UseShenandoahGC"]
 
 
 def create(cache: pathlib.Path, java: list[str], jar: str, classes: str, cwd: pathlib.Path | None = None) -> None:
@@ -19,8 +23,10 @@ def create(cache: pathlib.Path, java: list[str], jar: str, classes: str, cwd: pa
         work = pathlib.Path(name)
         (work / "classes").write_text(classes)
         # Java uses the cache only with the same garbage collector.
-        java_runtime.call([*java, "-XX:+UseSerialGC", "-Xshare:dump", "-cp", jar, f"-XX:SharedClassListFile={work}/classes",
+        java_runtime.call([*java, *SERIAL_GC, "-Xshare:dump", "-cp", jar, f"-XX:SharedClassListFile={work}/classes",
                            f"-XX:SharedArchiveFile={work}/cache"], cwd=cwd, stdin=subprocess.DEVNULL)
+        with (work / "cache").open("rb") as written:
+            os.fsync(written.fileno())
         (work / "cache").replace(cache)
 
 
@@ -31,7 +37,8 @@ def provide(java: pathlib.Path, options: list[str], jar: pathlib.Path) -> list[s
         cache = jar.with_name(f"start-up-{zlib.crc32(ascii(identity).encode()):08x}.jsa")
         if not cache.exists():
             _create_once(cache, java, options, jar)
-        return [f"-XX:SharedArchiveFile={cache}"] if cache.stat().st_size else []
+        # Unless it verifies the checksums, Java crashes on a damaged cache.
+        return [f"-XX:SharedArchiveFile={cache}", "-XX:+VerifySharedSpaces"] if cache.stat().st_size else []
     except OSError:
         return []
 

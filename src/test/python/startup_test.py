@@ -27,7 +27,7 @@ class StartupTest(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.folder = pathlib.Path(folder.name)
         self.java = jdk.find_jdk() / "bin/java"
-        self.jar = self.folder / "cli.jar"
+        self.jar = self.folder / "vault-snapshot.jar"
         shutil.copy(max((ROOT / "target").glob("*-cli.jar")), self.jar)
 
     def test_launcher_uses_the_cache(self) -> None:
@@ -50,6 +50,27 @@ class StartupTest(unittest.TestCase):
         cache.chmod(0o600)
         os.truncate(cache, cache.stat().st_size // 2)
         self.assertFalse(self.starts_from_cache(self.provide()))
+
+    def test_cache_with_a_zeroed_tail_is_ignored(self) -> None:
+        self.provide()
+        cache = next(self.folder.glob("*.jsa"))
+        cache.chmod(0o600)
+        size = cache.stat().st_size
+        os.truncate(cache, size // 2)
+        os.truncate(cache, size)
+        self.assertFalse(self.starts_from_cache(self.provide()))
+        launcher = self.archive_launcher()
+        (self.folder / "runtime/lib/start-up-cache.jsa").symlink_to(cache)
+        subprocess.run([launcher, "-V"], check=True, capture_output=True, cwd=self.folder)
+
+    def test_users_garbage_collector_does_not_conflict(self) -> None:
+        options = runpy.run_path(str(ROOT / "vault-snapshot"))["java_options"]()
+        launcher = self.archive_launcher()
+        for collector in ("G1", "Parallel", "Z"):
+            with self.subTest(collector), mock.patch.dict(os.environ, JAVA_TOOL_OPTIONS=f"-XX:+Use{collector}GC"):
+                subprocess.run([self.java, *options, "-jar", self.jar, "-V"], check=True, capture_output=True)
+                subprocess.run([launcher, "-V"], check=True, capture_output=True)
+                self.assertNotEqual([], self.provide())
 
     def test_unwritable_directory_is_skipped(self) -> None:
         with mock.patch.object(pathlib.Path, "touch", side_effect=PermissionError):
@@ -77,6 +98,11 @@ class StartupTest(unittest.TestCase):
             with mock.patch("sys.platform", system), mock.patch("os.uname") as uname, mock.patch("os.statvfs") as mount:
                 uname().machine, mount().f_flag = machine, flags
                 self.assertEqual(disabled, "-XX:TieredStopAtLevel=1" in java_options(), (system, machine, flags))
+
+    def archive_launcher(self) -> str:
+        (self.folder / "runtime/lib").mkdir(parents=True)
+        (self.folder / "runtime/bin").symlink_to(self.java.parent)
+        return str(shutil.copy(ROOT / "src/main/assembly/vault-snapshot", self.folder))
 
     def provide(self, failure: BaseException | None = None) -> list[str]:
         with mock.patch.object(sample_runs, "loaded_classes", return_value="vaultsnapshot/cli/Main", side_effect=failure):
