@@ -467,6 +467,9 @@
         <configuration>
           <trimStackTrace>false</trimStackTrace>
           <argLine>-XX:TieredStopAtLevel=1 -XX:+UseParallelGC ${coverage.agent}</argLine>
+          <environmentVariables>
+            <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
+          </environmentVariables>
           <properties>
             <!-- Unit tests mostly wait for timeouts and retries, so running them in parallel saves time. -->
             <configurationParameters>
@@ -759,6 +762,7 @@
               <!-- Many servers share the processors. With one thread each, they waste less time on looking for work. -->
               <environmentVariables>
                 <GOMAXPROCS>1</GOMAXPROCS>
+                <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
               </environmentVariables>
               <systemPropertyVariables>
                 <lambda.jvm.flags>${lambda.jvm.flags}</lambda.jvm.flags>
