@@ -201,6 +201,9 @@ Mappings:
     "7": {Hours: 168}
 
 Conditions:
+  InChina: !Equals [!Ref AWS::Partition, aws-cn]
+  InGovCloud: !Equals [!Ref AWS::Partition, aws-us-gov]
+  InSovereignCloud: !Equals [!Ref AWS::Partition, aws-eusc]
   HasSchedule: !Not [!Equals [!Ref Schedule, none]]
   CreatesBucket: !Equals [!Ref ExistingBucketName, ""]
   UsesExistingBucket: !Not [!Condition CreatesBucket]
@@ -989,7 +992,13 @@ Outputs:
     Value: !GetAtt SnapshotRole.Arn
   Graph:
     Description: A CloudWatch graph of snapshot age, size changes and backup duration.
-    Value: !Sub "https://${AWS::Region}.console.aws.amazon.com/cloudwatch/home?region=${AWS::Region}#metricsV2:graph=~(metrics~(~(~'VaultSnapshot~'NewestAgeSeconds~'Cluster~'${ClusterName})~(~'VaultSnapshot~'SizeDropPercent~'Cluster~'${ClusterName})~(~'AWS*2fLambda~'Duration~'FunctionName~'${SnapshotFunction}))~view~'timeSeries~stat~'Maximum~period~3600~region~'${AWS::Region}~start~'-P30D~end~'P0D)"
+    Value: !Sub
+      - "https://${AWS::Region}.console.${Domain}/cloudwatch/home?region=${AWS::Region}#metricsV2:graph=~(metrics~(~(~'VaultSnapshot~'NewestAgeSeconds~'Cluster~'${ClusterName})~(~'VaultSnapshot~'SizeDropPercent~'Cluster~'${ClusterName})~(~'AWS*2fLambda~'Duration~'FunctionName~'${SnapshotFunction}))~view~'timeSeries~stat~'Maximum~period~3600~region~'${AWS::Region}~start~'-P30D~end~'P0D)"
+      # A mapping would fail the deployment in a partition that it doesn't list.
+      - Domain: !If
+          - InChina
+          - amazonaws.cn
+          - !If [InGovCloud, amazonaws-us-gov.com, !If [InSovereignCloud, amazonaws-eusc.eu, aws.amazon.com]]
   LifecycleRules:
     Condition: UsesExistingBucket
     Description: Add these rules to your bucket's lifecycle configuration. Without them, old snapshots never expire.

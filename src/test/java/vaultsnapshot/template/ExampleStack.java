@@ -11,6 +11,10 @@ public final class ExampleStack {
 
   /** Returns the stack with these parameters in addition to the required ones. */
   public static Stack with(Map<String, String> parameters) {
+    return inRegion("eu-central-1", parameters);
+  }
+
+  static Stack inRegion(String region, Map<String, String> parameters) {
     Map<String, String> all =
         new HashMap<>(
             Map.of(
@@ -20,8 +24,7 @@ public final class ExampleStack {
                     "arn:aws:secretsmanager:eu-central-1:123456789012:secret:vault-AbCdEf",
                 "AlarmEmail", "ops@example.com"));
     all.putAll(parameters);
-    return TEMPLATE.deployed(
-        new Place("eu-central-1", "123456789012"), all, Map.of("Bucket", "snapshots"));
+    return TEMPLATE.deployed(new Place(region, "123456789012"), all, Map.of("Bucket", "snapshots"));
   }
 
   /** Returns the policy of a bucket with this name. */

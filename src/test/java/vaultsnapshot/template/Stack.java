@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import software.amazon.awssdk.regions.PartitionMetadata;
+import software.amazon.awssdk.regions.Region;
 
 /** A deployed template: parameters, conditions and functions are resolved. */
 public final class Stack {
@@ -96,7 +98,7 @@ public final class Stack {
     return switch (name) {
       case "AWS::Region" -> place.region();
       case "AWS::AccountId" -> place.account();
-      case "AWS::Partition" -> "aws";
+      case "AWS::Partition" -> PartitionMetadata.of(Region.of(place.region())).id();
       case "AWS::StackName" -> "vault-snapshot";
       default ->
           Optional.ofNullable(parameters.get(name))

@@ -40,6 +40,18 @@ final class TemplateTest {
 
   private final Problems problems = new Problems();
 
+  @ParameterizedTest
+  @CsvSource({
+    "eu-west-1, aws.amazon.com",
+    "cn-north-1, amazonaws.cn",
+    "us-gov-west-1, amazonaws-us-gov.com",
+    "eusc-de-east-1, amazonaws-eusc.eu"
+  })
+  void graphOpensTheConsoleOfThePartition(String region, String domain) {
+    assertThat(ExampleStack.inRegion(region, Map.of()).output("Graph").orElseThrow())
+        .startsWith("https://" + region + ".console." + domain + "/cloudwatch/");
+  }
+
   @Test
   void functionsGetTheirVariables() {
     Map<String, String> snapshot = ExampleStack.environment("SnapshotFunction");

@@ -222,7 +222,7 @@ final class ClusterSecretReader {
               mount,
               text("role"),
               text("server_id", HEADER_TEXT, "a string without spaces"),
-              text("sts_region", "[a-z]{2,3}(-[a-z]+)+-[0-9]{1,2}", "a Region such as eu-west-1"));
+              text("sts_region", "[a-z]{2,4}(-[a-z]+)+-[0-9]{1,2}", "a Region such as eu-west-1"));
       case "jwt" -> new Login.Jwt(mount, text("role"), new Secret(required("jwt", method)));
       default -> {
         problems.add(naming.apply("method"), "must be " + METHODS);

@@ -186,6 +186,7 @@ final class ClusterSecretTest {
         "{'role_id':'r','secret_id':'1','secret_id2':'a'}",
         "{'token':'t','rotated_at':1,'rotatedAt':2,'metadata':{'by':['job']}}",
         "{'method':'aws','rotated_at':1}",
+        "{'role':'r','sts_region':'eusc-de-east-1'}",
         "{'role':'r','sts_region':'eu-west-1','rotated_at':1}"
       })
   void extraKeysAreTolerated(String json) {

@@ -17,6 +17,8 @@ import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
 import software.amazon.awssdk.http.auth.spi.signer.HttpSigner;
 import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
+import software.amazon.awssdk.regions.PartitionMetadata;
+import software.amazon.awssdk.regions.Region;
 import vaultsnapshot.core.config.Login;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.text.Json;
@@ -92,7 +94,7 @@ public final class AwsIamLoginRequest {
   }
 
   static URI regionalEndpoint(String region) {
-    String domain = region.startsWith("cn-") ? "amazonaws.com.cn" : "amazonaws.com";
+    String domain = PartitionMetadata.of(Region.of(region)).dnsSuffix();
     return URI.create("https://sts." + region + "." + domain);
   }
 

@@ -6,6 +6,8 @@ import com.google.gson.JsonObject;
 import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 import software.amazon.awssdk.identity.spi.AwsSessionCredentialsIdentity;
 import vaultsnapshot.core.config.Login;
@@ -52,12 +54,17 @@ final class AwsIamLoginRequestTest {
     assertThat(header(body, "Authorization")).contains("/20261123/eu-west-1/sts/aws4_request,");
   }
 
-  @Test
-  void chineseRegionsHaveOwnDomain() {
-    Login.Aws login =
-        new Login.Aws("aws", Optional.empty(), Optional.empty(), Optional.of("cn-north-1"));
+  @ParameterizedTest
+  @CsvSource({
+    "cn-north-1, amazonaws.com.cn",
+    "eusc-de-east-1, amazonaws.eu",
+    "us-gov-west-1, amazonaws.com",
+    "xx-future-1, amazonaws.com"
+  })
+  void hostIsInTheRegionsPartition(String region, String domain) {
+    Login.Aws login = new Login.Aws("aws", Optional.empty(), Optional.empty(), Optional.of(region));
     assertThat(header(AwsIamLoginRequest.body(login, ROLE, NOW), "Host"))
-        .isEqualTo("sts.cn-north-1.amazonaws.com.cn");
+        .isEqualTo("sts." + region + "." + domain);
   }
 
   @Test
