@@ -64,6 +64,17 @@ final class StaticSealIT {
   }
 
   @Test
+  void newKeyMayComeFirst() {
+    succeed(withoutCluster.answer(keys("second", "first"), "verify", rotated, "--decrypt"));
+  }
+
+  @Test
+  void diffUsesAnEarlierKeyThatCameFirst() {
+    assertThat(succeed(diff(withRecoveryKeys, beforeRotation, "first", "second")).err())
+        .doesNotContain("Use the snapshot only if");
+  }
+
+  @Test
   void missingKeyIsNamedByItsId() {
     assertThat(withoutCluster.answer(keys("first"), "verify", rotated, "--decrypt").err())
         .contains("Expected static seal key 'second'");

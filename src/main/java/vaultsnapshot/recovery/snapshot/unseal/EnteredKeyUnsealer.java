@@ -20,6 +20,9 @@ final class EnteredKeyUnsealer implements AutoCloseable {
   private final UnsealDialog dialog;
   private final RememberedKeys lastKeys = new RememberedKeys();
 
+  /** All static keys that were entered. One that was wrong for its prompt can fit a later one. */
+  private final RememberedKeys staticKeys = new RememberedKeys();
+
   /** The IDs of the static keys that the user doesn't have. */
   private final Set<String> skippedIds = new HashSet<>();
 
@@ -62,10 +65,11 @@ final class EnteredKeyUnsealer implements AutoCloseable {
   byte[] staticKey(SealedSnapshot snapshot, String id, KeyRequest.Owner owner)
       throws IOException, InterruptedException {
     try {
-      return snapshot.staticKey(id, lastKeys.get()).clone();
+      return snapshot.staticKey(id, staticKeys.get()).clone();
     } catch (WrongKeyException notYetEntered) {
       return dialog.ask(
-          KeyRequest.staticKey(owner, id), entered -> snapshot.staticKey(id, entered).clone());
+          KeyRequest.staticKey(owner, id),
+          entered -> snapshot.staticKey(id, remember(entered)).clone());
     }
   }
 
@@ -74,14 +78,16 @@ final class EnteredKeyUnsealer implements AutoCloseable {
       throws IOException, InterruptedException {
     String id = snapshot.seal().keyId();
     if (hasStaticKeyOf(snapshot)) {
-      return Optional.of(snapshot.unseal(lastKeys.get()));
+      return Optional.of(snapshot.unseal(staticKeys.get()));
     }
     if (skippedIds.contains(id)) {
       return Optional.empty();
     }
     dialog.show(new UnsealNotice.NeedsFormerKey(snapshot.takenAt(), id));
     Optional<OpenSnapshot> opened =
-        dialog.askOrSkip(KeyRequest.staticKey(KeyRequest.Owner.SNAPSHOT, id), snapshot::unseal);
+        dialog.askOrSkip(
+            KeyRequest.staticKey(KeyRequest.Owner.SNAPSHOT, id),
+            entered -> snapshot.unseal(remember(entered)));
     if (opened.isPresent()) {
       lastKeys.replace(opened.get().unsealKeys());
     } else {
@@ -90,10 +96,16 @@ final class EnteredKeyUnsealer implements AutoCloseable {
     return opened;
   }
 
-  /** Returns whether the last keys include the one that encrypted a static seal's root key. */
+  /** Returns all static keys that were entered so far. */
+  private List<byte[]> remember(List<byte[]> entered) {
+    staticKeys.add(entered);
+    return staticKeys.get();
+  }
+
+  /** Returns whether the entered keys include the one that encrypted a static seal's root key. */
   private boolean hasStaticKeyOf(SealedSnapshot snapshot) throws IOException {
     try {
-      snapshot.staticKey(snapshot.seal().keyId(), lastKeys.get());
+      snapshot.staticKey(snapshot.seal().keyId(), staticKeys.get());
       return true;
     } catch (WrongKeyException notEntered) {
       return false;
@@ -103,5 +115,6 @@ final class EnteredKeyUnsealer implements AutoCloseable {
   @Override
   public void close() {
     lastKeys.erase();
+    staticKeys.erase();
   }
 }

@@ -2,8 +2,9 @@ package vaultsnapshot.recovery.snapshot.unseal;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
-/** A copy of the keys that opened the last snapshot, so that the user enters them only once. */
+/** A copy of entered keys, so that the user enters them only once. */
 final class RememberedKeys {
   private List<byte[]> keys = List.of();
 
@@ -19,6 +20,14 @@ final class RememberedKeys {
     List<byte[]> copies = others.stream().map(byte[]::clone).toList();
     erase();
     keys = copies;
+  }
+
+  void add(List<byte[]> more) {
+    for (byte[] key : more) {
+      if (keys.stream().noneMatch(known -> Arrays.equals(known, key))) {
+        keys = Stream.concat(keys.stream(), Stream.of(key.clone())).toList();
+      }
+    }
   }
 
   void erase() {
