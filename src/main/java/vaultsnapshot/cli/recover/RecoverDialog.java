@@ -52,8 +52,10 @@ record RecoverDialog(PlanDialog review, PlanReport.Cluster target) {
 
   /**
    * @param absent the paths that the snapshot doesn't have, with {@code explanations}
+   * @param matching of several paths, the typed ones at which the cluster matches the snapshot
    */
-  record Outcome(End end, List<WantedPath> absent, List<String> explanations) {
+  record Outcome(
+      End end, List<WantedPath> matching, List<WantedPath> absent, List<String> explanations) {
     boolean complete() {
       return end == End.SAME || end == End.COMPLETE;
     }
@@ -85,7 +87,7 @@ record RecoverDialog(PlanDialog review, PlanReport.Cluster target) {
               PathsLeftOut.NOTHING,
               otherCluster(opened));
       if (purpose == Purpose.FIND_DIFFERENT && run.details().isSame()) {
-        return new Outcome(End.SAME, run.details().absent(), List.of());
+        return new Outcome(End.SAME, run.details().matching(), run.details().absent(), List.of());
       }
       if (review.isInteractive() && run.details().needsOverwrite()) {
         RecoverRun overwriting =
@@ -138,6 +140,7 @@ record RecoverDialog(PlanDialog review, PlanReport.Cluster target) {
         result.remaining().stream().map(Skip::path).collect(Collectors.toSet());
     return new Outcome(
         endOf(run, result),
+        run.details().matching(),
         run.details().absent().stream()
             .filter(path -> stillWanted.contains(new FullPath(path.path())))
             .toList(),

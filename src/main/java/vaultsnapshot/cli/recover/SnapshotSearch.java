@@ -18,6 +18,8 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.cli.terminal.InputEndedException;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
@@ -83,13 +85,46 @@ final class SnapshotSearch implements AutoCloseable {
       }
     }
     List<WantedPath> absent = outcome.absent();
-    if (absent.isEmpty() && outcome.end() == End.SAME && dialog.review().isInteractive()) {
-      return searchDifference(request, location);
+    if (absent.isEmpty() && outcome.end() == End.SAME) {
+      return !dialog.review().isInteractive()
+          || searchDifference(
+              request,
+              location,
+              "This snapshot has the same data as the cluster, so there is nothing to recover from it.");
     }
-    return outcome.end() != End.STOPPED
-        && (absent.isEmpty()
-            || searchOlder(request.with(request.selection().with(absent)), location))
-        && outcome.complete();
+    if (outcome.end() == End.STOPPED) {
+      return false;
+    }
+    boolean absentSucceeded =
+        absent.isEmpty() || searchOlder(request.with(request.selection().with(absent)), location);
+    boolean matchingSucceeded =
+        outcome.matching().isEmpty()
+            || followUpOnMatching(
+                request.with(request.selection().with(outcome.matching())), location);
+    return absentSucceeded && matchingSucceeded && outcome.complete();
+  }
+
+  /** A typed path that matches the snapshot was probably damaged before it was taken. */
+  private boolean followUpOnMatching(RecoveryRequest request, String location)
+      throws IOException, InterruptedException {
+    String finding =
+        "There is nothing to recover at %s, because the cluster has the same data as %s."
+            .formatted(showPaths(request, request.selection().paths()), Printable.line(location));
+    if (dialog.review().isInteractive() && !olderThan(location).isEmpty()) {
+      return searchDifference(request, location, finding);
+    }
+    dialog
+        .context()
+        .print(finding + " If that data is wrong, choose an earlier snapshot with --snapshot.");
+    return true;
+  }
+
+  private String showPaths(RecoveryRequest request, List<WantedPath> paths) {
+    List<String> shown =
+        paths.stream().map(path -> Printable.shellWord(request.show(path.path()))).toList();
+    return options.listsAll(dialog.context())
+        ? String.join(", ", shown)
+        : Problems.firstOf(shown, ", ");
   }
 
   private TemporarySnapshot fetch(String snapshot) throws IOException, InterruptedException {
@@ -139,36 +174,45 @@ final class SnapshotSearch implements AutoCloseable {
   }
 
   /** Returns false only if a different state was found, and didn't come back. */
-  private boolean searchDifference(RecoveryRequest request, String location)
+  private boolean searchDifference(RecoveryRequest request, String location, String finding)
       throws IOException, InterruptedException {
     OlderSnapshots older = olderThan(location);
     if (older.isEmpty()
         || !dialog
             .context()
             .confirms(
-                "This snapshot has the same data as the cluster, so there is nothing to recover from it. Search %s for the most recent one that differs?"
-                    .formatted(older.describe()))) {
+                "%s Search %s for the most recent one that differs?"
+                    .formatted(finding, older.describe()))) {
       return true;
     }
     // The user wants the present state replaced, and still gets the plan and its question.
     RecoveryRequest replacing = request.with(Permission.OVERWRITE);
 
+    List<WantedPath> open = new ArrayList<>(request.selection().paths());
     List<Outcome> compared = new ArrayList<>();
     older.search(key -> {
-      Optional<Outcome> outcome = recoverFromOlder(replacing, key, Purpose.FIND_DIFFERENT);
+      Optional<Outcome> outcome =
+          recoverFromOlder(
+              replacing.with(request.selection().with(open)), key, Purpose.FIND_DIFFERENT);
       outcome.ifPresent(compared::add);
-      return outcome.filter(read -> read.end() != End.SAME).isPresent();
+      if (outcome.isPresent() && outcome.get().end() != End.SAME) {
+        open.clear();
+        if (outcome.get().end() != End.STOPPED) {
+          // The other paths can have been damaged earlier.
+          open.addAll(outcome.get().matching());
+          open.addAll(outcome.get().absent());
+        }
+      }
+      return open.isEmpty();
     });
-    List<Outcome> different =
-        compared.stream().filter(outcome -> outcome.end() != End.SAME).toList();
-    if (different.isEmpty()) {
+    if (!open.isEmpty()) {
       dialog
           .context()
           .print(
-              "Searched %d of %s, and found no difference from the cluster at the requested paths. Nothing was changed."
-                  .formatted(compared.size(), older.describe()));
+              "Searched %d of %s, and found no difference from the cluster at %s. Nothing was changed there."
+                  .formatted(compared.size(), older.describe(), showPaths(request, open)));
     }
-    return different.stream().allMatch(Outcome::complete);
+    return compared.stream().allMatch(Outcome::complete);
   }
 
   /**

@@ -207,7 +207,7 @@ public final class Planner {
   }
 
   /** Earlier releases printed the records of some engines with their names in the storage. */
-  private static WantedPath respell(WantedPath path, Engine engine) {
+  static WantedPath respell(WantedPath path, Engine engine) {
     String name = path.path().substring(engine.fullPath().length());
     return WantedPath.of(engine.fullPath() + ItemTable.apiPathOf(engine.mount(), name));
   }
@@ -354,7 +354,11 @@ public final class Planner {
     WritePlan writes =
         new RecoverySteps(request, older, all, pausePlanner, online, identities)
             .build(findRepairs(), skipped, notices);
-    return new RecoveryPlan(writes, all, List.copyOf(absent.keySet()), online.coverage());
+    List<WantedPath> matching =
+        request.selection().paths().size() == 1
+            ? List.of()
+            : new MatchingPaths(older, liveEngines, writes.plan(), withheld).in(request);
+    return new RecoveryPlan(writes, all, List.copyOf(absent.keySet()), matching, online.coverage());
   }
 
   private List<Wanted.Repair> findRepairs() throws IOException, InterruptedException {

@@ -14,9 +14,14 @@ import vaultsnapshot.recovery.write.compare.Difference;
  * What a recovery will do with one snapshot.
  *
  * @param absent the paths that the snapshot doesn't have
+ * @param matching of several paths, the typed ones at which the cluster matches the snapshot
  */
 public record RecoveryPlan(
-    WritePlan writes, Findings findings, List<WantedPath> absent, ComparedPaths coverage) {
+    WritePlan writes,
+    Findings findings,
+    List<WantedPath> absent,
+    List<WantedPath> matching,
+    ComparedPaths coverage) {
 
   /**
    * Returns whether it has items that never need a pause by themselves, other than roles and

@@ -193,6 +193,7 @@ final class OnlineStepsTest {
             request.api()::ping),
         findings,
         List.of(),
+        List.of(),
         _ -> true);
   }
 

@@ -1,0 +1,103 @@
+package vaultsnapshot.recovery.recover;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.Folders;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.LiveEngines;
+
+/**
+ * Finds the typed paths that a plan doesn't list, because the cluster matches the snapshot there.
+ */
+final class MatchingPaths {
+  private final Engines older;
+  private final LiveEngines live;
+
+  /** The paths that the plan lists, and the same with all prefixes above them. */
+  private final Set<String> listed = new HashSet<>();
+
+  private final Set<String> withPrefixes = new HashSet<>();
+
+  /** Where each mount is now, by its UUID. */
+  private final Map<String, String> currentPaths = new HashMap<>();
+
+  MatchingPaths(Engines older, LiveEngines live, Plan plan, PathsLeftOut withheld) {
+    this.older = older;
+    this.live = live;
+    plan.changes().forEach(change -> add(change.path()));
+    plan.skipped().stream()
+        .filter(skip ->
+            skip.category() != Skip.Category.OMITTED
+                || skip.has(Omission.UNCOMPARED)
+                || skip.has(Reason.KEPT_CREDENTIALS))
+        .forEach(skip -> add(skip.path()));
+    withheld.excluded().forEach(this::add);
+    withheld.unlisted().forEach(this::add);
+  }
+
+  private void add(FullPath path) {
+    listed.add(path.text());
+    withPrefixes.addAll(Folders.upFrom(path.text()));
+  }
+
+  List<WantedPath> in(RecoveryRequest request) throws IOException, InterruptedException {
+    Set<WantedPath> selected = Set.copyOf(request.selection().paths());
+    List<WantedPath> matching = new ArrayList<>();
+    for (WantedPath path : request.typed().paths()) {
+      if (selected.contains(path)
+          && !request.selection().excludes(path.path())
+          && !isListed(path)) {
+        matching.add(path);
+      }
+    }
+    return matching;
+  }
+
+  private boolean isListed(WantedPath path) throws IOException, InterruptedException {
+    Optional<Engine> owner = older.owning(path.path());
+    if (owner.isEmpty()
+        || withPrefixes.contains(path.target())
+        || listed.contains(owner.get().fullPath())) {
+      return true;
+    }
+    Engine engine = owner.get();
+    String name = path.path().substring(engine.fullPath().length());
+    if (name.isEmpty() && listed.contains(engine.tuningPath().text())) {
+      return true;
+    }
+    if (!engine.mount().hasUserData()) {
+      // The line of an entity includes its local aliases.
+      return listed.contains(path.stripped().path())
+          || (name.startsWith("entity-alias/") && withPrefixes.contains(engine.fullPath()));
+    }
+    WantedPath current = WantedPath.of(currentPathOf(engine) + name);
+    return withPrefixes.contains(current.path())
+        || listed.contains(current.stripped().path())
+        || withPrefixes.contains(Planner.respell(path, engine).path());
+  }
+
+  private String currentPathOf(Engine engine) throws IOException, InterruptedException {
+    String path = currentPaths.get(engine.uuid());
+    if (path == null) {
+      path = live.find(engine).map(LiveEngine::fullPath).orElse(engine.fullPath());
+      currentPaths.put(engine.uuid(), path);
+    }
+    return path;
+  }
+}
