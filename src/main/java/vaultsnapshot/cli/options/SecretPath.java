@@ -1,6 +1,8 @@
 package vaultsnapshot.cli.options;
 
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -11,6 +13,16 @@ import vaultsnapshot.core.errors.InvalidInputException;
  * them.
  */
 public final class SecretPath implements ITypeConverter<String> {
+  /**
+   * The name of an entity or group can have slashes anywhere: /admins and admins are two groups.
+   */
+  private static final Pattern IDENTITY =
+      Pattern.compile("(?:^|/)identity/+(?:entity|group)/+name/");
+
+  public static boolean namesIdentity(String path) {
+    return IDENTITY.matcher(path).find();
+  }
+
   /** Removes blanks and slashes at both ends, and repeated slashes. */
   public static String strip(String path) {
     return path.strip().replaceAll("^/+|/+$", "").replaceAll("/+", "/");
@@ -30,6 +42,10 @@ public final class SecretPath implements ITypeConverter<String> {
     if (strip(text).isEmpty()) {
       throw new TypeConversionException("Specify a secret's path, such as secret/app/db");
     }
-    return text.stripLeading().replaceAll("/+", "/").replaceFirst("^/", "");
+    String path = text.stripLeading();
+    Matcher identity = IDENTITY.matcher(path);
+    int name = identity.find() ? identity.end() : path.length();
+    return path.substring(0, name).replaceAll("/+", "/").replaceFirst("^/", "")
+        + path.substring(name);
   }
 }

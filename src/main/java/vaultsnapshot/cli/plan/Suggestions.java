@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.vault.UrlPaths;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
@@ -58,7 +59,15 @@ public record Suggestions(
             owner
                 .text()
                 .replaceFirst("(?s)(identity/(?:entity|group))/name/.*", "$1-alias/id/ALIAS_ID"));
-    return vault("read -format=json", path(owner)) + vault("delete", path(alias));
+    if (UrlPaths.worksInCommand(owner.text())) {
+      return vault("read -format=json", path(owner)) + vault("delete", path(alias));
+    }
+    FullPath lookup =
+        new FullPath(
+            owner.text().replaceFirst("(?s)identity/(entity|group)/name/.*", "identity/lookup/$1"));
+    String name = owner.text().replaceFirst("(?s).*?identity/(entity|group)/name/", "name=");
+    return vault("write -format=json", path(lookup) + " " + SafeText.word(name))
+        + vault("delete", path(alias));
   }
 
   String recover(FullPath path, String options) {

@@ -92,7 +92,11 @@ final class PathList {
       }
       String name = nameIn(path);
       // Such a line says that an engine was moved, and nothing about its items.
-      boolean isMove = hasSign && sign.group(1).equals("~") && name.endsWith("/");
+      boolean isMove =
+          hasSign
+              && sign.group(1).equals("~")
+              && name.endsWith("/")
+              && !SecretPath.namesIdentity(name);
       paths.add(new WantedPath(name, name, isMove));
     }
     if (paths.isEmpty()) {

@@ -62,7 +62,8 @@ record SimilarPaths(Engines older) {
         engines,
         (path, id) -> {
           String folder =
-              path.substring(0, path.lastIndexOf('/') + 1).replaceFirst("/name/$", "/id/");
+              path.substring(0, path.lastIndexOf('/') + 1)
+                  .replaceFirst("(?s)(identity/(?:entity|group))/name/.*", "$1/id/");
           for (String spelling : List.of(path, folder + nameOf(id))) {
             Optional.ofNullable(byLowerCase.get(spelling.toLowerCase(Locale.ROOT)))
                 .ifPresent(meant -> resolved.put(meant, path));
@@ -143,12 +144,14 @@ record SimilarPaths(Engines older) {
   }
 
   /**
-   * The API has paths for single fields, such as a role's ID. In KV, such a path is another secret.
+   * The API has paths for single fields, such as a role's ID. In KV and identity, such a path is
+   * another item.
    */
   private Optional<Note> explainAsPart(String path, Set<String> items) {
     return Optional.of(parentOf(path))
         .filter(items::contains)
-        .filter(item -> !older.owning(item).orElseThrow().mount().type().matches("kv|generic"))
+        .filter(item ->
+            !older.owning(item).orElseThrow().mount().rootType().matches("kv|generic|identity"))
         .map(item -> Problem.PART_OF_ITEM.about(new FullPath(item)));
   }
 

@@ -198,7 +198,7 @@ public final class IdentityPlanner {
           IdentityMerge.of(
               statesWith(present, reach),
               engine,
-              choiceWithout(blocked.keySet(), refused).withholding(withheld),
+              choiceWithout(blocked.keySet(), refused, withheld),
               reach,
               Set.of());
       Map<String, Leftover> conflicts = new HashMap<>();
@@ -216,7 +216,7 @@ public final class IdentityPlanner {
     }
   }
 
-  private Choice choiceWithout(Set<String> blocked, Set<String> refused) {
+  private Choice choiceWithout(Set<String> blocked, Set<String> refused, PathsLeftOut withheld) {
     // Without any line, the choice would be everything.
     Set<FullPath> lines = new HashSet<>(Set.of(engine.path()));
     Set<FullPath> oldCredentials = new HashSet<>();
@@ -231,7 +231,22 @@ public final class IdentityPlanner {
     Set<FullPath> excluded =
         Stream.concat(refused.stream(), request.selection().excluded().stream())
             .map(FullPath::new)
+            .collect(Collectors.toCollection(HashSet::new));
+    // To a Choice, the group /dev also means /dev/eu. To 'recover', it means only itself.
+    Set<FullPath> prefixes =
+        lines.stream().flatMap(line -> line.withFolders().stream()).collect(Collectors.toSet());
+    Set<FullPath> exact =
+        excluded.stream()
+            .filter(path -> !path.isFolder() && prefixes.contains(path.asFolder()))
             .collect(Collectors.toSet());
-    return new Choice("", Set.of(), lines, excluded, oldCredentials, Set.of());
+    excluded.removeAll(exact);
+    return new Choice(
+        "",
+        Set.of(),
+        lines,
+        excluded,
+        oldCredentials,
+        Set.of(),
+        withheld.and(PathsLeftOut.excluding(exact)));
   }
 }

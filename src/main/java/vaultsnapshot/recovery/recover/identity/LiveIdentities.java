@@ -119,7 +119,7 @@ final class LiveIdentities {
       return;
     }
     Optional<JsonObject> answer =
-        isListable && !listed.get().contains(id) ? Optional.empty() : engine.read(path);
+        isListable && !listed.get().contains(id) ? Optional.empty() : engine.readIdentity(path);
     answer.ifPresentOrElse(this::add, () -> original.map(Identity::path).ifPresent(open::add));
   }
 

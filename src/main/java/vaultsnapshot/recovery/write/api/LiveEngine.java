@@ -7,6 +7,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.UrlPaths;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -67,6 +68,21 @@ public record LiveEngine(DataApi api, String path, JsonObject description, boole
 
   public Optional<JsonObject> read(String name) throws VaultException, InterruptedException {
     return api.read(path + name);
+  }
+
+  /**
+   * Reads an entity or a group. The lookup endpoint needs a permission of its own, so only unusual
+   * names use it.
+   *
+   * @param name such as {@code group/name/dev} or {@code entity/id/ID}
+   */
+  public Optional<JsonObject> readIdentity(String name) throws IOException, InterruptedException {
+    if (UrlPaths.worksInRequest(name)) {
+      return read(name);
+    }
+    String[] parts = name.split("/", 3);
+    JsonObject found = write("lookup/" + parts[0], Json.of(parts[1], parts[2]));
+    return found.isEmpty() ? Optional.empty() : Optional.of(found);
   }
 
   public JsonObject write(String name, JsonObject body)

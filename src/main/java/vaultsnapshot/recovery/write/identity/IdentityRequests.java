@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import vaultsnapshot.core.tasks.Step;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.UrlPaths;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.apply.ChangedSincePlan;
 import vaultsnapshot.recovery.apply.Probe;
@@ -62,7 +63,9 @@ final class IdentityRequests {
     Step create =
         () -> {
           isSent.set(true);
-          onCreated.accept(wanted.path());
+          if (UrlPaths.worksInCommand(wanted.path())) {
+            onCreated.accept(wanted.path());
+          }
           engine
               .run()
               .write(
@@ -70,7 +73,7 @@ final class IdentityRequests {
         };
     return () -> {
       // By its name, because a lost response takes the new ID with it.
-      Optional<Identity> live = engine.run().read(wanted.path()).map(Identity::fromApi);
+      Optional<Identity> live = engine.run().readIdentity(wanted.path()).map(Identity::fromApi);
       if (live.isEmpty()) {
         return new Probe.Pending(create);
       }

@@ -7,6 +7,7 @@ import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.UrlPaths;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
@@ -123,7 +124,17 @@ public record MergedItem(
     String endpoint = "sys/locked-users/%s/unlock/".formatted(engine.accessor());
     try {
       // Vault 1.12 and earlier have no lockouts.
-      if (login.isPresent() && api.read("sys/locked-users").isPresent()) {
+      Optional<JsonObject> locked =
+          login.isPresent() ? api.read("sys/locked-users") : Optional.empty();
+      if (locked.isPresent() && !UrlPaths.worksInCommand(endpoint + login.get().value())) {
+        boolean mountHasLockouts = locked.get().toString().contains(engine.accessor());
+        return mountHasLockouts
+            ? Optional.of(
+                "%s was recovered, but may be locked out after failed logins. Vault can't unlock a name or role ID that doesn't fit in a URL, so wait until the lockout ends."
+                    .formatted(path))
+            : Optional.empty();
+      }
+      if (locked.isPresent()) {
         JsonObject secret = Json.of("login", login.get().value());
         api.write(endpoint + login.get().value(), secret, secret);
       }
