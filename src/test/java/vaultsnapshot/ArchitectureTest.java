@@ -157,6 +157,7 @@ final class ArchitectureTest {
             "Commands",
             "ConnectionErrorMapper",
             "Failures",
+            "LiveSecret",
             "MissingAwsCredentials",
             "S3ErrorMapper",
             "SecretStore");

@@ -63,6 +63,9 @@ final class NoticeTexts {
       case ISSUED_SINCE ->
           "'undo' doesn't revoke the %s issued since the snapshot that you reverted to. If you are undoing an attack, revoke the attacker's credentials yourself."
               .formatted(issued(note));
+      case TOKENS_REVOKED ->
+          "%s disappeared in this period, including any from ordinary logouts. 'undo' can't revive tokens, so affected clients must log in again or get new ones."
+              .formatted(note.count(0, "unexpired token"));
       case ALREADY_MOUNTED ->
           "%s is already mounted, so --whole doesn't replace it. This plan compares its items one by one instead."
               .formatted(note.paths());
@@ -87,6 +90,9 @@ final class NoticeTexts {
         switch (notice.code()) {
           case Notice.WIDER_THAN_REQUESTED ->
               "This plan covers more time than you asked for, and may revert intended changes.";
+          case Notice.TOKENS_REVOKED ->
+              "%s disappeared. 'undo' can't revive tokens."
+                  .formatted(Amounts.count(notice.number(0), "unexpired token"));
           case Notice.NEW_IDS ->
               "Recreated entities, groups and CAs get new IDs, which breaks references to them.";
           case Notice.WHOLE_MOUNTS ->

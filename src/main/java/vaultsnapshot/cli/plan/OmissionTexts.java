@@ -35,7 +35,8 @@ final class OmissionTexts {
           "keeps its current ID instead of the snapshot's, because the snapshot is from another cluster";
       case ALIAS_IDS ->
           "its alias IDs will differ from the snapshot's; add --exact --overwrite to recover the original IDs";
-      case MFA_SECRETS -> "the entity's deleted MFA secrets, if any, are not recovered";
+      case MFA_SECRETS ->
+          "its MFA secrets aren't compared or recovered; if one was destroyed, add --exact --overwrite --old-credentials";
       case ISSUER_ID ->
           "gets a new issuer ID. These roles still use the old ID, and can't issue certificates until you recover them too: "
               + note.paths();

@@ -125,6 +125,9 @@ final class ProblemTexts {
       case DEAD_REFERENCE ->
           "This item refers to %s by an ID that no longer exists, so the reference won't work. Recover the referenced item %s."
               .formatted(note.paths(), withOldId(note));
+      case DEPENDENCY_MISSING ->
+          "This item doesn't work without %s, which no longer exists. Recover that path too."
+              .formatted(note.paths());
       case ID_IN_USE ->
           "Recovery would change this item's ID back to the original, and break the references to it in %s. Recover them together in one command, or remove those references first."
               .formatted(note.paths());

@@ -70,7 +70,13 @@ final class UndoRun implements PreparedRun {
             .plan()
             .mapChanges(change ->
                 change.with(inputs.writeTimes().getOrDefault(change.path(), WriteTimes.UNKNOWN)))
-            .withNotices(writes.plan().changes().isEmpty() ? List.of() : findNotices());
+            .withNotices(writes.plan().changes().isEmpty() ? List.of() : findNotices())
+            .withNotices(revokedTokens());
+  }
+
+  private List<Note> revokedTokens() {
+    long count = inputs.accident().revokedTokens();
+    return count == 0 ? List.of() : List.of(Notice.TOKENS_REVOKED.note(count));
   }
 
   private List<Note> findNotices() throws IOException, InterruptedException {

@@ -45,6 +45,9 @@ public final class CaRecords {
     }
     return Json.text(item.fields(), "certificate")
         .or(() -> Json.text(item.fields(), "private_key"))
+        // An external key has an empty private key.
+        .filter(text -> !text.isEmpty())
+        .or(() -> Json.text(item.fields(), "public_key"))
         .map(text -> item.source().folder() + text.strip());
   }
 

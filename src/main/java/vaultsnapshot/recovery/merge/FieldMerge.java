@@ -99,9 +99,11 @@ public final class FieldMerge {
 
   private FieldMerge(Fields rules, JsonObject from, JsonObject to, JsonObject now) {
     this.rules = rules;
-    this.from = withPresentNames(from);
-    this.to = withPresentNames(to);
-    this.now = withPresentNames(now);
+    // A record from before Vault 1.2 has only the former names, until it is written again.
+    boolean hasTwoNames = Stream.of(from, to, now).anyMatch(state -> state.has("token_policies"));
+    this.from = hasTwoNames ? withPresentNames(from) : from.deepCopy();
+    this.to = hasTwoNames ? withPresentNames(to) : to.deepCopy();
+    this.now = hasTwoNames ? withPresentNames(now) : now.deepCopy();
     this.merged = this.now.deepCopy();
   }
 
@@ -242,16 +244,15 @@ public final class FieldMerge {
   /** Returns a copy with one field for each setting that has two names. */
   private static JsonObject withPresentNames(JsonObject stored) {
     JsonObject fields = stored.deepCopy();
-    if (stored.has("token_policies")) {
-      FORMER_NAMES.forEach((name, formerNames) -> {
-        for (String former : formerNames) {
-          JsonElement value = fields.remove(former);
-          if (Fields.isSet(value) && !Fields.isSet(fields.get(name))) {
-            fields.add(name, value);
-          }
+
+    FORMER_NAMES.forEach((name, formerNames) -> {
+      for (String former : formerNames) {
+        JsonElement value = fields.remove(former);
+        if (Fields.isSet(value) && !Fields.isSet(fields.get(name))) {
+          fields.add(name, value);
         }
-      });
-    }
+      }
+    });
     return fields;
   }
 

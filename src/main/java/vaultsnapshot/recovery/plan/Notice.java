@@ -35,6 +35,8 @@ public enum Notice implements Note.Code {
   CREDENTIALS_CHANGED_SINCE,
   /** Values: the numbers of secret IDs and of tokens. */
   ISSUED_SINCE,
+  /** Value: how many. */
+  TOKENS_REVOKED,
   /** Path: the mount. */
   ALREADY_MOUNTED,
   /** Paths: the changes. */

@@ -67,6 +67,8 @@ public enum Problem implements Note.Code {
   BREAKS_REFERENCE,
   /** Path: the item whose ID is gone. Value: the kind of that item. */
   DEAD_REFERENCE,
+  /** Path: the item that it refers to by name. */
+  DEPENDENCY_MISSING,
   /** Paths: the items that refer to its current ID. */
   ID_IN_USE,
   /** Value: its name. */

@@ -35,6 +35,7 @@ import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.RevokedTokens;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
@@ -61,6 +62,7 @@ public final class Accident {
   private final ClusterState before;
   private final ClusterState after;
   private final Instant end;
+  private final long revokedTokens;
 
   /**
    * Compares the snapshots.
@@ -85,6 +87,7 @@ public final class Accident {
     SnapshotDiff diff = SnapshotDiff.withExpiries(from, to, scope);
     this.changes = diff.items();
     this.end = diff.to();
+    this.revokedTokens = RevokedTokens.between(from, to, namespace);
     this.touched = new TouchedItems(older, names);
     // A snapshot from a pause has that pause's quotas.
     if (!diff.paused()) {
@@ -120,6 +123,11 @@ public final class Accident {
   /** Returns the server's version, or both if it was upgraded between the snapshots. */
   public List<ServerVersion> versions() {
     return versions;
+  }
+
+  /** Returns how many tokens disappeared before they had expired. */
+  public long revokedTokens() {
+    return revokedTokens;
   }
 
   /** Returns what {@code diff} shows for the two snapshots. */

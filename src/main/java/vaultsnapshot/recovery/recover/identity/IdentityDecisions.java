@@ -189,7 +189,17 @@ final class IdentityDecisions {
       return request.overwrite() && !byName ? ofCopy.marked(Mark.NEW_ID) : ofCopy;
     }
     List<Note> lost = new ArrayList<>();
-    if (!outcome.reach().givesOldIds() && !original.mfaMethods().isEmpty()) {
+    // With --overwrite, the merge itself reports the secrets that it leaves.
+    boolean leavesMfaSecrets =
+        outcome.reach().givesOldIds()
+            ? (!request.overwrite()
+                && outcome
+                    .before()
+                    .get(original.id())
+                    .filter(original::hasLostMfaSecretsIn)
+                    .isPresent())
+            : !original.mfaMethods().isEmpty();
+    if (leavesMfaSecrets) {
       lost.add(Omission.MFA_SECRETS.note());
     }
     if (!outcome.reach().givesOldIds()

@@ -39,8 +39,14 @@ public final class ApiIds implements ClusterIds {
     Engine engine = owner.engine();
     if (!engine.mount().hasUserData()) {
       // The paths of MFA methods begin at the namespace.
-      String folder = owner.kind() == IdOwner.Kind.IDENTITY ? engine.mount().path() : "";
-      return Optional.of(api.in(engine.namespace()).read(folder + owner.apiPath()).isPresent());
+      String folder = owner.path().startsWith(engine.fullPath()) ? engine.mount().path() : "";
+      DataApi home = api.in(engine.namespace());
+      String path = folder + owner.apiPath();
+      // OpenBao reports a missing external key with status 400.
+      if (path.startsWith("sys/external-keys/") && home.answerTo(path).status() == 400) {
+        return Optional.of(false);
+      }
+      return Optional.of(home.read(path).isPresent());
     }
     Optional<LiveEngine> live = engines.find(engine);
     if (live.isEmpty()) {

@@ -1,7 +1,9 @@
 package vaultsnapshot.recovery.recover.online;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.products.ProductOptions;
@@ -11,6 +13,9 @@ import vaultsnapshot.recovery.recover.online.item.OnlineEngine;
 import vaultsnapshot.recovery.write.api.Item;
 import vaultsnapshot.recovery.write.api.Products;
 import vaultsnapshot.recovery.write.api.TransitForms;
+import vaultsnapshot.recovery.write.compare.LiveComparison;
+import vaultsnapshot.recovery.write.references.Dependencies;
+import vaultsnapshot.recovery.write.references.ReferenceChange;
 
 /** The keys of a transit engine, with all their versions. */
 final class TransitKeys implements ApiItems {
@@ -35,13 +40,20 @@ final class TransitKeys implements ApiItems {
                 receiver.accept(
                     new Item(
                             "keys/" + key,
-                            target -> TransitForms.compare(source.live, target, backup.read()),
+                            target -> compare(target, backup.read()),
                             () -> TransitForms.MISSING)
                         .losing(() ->
                             products.lostOptions(
                                 ProductOptions.TRANSIT, TransitForms.policyOf(backup.read()))));
               }
             });
+  }
+
+  private LiveComparison compare(String target, JsonObject backup)
+      throws IOException, InterruptedException {
+    LiveComparison key = TransitForms.compare(source.live, target, backup);
+    Set<String> needed = Dependencies.ofKey(source.engine, TransitForms.policyOf(backup));
+    return new LiveComparison(key.difference(), ReferenceChange.NONE.needing(needed), key.write());
   }
 
   @Override

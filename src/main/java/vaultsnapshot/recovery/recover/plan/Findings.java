@@ -259,10 +259,11 @@ public final class Findings {
     return decisions.keySet().stream().anyMatch(path -> path.startsWith(folder) && writes(path));
   }
 
-  /** Returns what the planned writes do to IDs. */
+  /** Returns what the planned writes do to IDs, and what the other compared items depend on. */
   public Map<String, ReferenceChange> referencesOfWrites() {
     Map<String, ReferenceChange> written = new HashMap<>(references);
-    written.keySet().removeIf(path -> !writes(path));
+    written.replaceAll((path, change) -> writes(path) ? change : change.withoutWrite());
+    written.values().removeIf(ReferenceChange::isEmpty);
     return written;
   }
 

@@ -36,6 +36,7 @@ import vaultsnapshot.recovery.write.compare.Difference.State;
 import vaultsnapshot.recovery.write.compare.RecordComparison;
 import vaultsnapshot.recovery.write.pause.MergedItem;
 import vaultsnapshot.recovery.write.pause.PauseContent;
+import vaultsnapshot.recovery.write.references.Dependencies;
 import vaultsnapshot.recovery.write.references.ReferenceChange;
 
 /**
@@ -320,7 +321,12 @@ final class RecordPlanner {
               difference.state(), List.of(SideEffect.IN_MOVED_MOUNT.about(live.get().path())));
     }
     MergedItem merged = MergedItem.of(path, live.get(), item, comparison);
-    findings.add(path, difference, selection.names(path), comparison.references(engine));
+    ReferenceChange references = comparison.references(engine);
+    if (difference.state() == State.MISSING) {
+      references =
+          references.needing(Dependencies.deletedWith(item.source(), pause.older.snapshot()));
+    }
+    findings.add(path, difference, selection.names(path), references);
     findings.putInPause(path, PauseContent.of(merged, alongside), hasApi(item));
   }
 

@@ -143,6 +143,13 @@ public final class ItemTable {
             .shows("rate mount_path namespace_path role")
             .showsDurations("interval block_interval")
             .ignores("id"),
+        json("external-keys/configs/.+", "$0")
+            .shows("plugin")
+            .hasMap("values")
+            .withAccount("values.token", "values.address")
+            .withAccount("values.tls_client_key_bytes", "values.tls_client_cert_bytes")
+            .withAccount("values.pin", "values.lib values.slot values.token_label"),
+        json("external-keys/keys/([^/]+)/(.+)", "external-keys/configs/$1/keys/$2"),
         settings("config/cors", "$0").shows("enabled allowed_origins"),
         settings("audited-headers-config/.*", "config/auditing/request-headers"),
         settings("uiconfig", "config/ui/headers"),

@@ -61,7 +61,7 @@ public final class HeldVersion {
             // Vault would delete the version again.
             .filter(_ -> secret.currentLimits().deletion().isEmpty())
             .map(number -> new HeldVersion(engine, name, secret, number));
-    return held.isEmpty() || Task.unlessRefused(held.get()::isCurrentValue).orElse(false)
+    return held.isEmpty() || Task.unlessRefused(held.get()::isLostOrCurrent).orElse(false)
         ? Optional.empty()
         : held;
   }
@@ -134,7 +134,8 @@ public final class HeldVersion {
               now.current() == result
                   && now.isReadable(result)
                   && (result == number
-                      ? now.contains(number, secret.versions().createdTime(number))
+                      ? (now.contains(number, secret.versions().createdTime(number))
+                          && Task.unlessRefused(() -> read(number).isPresent()).orElse(true))
                       : read(result).equals(value));
           return isDone ? Probe.DONE : Probe.CHANGED;
         };
@@ -158,15 +159,17 @@ public final class HeldVersion {
             value);
   }
 
-  private boolean isCurrentValue() throws IOException, InterruptedException {
+  private boolean isLostOrCurrent() throws IOException, InterruptedException {
     Optional<JsonObject> value = read(number);
-    return value.isPresent() && value.equals(read(secret.versions().current()));
+    if (value.isEmpty()) {
+      return secret.versions().isReadable(number);
+    }
+    return value.equals(read(secret.versions().current()));
   }
 
   private Optional<JsonObject> read(long version) throws IOException, InterruptedException {
-    return engine
-        .api()
-        .read(engine.path() + "data/" + name, Long.toString(version))
+    return LiveSecret.unlessDataIsLost(
+            () -> engine.api().read(engine.path() + "data/" + name, Long.toString(version)))
         .flatMap(response -> Json.object(response, "data"));
   }
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
@@ -255,10 +256,33 @@ public final class LiveSecret {
     if (metadata.isEmpty()) {
       return Optional.empty();
     }
-    // A version never changes, so its number and time are enough.
-    return versionOf(wanted).filter(versions::isReadable).equals(Optional.of(versions.current()))
-        ? Optional.of(wanted.value())
-        : engine.read("data/" + name).map(version -> version.get("data"));
+    if (!versionOf(wanted).filter(versions::isReadable).equals(Optional.of(versions.current()))) {
+      return readCurrentData();
+    }
+    // A version never changes, but its data can be gone. A token that can't read the data has only
+    // the metadata to go by.
+    boolean hasData = Task.unlessRefused(() -> readCurrentData().isPresent()).orElse(true);
+    return hasData ? Optional.of(wanted.value()) : Optional.empty();
+  }
+
+  private Optional<JsonElement> readCurrentData() throws IOException, InterruptedException {
+    return unlessDataIsLost(() -> engine.read("data/" + name)).map(version -> version.get("data"));
+  }
+
+  /**
+   * 'kv metadata delete' deletes the versions' data first. If it is cancelled, the metadata still
+   * lists them, and reading one gives status 500.
+   */
+  static Optional<JsonObject> unlessDataIsLost(Task<Optional<JsonObject>> read)
+      throws IOException, InterruptedException {
+    try {
+      return read.run();
+    } catch (VaultException failure) {
+      if (Failures.message(failure).contains("could not find version data")) {
+        return Optional.empty();
+      }
+      throw failure;
+    }
   }
 
   /** Returns the number of the wanted version if Vault has or had the same one. */

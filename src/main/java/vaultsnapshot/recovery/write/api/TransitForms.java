@@ -11,6 +11,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
@@ -91,15 +92,33 @@ public final class TransitForms {
         || number(live, "min_available_version") > number(policy, "min_available_version")) {
       return false;
     }
-    return live.has("keys") ? hasSameTimes(live, policy) : acceptsHmac(engine, target, policy);
+    if (Json.text(live, "type").equals(Optional.of("external-key"))) {
+      // OpenBao shows no creation times for these, but each has an HMAC key of its own.
+      return hasSameExternalKeys(live, policy)
+          && Task.unlessRefused(() -> acceptsHmac(engine, target, policy, "hmac_key")).orElse(true);
+    }
+    return live.has("keys")
+        ? hasSameTimes(live, policy)
+        : acceptsHmac(engine, target, policy, "key");
+  }
+
+  private static boolean hasSameExternalKeys(JsonObject live, JsonObject policy) {
+    JsonObject versions = Json.objectOrEmpty(policy, "keys");
+    return Json.objectOrEmpty(live, "keys").entrySet().stream()
+        .filter(version -> versions.has(version.getKey()))
+        .allMatch(version ->
+            version
+                .getValue()
+                .equals(Json.objectOrEmpty(versions, version.getKey()).get("external_key_ref")));
   }
 
   /** Vault shows no versions of keys of the type hmac, so only their use identifies them. */
-  private static boolean acceptsHmac(LiveEngine engine, String target, JsonObject policy)
+  private static boolean acceptsHmac(
+      LiveEngine engine, String target, JsonObject policy, String keyField)
       throws IOException, InterruptedException {
     String version = Long.toString(number(policy, "latest_version"));
     JsonObject newest = Json.objectOrEmpty(Json.objectOrEmpty(policy, "keys"), version);
-    byte[] key = Base64.getDecoder().decode(Json.text(newest, "key").orElse(""));
+    byte[] key = Base64.getDecoder().decode(Json.text(newest, keyField).orElse(""));
     if (key.length == 0) {
       return false;
     }

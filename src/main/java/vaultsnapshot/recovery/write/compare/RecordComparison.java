@@ -37,6 +37,7 @@ import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.write.compare.Difference.State;
+import vaultsnapshot.recovery.write.references.Dependencies;
 import vaultsnapshot.recovery.write.references.Ids;
 import vaultsnapshot.recovery.write.references.ReferenceChange;
 import vaultsnapshot.recovery.write.references.ReferenceIndex;
@@ -184,6 +185,7 @@ public final class RecordComparison {
     return ReferenceChange.between(
             before.map(Ids::in).orElse(Set.of()), after.map(Ids::in).orElse(Set.of()))
         .withOwnIds(idsBefore, idsAfter)
+        .needing(after.map(part -> Dependencies.of(part, engine)).orElse(Set.of()))
         .replacing(before.map(part -> Set.of(part.id())).orElse(Set.of()));
   }
 

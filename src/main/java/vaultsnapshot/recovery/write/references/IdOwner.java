@@ -14,7 +14,7 @@ public record IdOwner(Kind kind, String path, Engine engine, String apiPath) {
     LOGIN_METHOD,
     /** An AppRole. Its ID is the alias that its logins get. */
     ROLE,
-    /** An MFA method, an issuer or a key. */
+    /** An MFA method, an issuer, a key, or one of the {@link Dependencies}. */
     OTHER
   }
 }

@@ -24,6 +24,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  *   <li>An old item may not replace a working reference with a dead one.
  *   <li>An ID may not be removed while an item that stays names it.
  *   <li>Other items may come back with dead references, which the plan names.
+ *   <li>The plan also names the {@link Dependencies} that stay missing.
  * </ul>
  */
 public final class ReferenceCheck {
@@ -88,6 +89,7 @@ public final class ReferenceCheck {
     for (Map.Entry<String, ReferenceChange> change : check.changes.entrySet()) {
       check.checkGainedIds(change.getKey(), change.getValue());
       check.checkRemovedIds(change.getKey(), change.getValue());
+      check.checkDependencies(change.getKey(), change.getValue());
     }
     return new Result(check.refusals, check.deadReferences, check.uncheckedReferences);
   }
@@ -116,6 +118,23 @@ public final class ReferenceCheck {
     }
     dead.forEach((target, owner) ->
         note(deadReferences, path, Problem.DEAD_REFERENCE.about(target, owner.kind())));
+  }
+
+  private void checkDependencies(String path, ReferenceChange change)
+      throws IOException, InterruptedException {
+    for (String id : new TreeSet<>(change.needed)) {
+      Optional<IdOwner> owner = oldOwners.apply(id);
+      if (owner.isEmpty() || created.contains(id)) {
+        continue;
+      }
+      FullPath target = new FullPath(owner.get().path());
+      Optional<Boolean> exists = cluster.has(id, owner);
+      if (exists.isEmpty()) {
+        note(uncheckedReferences, path, Omission.UNCHECKED_REFERENCE.about(target));
+      } else if (!exists.get()) {
+        note(deadReferences, path, Problem.DEPENDENCY_MISSING.about(target));
+      }
+    }
   }
 
   private boolean dropsWorkingId(ReferenceChange change) throws IOException, InterruptedException {

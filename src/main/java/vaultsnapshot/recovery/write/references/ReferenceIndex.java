@@ -29,7 +29,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordType;
 public final class ReferenceIndex implements ClusterIds {
   /** What is searched of {@code sys/}. Its other folders can have millions of records. */
   private static final List<String> SYSTEM_FOLDERS =
-      List.of("policy/", "login-mfa/", "token/roles/");
+      List.of("policy/", "login-mfa/", "token/roles/", "external-keys/");
 
   private final Map<String, IdOwner> owners = new HashMap<>();
   private final Map<String, List<Referrer>> referrers = new HashMap<>();
@@ -71,6 +71,7 @@ public final class ReferenceIndex implements ClusterIds {
     return form.isStoredById()
         || form == RecordType.Form.JSON
         || form == RecordType.Form.SETTINGS
+        || form == RecordType.Form.OIDC_KEY
         || form == RecordType.Form.APP_ROLE;
   }
 
@@ -93,6 +94,7 @@ public final class ReferenceIndex implements ClusterIds {
       case IDENTITIES -> Optional.of(item.id());
       case NAMED_JSON, MFA_METHOD -> Optional.of(name.substring(name.lastIndexOf('/') + 1));
       case APP_ROLE -> Json.text(item.fields(), "role_id").map(id -> engine.accessor() + "/" + id);
+      case JSON, OIDC_KEY -> Dependencies.idOf(item, engine);
       default -> Optional.empty();
     };
   }

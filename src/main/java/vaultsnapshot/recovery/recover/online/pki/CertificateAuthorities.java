@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +14,11 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
@@ -58,6 +62,9 @@ final class CertificateAuthorities {
 
   /** The old IDs of the issuers whose write has begun, but hasn't reached its end. */
   private final Set<String> unfinished = new HashSet<>();
+
+  /** The live default before each issuer's import, by that issuer's old ID. */
+  private final Map<String, String> defaultsBeforeImport = new HashMap<>();
 
   /** The parameters are those of {@link PkiItems}. */
   CertificateAuthorities(
@@ -116,6 +123,31 @@ final class CertificateAuthorities {
     }
     pending.forEach((id, key) -> items.add(keys.pending(id, key)));
     return items;
+  }
+
+  /**
+   * Stops the whole run if an item needs an external key that the mount has lost. Writing the other
+   * items to a new mount would keep the original mount from being recovered.
+   */
+  void requireImportable(String name) throws IOException, InterruptedException {
+    for (Map.Entry<String, JsonObject> key : PkiItems.inFolder(records, "config/key/").entrySet()) {
+      if (PkiKeys.isExternal(key.getValue())
+          && needsKey(name, key.getKey(), key.getValue())
+          && !keys.exists(key.getKey())) {
+        throw new ExplainedException(
+            "%s needs an external key that is missing from the mount, and the API can't import external keys. To recover it at its original path in the snapshot's cluster, add --exact, which needs brief downtime. Otherwise, skip it with --exclude."
+                .formatted(Printable.line(oldPath.text() + name)));
+      }
+    }
+  }
+
+  private boolean needsKey(String name, String keyId, JsonObject key) {
+    for (StoredIssuer issuer : issuers.values()) {
+      if (nameOf(issuer).equals(name) && issuer.keyId().equals(Optional.of(keyId))) {
+        return text(liveIssuers.getOrDefault(issuer.certificate(), Json.of()), "key_id").isEmpty();
+      }
+    }
+    return name.equals(PkiKeys.pathOf(keyId, key));
   }
 
   private void readLiveIssuers() throws IOException, InterruptedException {
@@ -282,6 +314,9 @@ final class CertificateAuthorities {
         && compareDefault(issuer).state() != State.SAME) {
       changes.add(new FieldDiff.Value("default", "false", "true"));
     }
+    if (unfinished.contains(issuer.id()) && hasDisplacedDefault(issuer)) {
+      changes.add(new FieldDiff.Value("default", "true", "false"));
+    }
     return issuer
         .asApiItem(recordOf(issuer), products.toOpenBao())
         .differenceTo(present, State.DIFFERENT)
@@ -308,6 +343,7 @@ final class CertificateAuthorities {
     JsonObject key = keyOf(issuer).orElse(Json.of());
     JsonObject bundle =
         Json.of("pem_bundle", text(key, "private_key") + "\n" + issuer.certificate());
+    defaultsBeforeImport.put(issuer.id(), text(liveDefaults(), "default"));
     unfinished.add(issuer.id());
     JsonObject imported = live.api().write(live.path() + "issuers/import/bundle", bundle, bundle);
     // Vault doesn't return the ID of an issuer that only lacked its key.
@@ -319,6 +355,9 @@ final class CertificateAuthorities {
                 new ExplainedException(
                     "Vault accepted the request to import the CA certificate, but reported no new issuer. Check the mount's issuers, then run the command again."));
     readLiveIssuer(id);
+    if (hasDisplacedDefault(issuer)) {
+      restoreDefault(issuer);
+    }
     // The API replaces all settings of an issuer.
     JsonObject settings = issuer.settings(recordOf(issuer), products.toOpenBao());
     settings.asMap().putAll(Json.of("manual_chain", liveChain(issuer)).asMap());
@@ -338,6 +377,32 @@ final class CertificateAuthorities {
     if (liveChain(issuer).isEmpty()) {
       throw new ExplainedException(
           "The issuer was recovered without its manual_chain, because a CA in that chain is missing. Recover the missing CA, then recover this issuer again with --overwrite.");
+    }
+  }
+
+  /** With default_follows_latest_issuer, Vault makes each imported CA the default. */
+  private boolean hasDisplacedDefault(StoredIssuer issuer)
+      throws IOException, InterruptedException {
+    String before = defaultsBeforeImport.getOrDefault(issuer.id(), "");
+    if (before.isEmpty() || text(oldDefaults(), "default").equals(issuer.id())) {
+      return false;
+    }
+    String current = text(liveDefaults(), "default");
+    return !current.equals(before) && liveId(issuer.id()).equals(Optional.of(current));
+  }
+
+  private void restoreDefault(StoredIssuer imported) throws IOException, InterruptedException {
+    String before = defaultsBeforeImport.getOrDefault(imported.id(), "");
+    try {
+      live.write(DEFAULTS, Json.of("default", before));
+    } catch (VaultException failure) {
+      throw new ExplainedException(
+          "Vault made the imported CA the default issuer, and that couldn't be reverted: %s To revert it, run: vault write %s default=%s"
+              .formatted(
+                  Failures.sentence(failure),
+                  live.api().arguments(live.path() + DEFAULTS),
+                  Printable.shellWord(before)),
+          failure);
     }
   }
 

@@ -98,6 +98,7 @@ public final class PkiItems implements ApiItems {
     inFolder(records, "role/").forEach((name, stored) -> items.add(roles.item(name, stored)));
     for (Item item : items) {
       if (wants.test(item.name())) {
+        authorities.requireImportable(item.name());
         receiver.accept(item);
       }
     }

@@ -25,7 +25,14 @@ import vaultsnapshot.recovery.write.compare.LiveComparison;
 final class PkiKeys {
   /** The fields of a key that are written, and then those that the server computes. */
   private static final Set<String> KNOWN =
-      Set.of("name", "private_key", "id", "private_key_type", "public_key");
+      Set.of(
+          "name",
+          "private_key",
+          "id",
+          "private_key_type",
+          "public_key",
+          "external_key_ref",
+          "external_key_type");
 
   private final LiveEngine live;
 
@@ -43,6 +50,19 @@ final class PkiKeys {
     return Json.text(key, "name").orElse("");
   }
 
+  static String pathOf(String id, JsonObject key) {
+    return "key/" + (nameOf(key).isEmpty() ? id : nameOf(key));
+  }
+
+  /** Returns whether OpenBao stores only a reference to a private key in a KMS or HSM. */
+  static boolean isExternal(JsonObject key) {
+    return Fields.isSet(key.get("external_key_ref"));
+  }
+
+  boolean exists(String id) throws IOException, InterruptedException {
+    return live.exists() && live.api().list(live.path() + "keys").contains(id);
+  }
+
   static List<Note> lostFields(JsonObject key) {
     return Omission.UNSUPPORTED_FIELDS.ifAny(StoredFields.otherThan(KNOWN, key));
   }
@@ -53,7 +73,7 @@ final class PkiKeys {
         Difference.of(State.MISSING, List.of(SideEffect.IMPORTS_KEY.note()))
             .marked(Difference.Mark.NEW_ID);
     return new Item(
-            "key/" + (nameOf(key).isEmpty() ? id : nameOf(key)),
+            pathOf(id, key),
             _ -> {
               if (imported.contains(id)) {
                 return LiveComparison.of(Difference.SAME);

@@ -36,10 +36,10 @@ final class CertificateAuthoritiesTest {
   @Test
   void unknownFieldsAndValuesAreNamed() throws Exception {
     issuer("a", "future_limit", 5, "future_default", false, "not_after_behavior", 9, "key_id", "k");
-    entries.put("config/key/k", Json.of("private_key", "secret", "external_key_ref", "hsm:a"));
+    entries.put("config/key/k", Json.of("private_key", "secret", "future_key_field", "hsm:a"));
     assertThat(compare("issuer/a").lost())
         .flatMap(Note::values)
-        .containsExactly("future_limit", "leaf_not_after_behavior", "external_key_ref");
+        .containsExactly("future_limit", "leaf_not_after_behavior", "future_key_field");
   }
 
   @Test
