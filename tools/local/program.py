@@ -8,16 +8,23 @@ from . import console, jdk, without_credentials
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 TARGET = ROOT / "target"
+SERVERS = ("openbao", "localstack")
 
 
-def run(main_class, *arguments, tools=("openbao", "localstack"), java_options=()):
+def run(main_class, *arguments, tools=SERVERS, java_options=()):
     """Installs the tools, builds the project, and replaces this process with the program."""
+    java = prepare(tools)
+    # The JVM gets all signals, so it can clean up.
+    os.execv(java[0], [*java, *java_options, main_class, *arguments])
+
+
+def prepare(tools=SERVERS):
+    """Installs the tools, builds the project, and returns the command that starts a main class."""
     environment = jdk.environment(with_servers=bool(tools))
     console.run_together(lambda: install(*tools), lambda: build_programs(environment))
     java = str(pathlib.Path(environment["JAVA_HOME"]) / "bin" / "java")
     os.chdir(ROOT)
-    # The JVM gets all signals, so it can clean up.
-    os.execv(java, [java, *options(), *java_options, main_class, *arguments])
+    return [java, *options()]
 
 
 def build_programs(environment, maven_options=()):

@@ -10,22 +10,17 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.lambda.Events;
 import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.ClusterKeys;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.WorkFolder;
-import vaultsnapshot.support.servers.function.FunctionOptions;
-import vaultsnapshot.support.servers.function.FunctionProcess;
 import vaultsnapshot.support.servers.function.SamCli;
 
 /**
@@ -33,28 +28,21 @@ import vaultsnapshot.support.servers.function.SamCli;
  * builds and runs it.
  */
 public final class Demo {
-  private static final String BUCKET = "vault-snapshots";
-  private static final String CLUSTER = "demo";
+
   private static final String SECRET = "secret/app/db";
   private static final List<String> POLICIES = List.of("mailer", "web");
   private static final String VARIABLES_FILE = "target/demo-env.json";
-  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private final LocalCluster vault;
   private final BaoApi admin;
+  private final DemoCluster cluster;
   private final CommandLineProcess command;
 
   private Demo(LocalCluster vault, WorkFolder folder) {
     this.vault = vault;
     this.admin = vault.admin();
-    Map<String, String> environment =
-        Map.of(
-            "VAULT_ADDR", vault.vaultAddress(),
-            "VAULT_CACERT", vault.ca().writePem(folder.resolve("ca.pem")).toString(),
-            "VAULT_TOKEN", vault.keys().rootToken(),
-            "SNAPSHOT_BUCKET", BUCKET,
-            "CLUSTER_NAME", CLUSTER);
-    this.command = new CommandLineProcess(folder.resolve(""), environment);
+    this.cluster = new DemoCluster(vault);
+    this.command = new CommandLineProcess(folder.resolve(""), cluster.userVariables(folder));
   }
 
   /** Runs the demo. With {@code --sam-local}, SAM CLI runs the function in Docker. */
@@ -66,7 +54,7 @@ public final class Demo {
       Demo demo = new Demo(vault, folder);
       demo.writePolicies();
       demo.writeSecret();
-      Map<String, String> environment = demo.install();
+      Map<String, String> environment = demo.cluster.install();
       show(
           List.of(arguments).contains("--sam-local")
               ? demo.backUpWithSam(environment)
@@ -88,46 +76,16 @@ public final class Demo {
   }
 
   private void writeSecret() {
-    admin.post("sys/mounts/secret", json("{\"type\": \"kv\", \"options\": {\"version\": \"2\"}}"));
-    // A new engine refuses requests until it has set up its versions.
-    Waiting.until(
-        "the KV engine", TIMEOUT, () -> admin.statusOf("secret/config").equals(Optional.of(200)));
+    cluster.enableKv();
     admin.post("secret/data/app/db", json("{\"data\": {\"password\": \"correct horse\"}}"));
     say("");
     say("$ vault kv put " + SECRET + " password='correct horse'");
   }
 
-  /** Creates the login and the bucket, and returns the function's variables. */
-  private Map<String, String> install() {
-    BaoSetup setup = new BaoSetup(admin);
-    setup.snapshotPolicy();
-    setup.enableAuth("approle", "approle");
-    BaoSetup.AppRole role =
-        setup.appRole("approle", "snapshot", List.of(BaoSetup.SNAPSHOT_POLICY), Map.of());
-    JsonObject credentials = new JsonObject();
-    credentials.addProperty("role_id", role.roleId());
-    credentials.addProperty("secret_id", role.secretId());
-    credentials.addProperty("ca_cert", vault.ca().pem());
-    // A container reaches the server under an address that isn't in its certificate.
-    credentials.addProperty("tls_server_name", "localhost");
-    LocalAws aws = LocalAws.shared();
-    aws.secretsManager()
-        .createSecret(secret -> secret.name(CLUSTER).secretString(credentials.toString()));
-    aws.createBucket(BUCKET);
-    return Map.of(
-        "VAULT_ADDR", vault.vaultAddress(),
-        "CREDENTIALS_SECRET", CLUSTER,
-        "SNAPSHOT_BUCKET", BUCKET,
-        "CLUSTER_NAME", CLUSTER);
-  }
-
   private static JsonObject backUp(Map<String, String> environment) {
     say("");
     say("EventBridge invokes the function. It downloads, verifies and stores a snapshot:");
-    FunctionOptions options = FunctionOptions.packaged(environment).using(LocalAws.shared());
-    try (FunctionProcess function = FunctionProcess.start(options)) {
-      return json(function.invoke(Events.scheduledAt(Instant.now()), TIMEOUT).successBody());
-    }
+    return DemoCluster.backUp(environment, Events.scheduledAt(Instant.now()));
   }
 
   private JsonObject backUpWithSam(Map<String, String> environment)
@@ -151,7 +109,7 @@ public final class Demo {
     if (!text(receipt, "status").equals("stored")) {
       throw new IllegalStateException("The backup failed: " + receipt);
     }
-    say("  stored   s3://" + BUCKET + "/" + text(receipt, "key"));
+    say("  stored   s3://" + DemoCluster.BUCKET + "/" + text(receipt, "key"));
     say("  SHA-256  " + text(receipt, "sha256"));
   }
 
