@@ -3,6 +3,7 @@ package vaultsnapshot.cli.options;
 import java.io.IOException;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.InputEndedException;
 
 /** The option {@code --yes}, which answers the final question whether to write, and no other. */
 public final class YesOption {
@@ -22,6 +23,21 @@ public final class YesOption {
 
   public boolean isGiven() {
     return yes;
+  }
+
+  /** Asks a question that the option never agrees to. With the option, missing input means no. */
+  public boolean confirmsOptional(CommandContext context, String question)
+      throws IOException, InterruptedException {
+    try {
+      return context.confirms(question);
+    } catch (InputEndedException ended) {
+      if (!yes) {
+        throw ended;
+      }
+      context.print(
+          "Assuming no: standard input has no answer, and --yes only confirms the final question.");
+      return false;
+    }
   }
 
   /** Asks the final question, unless the option has answered it. */

@@ -16,6 +16,9 @@ final class ScheduleTexts {
 
   static List<String> plan(PauseSchedule schedule) {
     List<String> lines = new ArrayList<>();
+    if (schedule.link().uploadTime().isEmpty()) {
+      lines.add("Uploading the snapshot adds to this downtime: the estimate doesn't include it.");
+    }
 
     if (schedule.mayLoseWrites()) {
       lines.add(

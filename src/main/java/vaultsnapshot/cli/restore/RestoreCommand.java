@@ -360,6 +360,7 @@ public final class RestoreCommand implements Callable<Integer> {
         new Restore(
             cluster.until(Deadlines.transfer()),
             plan.target(),
+            plan.link(),
             stage -> context.print(StageTexts.stage(stage)),
             Polling.REAL_TIME);
     Optional<String> stored = Optional.empty();
@@ -368,7 +369,11 @@ public final class RestoreCommand implements Callable<Integer> {
       // This comes first, because writes between the backup and the restore are lost for good.
       TickGuard guard =
           TickGuard.observe(
-              cluster, plan.target(), () -> context.warn(StageTexts.UNGUARDED), Polling.REAL_TIME);
+              cluster,
+              plan.target(),
+              plan.link(),
+              () -> context.warn(StageTexts.UNGUARDED),
+              Polling.REAL_TIME);
       if (backup.isPresent()) {
         stored = Optional.of(backup.get().backUp(cluster));
         context.print(NextSteps.undo(comparison, stored.get(), context.aws().typedOptions()));

@@ -26,6 +26,7 @@ import vaultsnapshot.recovery.restore.PlainRestore;
 import vaultsnapshot.recovery.restore.Replacement;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.Review;
+import vaultsnapshot.recovery.restore.TargetWarning;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
@@ -339,7 +340,12 @@ public final class RestoreTexts {
 
   /** Returns whole lines for the result, because a script doesn't stop at the plan. */
   static String reminders(RestorePlan plan) {
-    return row("Warning", plan.warnings().stream().map(WarningTexts::risk).toArray(String[]::new));
+    return row(
+        "Warning",
+        plan.warnings().stream()
+            .filter(TargetWarning::outlastsRestore)
+            .map(WarningTexts::risk)
+            .toArray(String[]::new));
   }
 
   /** Returns how to change the nodes' seal, if they need another one. */

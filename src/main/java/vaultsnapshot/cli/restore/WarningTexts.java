@@ -1,7 +1,9 @@
 package vaultsnapshot.cli.restore;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.restore.TargetWarning;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
@@ -16,7 +18,7 @@ public final class WarningTexts {
     return risk(warning) + "\n" + advice(warning);
   }
 
-  /** Returns one line that is still true after the restore. */
+  /** Returns one line, which the result can repeat. */
   static String risk(TargetWarning warning) {
     return switch (warning) {
       case TargetWarning.NewerSnapshot(ServerVersion snapshot, ServerVersion server) ->
@@ -35,6 +37,15 @@ public final class WarningTexts {
           ("This snapshot needs an old version of the seal's key (%s). If that version is"
                   + " disabled, the cluster will stay sealed after its next restart.")
               .formatted(Printable.line(keyId));
+      case TargetWarning.SlowUpload(long bytes, Duration time, Optional<Duration> timeout) ->
+          "The upload may time out: sending the snapshot (%s) from this machine takes about %d s, and the listener's http_read_timeout is %s. After a timeout, the cluster keeps its current data."
+              .formatted(
+                  Amounts.size(bytes),
+                  time.plusMillis(500).toSeconds(),
+                  timeout.map(limit -> limit.toSeconds() + " s").orElse("30 s by default"));
+      case TargetWarning.UnmeasuredUpload(long bytes) ->
+          "The upload speed to the cluster couldn't be measured. Sending the snapshot (%s) fails if it takes longer than the listener's http_read_timeout, which is 30 s by default."
+              .formatted(Amounts.size(bytes));
       case TargetWarning.OtherNonVoters(List<String> nodeIds) ->
           ("The snapshot and this cluster have different non-voters, so these nodes may"
                   + " gain or lose voter status: %s. After the restore, check 'bao operator raft"
@@ -62,6 +73,10 @@ public final class WarningTexts {
       case TargetWarning.OldKeyVersion old ->
           "Make sure that this key version is enabled before you confirm. The CLI's attempt to decrypt with it failed: "
               + Printable.line(old.reason());
+      case TargetWarning.SlowUpload _ ->
+          "Run this command on a host near the cluster, or increase http_read_timeout and restart the nodes. The timeout doesn't apply if your proxy buffers uploads.";
+      case TargetWarning.UnmeasuredUpload _ ->
+          "If your connection is slow, run this command on a host near the cluster.";
       case TargetWarning.OtherNonVoters _ ->
           "If a node joined as a non-voter after the snapshot was taken, the restore makes it"
               + " a voter, so it will count toward quorum.";

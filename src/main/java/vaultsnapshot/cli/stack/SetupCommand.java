@@ -103,7 +103,8 @@ public final class SetupCommand implements Callable<Integer> {
       }
       if (!dryRun
           && !plan.nodes().isEmpty()
-          && context.confirms(
+          && yes.confirmsOptional(
+              context,
               "Add the node addresses to VaultAddr? Answer no if Lambda can only reach a load balancer.")) {
         plan = plan.withNodes();
       }

@@ -1,16 +1,18 @@
 package vaultsnapshot.recovery.cluster;
 
 import com.google.gson.JsonObject;
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
 
 /**
@@ -29,28 +31,36 @@ public record ClusterContents(
   private static final String NAMESPACES = "namespaces";
   private static final int MAX_SHOWN = 3;
 
-  static ClusterContents read(VaultSession cluster) throws VaultException, InterruptedException {
-    JsonObject mounts = cluster.read(VaultOperation.MOUNTS).orElseGet(JsonObject::new);
-    JsonObject engines = Json.object(mounts, "secret").orElseGet(JsonObject::new);
+  static ClusterContents read(VaultSession cluster) throws IOException, InterruptedException {
+    DataApi api = cluster.data("");
+    JsonObject engines = api.readIfAllowed("sys/mounts");
+    JsonObject authMethods = api.readIfAllowed("sys/auth");
+    boolean seesAllMounts = !engines.isEmpty() && !authMethods.isEmpty();
+    if (!seesAllMounts) {
+      // Any token may read this list, but it has only the mounts that the token can use.
+      JsonObject usable = cluster.read(VaultOperation.MOUNTS).orElseGet(JsonObject::new);
+      engines.asMap().putAll(Json.objectOrEmpty(usable, "secret").asMap());
+      authMethods.asMap().putAll(Json.objectOrEmpty(usable, "auth").asMap());
+    }
     Set<String> engineIds =
         engines.asMap().values().stream()
             .flatMap(engine -> Json.text(engine.getAsJsonObject(), "uuid").stream())
             .collect(Collectors.toSet());
     // A development server has an empty engine secret/ from the beginning.
-    if (keys(cluster.read(VaultOperation.DEFAULT_SECRETS)).isEmpty()
-        && engines.get("secret/") instanceof JsonObject secret
-        && secret.toString().contains("\"version\":\"2\"")) {
+    if (engines.get("secret/") instanceof JsonObject secret
+        && secret.toString().contains("\"version\":\"2\"")
+        && Task.unlessRefused(() -> api.list("secret/metadata").isEmpty()).orElse(false)) {
       engines.remove("secret/");
     }
     Optional<JsonObject> policies = cluster.read(VaultOperation.POLICIES);
     Map<String, List<String>> names = new LinkedHashMap<>();
     names.put(ENGINES, ownMounts(engines));
-    names.put("auth methods", ownMounts(Json.object(mounts, "auth").orElseGet(JsonObject::new)));
+    names.put("auth methods", ownMounts(authMethods));
     names.put(
         "policies",
         keys(policies).stream().filter(name -> !DEFAULT_POLICIES.contains(name)).toList());
     names.put(NAMESPACES, keys(cluster.read(VaultOperation.NAMESPACES)));
-    return new ClusterContents(names, policies.isPresent(), engineIds);
+    return new ClusterContents(names, seesAllMounts && policies.isPresent(), engineIds);
   }
 
   /** Returns whether the cluster has only what every new one has. */
@@ -77,7 +87,7 @@ public record ClusterContents(
           ? "only the default mounts and policies"
           : "contents that your token isn't allowed to list";
     }
-    return known;
+    return complete ? known : known + ", and possibly more that your token isn't allowed to list";
   }
 
   private static String shorten(List<String> all) {

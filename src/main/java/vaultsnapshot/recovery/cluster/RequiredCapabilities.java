@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -68,6 +69,9 @@ public enum RequiredCapabilities {
       sys/quotas/rate-limit/*: create read update delete list
       """;
 
+  private static final Pattern CLUSTER_WIDE =
+      Pattern.compile("sys/(storage|ha-status|config|plugins|quotas|in-flight-req|metrics|audit)");
+
   private final String rows;
 
   RequiredCapabilities(String rows) {
@@ -85,6 +89,20 @@ public enum RequiredCapabilities {
         .map(row -> row.split(": ", 2))
         .forEach(row -> rules.put(row[0], new LinkedHashSet<>(List.of(row[1].split(" ", -1)))));
     mounts.forEach(mount -> rules.putIfAbsent(mount + "*", inMount()));
+    return rules;
+  }
+
+  /**
+   * Returns the additional rules for items in an OpenBao namespace, whose path ends with a slash.
+   */
+  public Map<String, Set<String>> rulesIn(String namespace, Collection<String> mounts) {
+    Map<String, Set<String>> rules = new LinkedHashMap<>();
+    rules(mounts)
+        .forEach((path, capabilities) -> {
+          if (!CLUSTER_WIDE.matcher(path).lookingAt()) {
+            rules.put(namespace + path, capabilities);
+          }
+        });
     return rules;
   }
 

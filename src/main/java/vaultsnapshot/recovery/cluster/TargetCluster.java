@@ -136,7 +136,7 @@ public record TargetCluster(
     }
     if (!contents.complete()) {
       throw notNew(
-          "may be in use: your token can't list the cluster's policies to confirm that it is new. Use the root token that 'vault operator init' printed");
+          "may be in use: your token can't list the cluster's policies and mounts to confirm that it is new. Use the root token that 'vault operator init' printed");
     }
     if (!contents.isEmpty()) {
       throw notNew(

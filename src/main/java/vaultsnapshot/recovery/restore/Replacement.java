@@ -9,6 +9,9 @@ public interface Replacement {
   /** Names what won't work as it did in the snapshot's cluster. */
   RewriteReport report();
 
+  /** Returns the size of the archive to upload. */
+  long sizeBytes();
+
   /** Returns what the checks of the target must know. */
   Incoming incoming();
 

@@ -23,11 +23,17 @@ import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.RaftApi;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.http.HttpTransport;
 import vaultsnapshot.core.vault.http.UnclearChangeException;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
+import vaultsnapshot.recovery.cluster.Link;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 
-/** Replaces all data of a cluster with a snapshot. It sends the snapshot once, without retries. */
+/**
+ * Replaces all data of a cluster with a snapshot. It never repeats an upload that a node may have
+ * processed.
+ */
 public final class Restore {
   /** OpenBao 2.7 needs up to 23 s to apply a small snapshot. */
   private static final Duration USUAL_DURATION = Duration.ofSeconds(30);
@@ -47,8 +53,12 @@ public final class Restore {
 
   private static final String FULL_DISK = "a full disk ('no space left on device')";
 
+  /** A pause has already pinned this session to the node that must get the snapshot. */
+  private VaultSession toReceiver;
+
   private final VaultSession cluster;
   private final TargetCluster target;
+  private final Link link;
   private final Consumer<Stage> progress;
   private final Polling polling;
 
@@ -74,8 +84,14 @@ public final class Restore {
 
   /** Prepares the restore and changes nothing. */
   public Restore(
-      VaultSession cluster, TargetCluster target, Consumer<Stage> progress, Polling polling) {
-    this.cluster = cluster;
+      VaultSession cluster,
+      TargetCluster target,
+      Link link,
+      Consumer<Stage> progress,
+      Polling polling) {
+    this.toReceiver = cluster;
+    this.cluster = cluster.unpinned();
+    this.link = link;
     this.target = target;
     this.progress = progress;
     this.polling = polling;
@@ -125,19 +141,31 @@ public final class Restore {
       throws IOException, InterruptedException {
     // Without the right keys, a Shamir node can't say whether the mark exists.
     boolean marked = !(force && target.seal().isShamir());
-    try (InputStream archive = snapshot.run()) {
-      progress.accept(Stage.SENDING);
-      // While the user read the plan, a load balancer may have closed the connection, and the
-      // next one could lead to a standby.
-      cluster.vault().refreshRaftIndex(cluster.node());
-      receiver = leaderAddress();
-      if (marked) {
-        cluster.raft().mark(mark);
+    prepare(marked);
+    for (int attempt = 1; effect != Effect.ACCEPTED; attempt++) {
+      try (InputStream archive = snapshot.run()) {
+        send(archive, sizeBytes, force, beforeEnd);
+      } catch (VaultException.Redirected toActiveNode) {
+        // A load balancer that routes each request anew has chosen one of Vault's standbys.
+        if (toReceiver.isPinned()
+            || target.standbys().isEmpty()
+            || attempt == HttpTransport.TRIES_THROUGH_BALANCER) {
+          throw toActiveNode;
+        }
       }
-      send(new HeldBackEnd(archive, sizeBytes, beforeEnd), sizeBytes, force);
     }
     progress.accept(Stage.APPLYING);
     awaitCompletion(marked);
+  }
+
+  private void prepare(boolean marked) throws IOException, InterruptedException {
+    progress.accept(Stage.SENDING);
+    toReceiver = ActiveNodeRoute.forRestore(toReceiver, target);
+    toReceiver.vault().refreshRaftIndex(cluster.node());
+    receiver = leaderAddress();
+    if (marked) {
+      toReceiver.raft().mark(mark);
+    }
   }
 
   /**
@@ -158,18 +186,28 @@ public final class Restore {
     }
   }
 
-  private void send(InputStream snapshot, long sizeBytes, boolean force)
+  private void send(InputStream snapshot, long sizeBytes, boolean force, Step beforeEnd)
       throws IOException, InterruptedException {
+    Instant start = polling.clock().instant();
+    Step onceDelivered =
+        () -> {
+          // Otherwise the end would queue behind buffered bytes, and arrive long after the step's
+          // checks.
+          polling
+              .pause()
+              .pause(link.backlogAfter(Duration.between(start, polling.clock().instant())));
+          beforeEnd.run();
+        };
     InputStream tracked =
         new ProgressInputStream(
-            snapshot,
+            new HeldBackEnd(snapshot, sizeBytes, onceDelivered),
             sentBytes -> {
               if (sentBytes > sizeBytes - RaftApi.END_BYTES) {
                 effect = Effect.UNCLEAR;
               }
             });
     try {
-      cluster.raft().restore(tracked, sizeBytes, force);
+      toReceiver.raft().restore(tracked, sizeBytes, force);
       effect = Effect.ACCEPTED;
     } catch (VaultException refused) {
       effect = Effect.UNCHANGED;
@@ -182,8 +220,7 @@ public final class Restore {
       throws IOException, InterruptedException {
     boolean late = polling.clock().instant().isAfter(latestStart);
     try {
-      boolean replaced =
-          marked && !isSealed(cluster.node().address()) && !check().raft().isMarked(mark);
+      boolean replaced = marked && !isSealed(cluster.node().address()) && !isMarked(cluster.node());
       // The node can seal itself while the request for the mark waits.
       sealedItself = isSealed(cluster.node().address());
       if (replaced && !sealedItself) {
@@ -249,7 +286,7 @@ public final class Restore {
   /** A node whose audit device fails is active, but answers each request with an error. */
   private boolean activeNodeIsMarked() throws IOException, InterruptedException {
     try {
-      return check().at(active).raft().isMarked(mark);
+      return isMarked(active);
     } catch (VaultException failure) {
       if (failure.unanswered()) {
         throw failure;
@@ -267,6 +304,15 @@ public final class Restore {
               .formatted(failure.getMessage()),
           failure);
     }
+  }
+
+  /**
+   * An OpenBao standby that lags behind lacks the mark too. The restore ends the old pin, so this
+   * needs a new one.
+   */
+  private boolean isMarked(ActiveNode node) throws VaultException, InterruptedException {
+    VaultSession session = check().at(node);
+    return (toReceiver.isPinned() ? session.pinned() : session).raft().isMarked(mark);
   }
 
   private boolean isSealed(URI node) throws VaultException, InterruptedException {

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RateLimitWait;
+import vaultsnapshot.recovery.cluster.Link;
 import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.PolicyCheck;
@@ -36,7 +38,8 @@ public record RestorePlan(
     List<String> needs,
     List<SealableNamespace> sealable,
     List<Node> nodes,
-    Review review) {
+    Review review,
+    Link link) {
 
   /**
    * The token may not exist in the restored data, and then can't read the quotas. Only time tells a
@@ -50,7 +53,9 @@ public record RestorePlan(
       throws IOException, InterruptedException {
     Replacement replacement = review.replacement();
     List<TargetWarning> warnings =
-        TargetCheck.runAll(cluster, comparison.target(), replacement.incoming());
+        new ArrayList<>(TargetCheck.runAll(cluster, comparison.target(), replacement.incoming()));
+    Link link = Link.measure(cluster, replacement.sizeBytes(), InstantSource.system());
+    UploadCheck.run(cluster, link, Duration.ZERO).ifPresent(warnings::add);
     // The namespaces of another cluster's snapshot arrive sealed, and unsealing loads their
     // children.
     List<SealableNamespace> sealable =
@@ -66,7 +71,7 @@ public record RestorePlan(
     }
     needs.addAll(replacement.report().needs());
     List<Node> nodes = Node.allOf(comparison.target(), cluster.raft().peers());
-    return new RestorePlan(comparison, oldCluster, warnings, needs, sealable, nodes, review);
+    return new RestorePlan(comparison, oldCluster, warnings, needs, sealable, nodes, review, link);
   }
 
   /** Without keys, a snapshot shows only the names of its plugins. The cluster may know more. */

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.core.vault.http.VaultErrorHints;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.recovery.cluster.TargetCluster;
@@ -56,13 +56,8 @@ public final class TargetCheck {
   /** A standby of OpenBao accepts a snapshot, and seals itself. One of Vault redirects. */
   private static void requireOnlyActiveNode(VaultSession cluster, TargetCluster target)
       throws IOException, InterruptedException {
-    if (target.openBao()
-        && !target.standbys().isEmpty()
-        && cluster.vault().alternatesWithStandbys(cluster.node())) {
-      throw new ExplainedException(
-          ("Restoring through %s is unsafe: that address also routes requests to standbys, and a standby that receives a snapshot seals itself. The cluster was not changed. %s. Or set VAULT_ADDR to the active"
-                  + " node's own address.")
-              .formatted(cluster.node().address(), VaultErrorHints.BALANCER));
+    if (target.openBao()) {
+      ActiveNodeRoute.forRestore(cluster, target);
     }
   }
 

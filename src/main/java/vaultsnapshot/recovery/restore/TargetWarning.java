@@ -1,5 +1,6 @@
 package vaultsnapshot.recovery.restore;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
@@ -28,6 +29,22 @@ public sealed interface TargetWarning {
    * @param reason why the command couldn't try it
    */
   record OldKeyVersion(String keyId, String reason) implements TargetWarning {}
+
+  /**
+   * The node may stop reading before the upload ends.
+   *
+   * @param timeout empty if the token may not read it
+   */
+  record SlowUpload(long bytes, Duration time, Optional<Duration> timeout)
+      implements TargetWarning {}
+
+  /** The time of the upload is unknown. */
+  record UnmeasuredUpload(long bytes) implements TargetWarning {}
+
+  /** Returns whether the risk remains after a successful restore. */
+  default boolean outlastsRestore() {
+    return !(this instanceof SlowUpload || this instanceof UnmeasuredUpload);
+  }
 
   /** These nodes are non-voters only in the snapshot, or only in the cluster. */
   record OtherNonVoters(List<String> nodeIds) implements TargetWarning {}

@@ -29,6 +29,7 @@ import vaultsnapshot.core.vault.SnapshotDownload;
 import vaultsnapshot.core.vault.SystemApi.InitialKeys;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.Link;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -175,7 +176,8 @@ public final class TemporaryServer implements AutoCloseable {
       TargetCheck.runAll(cluster, target, rewritten.incoming());
       requireSpace(rewritten.sizeBytes());
       try {
-        rewritten.run(new Restore(cluster, target, _ -> {}, Polling.REAL_TIME), () -> {});
+        rewritten.run(
+            new Restore(cluster, target, Link.LOCAL, _ -> {}, Polling.REAL_TIME), () -> {});
         DataApi api = cluster.data("");
         // Nobody needs the right rates here.
         for (String limit : PauseState.afterRestore(api).stuckLimits()) {

@@ -1,11 +1,16 @@
 package vaultsnapshot.recovery.restore;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.AutopilotTick;
+import vaultsnapshot.recovery.cluster.Link;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 
 /**
@@ -23,33 +28,48 @@ public final class TickGuard {
   /** Allows only for the 0.1 s by which the observation can be late, and for a short transfer. */
   private static final Margins NARROW = new Margins(Duration.ofMillis(400), Duration.ofMillis(50));
 
+  /** Leaves a moment in each period to send the last bytes, however slow the link is. */
+  private static final Duration MAX_LATENCY = Duration.ofMillis(1_200);
+
   private final Optional<Instant> tick;
+  private final Link link;
   private final Polling time;
 
-  private record Margins(Duration before, Duration after) {}
+  private record Margins(Duration before, Duration after) {
+    Margins widenedBy(Duration latency) {
+      return new Margins(before.plus(Collections.min(List.of(latency, MAX_LATENCY))), after);
+    }
+  }
 
-  private TickGuard(Optional<Instant> tick, Polling time) {
+  private TickGuard(Optional<Instant> tick, Link link, Polling time) {
+    this.link = link;
     this.tick = tick;
     this.time = time;
   }
 
   /** If Vault's tick can't be observed, warns, and returns a guard that never waits. */
   public static TickGuard observe(
-      VaultSession cluster, TargetCluster target, Runnable warn, Polling time)
-      throws InterruptedException {
+      VaultSession cluster, TargetCluster target, Link link, Runnable warn, Polling time)
+      throws IOException, InterruptedException {
     if (target.openBao()) {
-      return new TickGuard(Optional.empty(), time);
+      return new TickGuard(Optional.empty(), link, time);
     }
-    Optional<Instant> tick = new AutopilotTick(cluster, time).observe();
+    Optional<Instant> tick =
+        new AutopilotTick(ActiveNodeRoute.forRestore(cluster, target), time).observe();
     if (tick.isEmpty()) {
       warn.run();
     }
-    return new TickGuard(tick, time);
+    return new TickGuard(tick, link, time);
   }
 
-  /** Waits at most 0.7 s. Afterwards, there is time for a few requests before the last bytes. */
+  /**
+   * Waits at most 0.7 s on a fast link. Afterwards, there is time for a few requests before the
+   * last bytes.
+   */
   public void await() throws InterruptedException {
-    Duration delay = delay(WIDE);
+    // Observing the tick and sending the last bytes take two round trips, and a pause's checks
+    // three.
+    Duration delay = delay(WIDE.widenedBy(link.roundTrips(5)));
     if (delay.isPositive()) {
       time.pause().pause(delay);
     }
@@ -60,7 +80,7 @@ public final class TickGuard {
    * is too short, because a part of the delay would only move the stop closer to the tick.
    */
   public void awaitWithin(Duration limit) throws InterruptedException {
-    Duration delay = delay(NARROW);
+    Duration delay = delay(NARROW.widenedBy(link.roundTrips(2)));
     if (delay.isPositive() && delay.compareTo(limit) <= 0) {
       time.pause().pause(delay);
     }

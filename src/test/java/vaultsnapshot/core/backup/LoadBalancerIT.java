@@ -27,6 +27,7 @@ import vaultsnapshot.core.vault.TestVaultClient;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.lambda.check.SetupReport;
+import vaultsnapshot.recovery.cluster.Link;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.Restore;
 import vaultsnapshot.support.fakes.FaultProxy;
@@ -103,7 +104,7 @@ final class LoadBalancerIT {
       for (int i = 0; i < 3; i++) {
         balancer.drop();
         Thread.sleep(Duration.ofSeconds(1));
-        Restore restore = new Restore(session, target, _ -> {}, Polling.REAL_TIME);
+        Restore restore = new Restore(session, target, Link.LOCAL, _ -> {}, Polling.REAL_TIME);
         restore.apply(() -> new ByteArrayInputStream(snapshot), snapshot.length, false, () -> {});
         assertThat(restore.sealedItself()).isFalse();
       }

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.support.GoldenFile;
@@ -19,10 +22,19 @@ final class RequiredCapabilitiesTest {
     String page =
         Pattern.compile("(?s)```hcl.*?```")
             .matcher(Files.readString(GoldenFile.of(PAGE)))
-            .replaceAll(_ -> block(tasks.next()));
+            .replaceAll(_ -> tasks.hasNext() ? block(tasks.next()) : namespaceBlock());
 
     assertThat(tasks).isExhausted();
     GoldenFile.assertMatches(PAGE, page);
+  }
+
+  private static String namespaceBlock() {
+    Map<String, Set<String>> rules = RequiredCapabilities.UNDO.rulesIn("team/", List.of("secret/"));
+    RequiredCapabilities.RESTORE
+        .rulesIn("team/", List.of())
+        .forEach(
+            (path, more) -> rules.computeIfAbsent(path, _ -> new LinkedHashSet<>()).addAll(more));
+    return "```hcl\n" + RequiredCapabilities.policy(rules) + "```";
   }
 
   private static String block(RequiredCapabilities task) {

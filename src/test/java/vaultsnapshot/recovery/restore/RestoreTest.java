@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.recovery.cluster.Link;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
 /** Each way in which a restore can end. */
@@ -35,7 +36,7 @@ final class RestoreTest {
 
   @Test
   void archiveThatEndsEarlyChangesNothing() throws Exception {
-    restore = new Restore(cluster.session(), cluster.target(), _ -> {}, cluster.time());
+    restore = new Restore(cluster.session(), cluster.target(), Link.LOCAL, _ -> {}, cluster.time());
     assertThatThrownBy(() ->
             restore.apply(
                 () -> new ByteArrayInputStream(new byte[5]), SNAPSHOT.length, false, () -> {}))
@@ -112,7 +113,8 @@ final class RestoreTest {
             cluster.elect(2);
           });
     });
-    restore = new Restore(cluster.session(), cluster.target(), stages::add, cluster.time());
+    restore =
+        new Restore(cluster.session(), cluster.target(), Link.LOCAL, stages::add, cluster.time());
 
     restore.apply(() -> new ByteArrayInputStream(SNAPSHOT), SNAPSHOT.length, false, () -> {});
 
@@ -219,7 +221,7 @@ final class RestoreTest {
   }
 
   private void apply() throws IOException, InterruptedException {
-    restore = new Restore(cluster.session(), cluster.target(), _ -> {}, cluster.time());
+    restore = new Restore(cluster.session(), cluster.target(), Link.LOCAL, _ -> {}, cluster.time());
     restore.apply(() -> new ByteArrayInputStream(SNAPSHOT), SNAPSHOT.length, false, () -> {});
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
@@ -16,6 +17,7 @@ import vaultsnapshot.core.tasks.Step;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.recovery.cluster.AutopilotTick;
+import vaultsnapshot.recovery.cluster.Link;
 import vaultsnapshot.support.Seed;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
@@ -26,6 +28,22 @@ final class TickGuardTest {
   private final Polling time = new Polling(cluster.time().clock(), cluster::skip);
   private final Instant start = now();
   private final AtomicInteger warnings = new AtomicInteger();
+  private Link link = Link.LOCAL;
+
+  @Test
+  void slowRequestsAfterTheWaitStillMissTheTick() throws Exception {
+    link = new Link(Duration.ofMillis(120), 0, Optional.empty());
+    cluster.becomeVault(start, AutopilotTick.PERIOD);
+    TickGuard guard = observe();
+    Random random = Seed.random();
+
+    for (int i = 0; i < 1_000; i++) {
+      cluster.skip(Duration.ofMillis(random.nextInt(60_000)));
+      guard.await();
+      cluster.skip(link.roundTrips(random.nextInt(6)));
+      assertThat(millisFromTickToStop(start)).isBetween(100L, 1_500L);
+    }
+  }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 100, 950, 1_999})
@@ -80,7 +98,8 @@ final class TickGuardTest {
   }
 
   private TickGuard observe() throws IOException, InterruptedException {
-    return TickGuard.observe(cluster.session(), cluster.target(), warnings::incrementAndGet, time);
+    return TickGuard.observe(
+        cluster.session(), cluster.target(), link, warnings::incrementAndGet, time);
   }
 
   private long millisFromTickToStop(Instant tick) {

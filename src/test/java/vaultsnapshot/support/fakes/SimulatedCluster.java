@@ -73,6 +73,8 @@ public final class SimulatedCluster implements AutoCloseable {
   private volatile Optional<Function<Instant, Long>> vaultTicks = Optional.empty();
   private volatile int autopilotStatus = 200;
   private volatile int leader;
+  private volatile Duration roundTrip = Duration.ZERO;
+  private volatile Duration timePerByte = Duration.ZERO;
   private volatile boolean showsMetrics = true;
   private volatile boolean auditFails;
   private volatile boolean showsRequests = true;
@@ -179,6 +181,12 @@ public final class SimulatedCluster implements AutoCloseable {
 
   public void after(Duration delay, Runnable event) {
     events.put(now.plus(delay), event);
+  }
+
+  /** Lets each request take simulated time. */
+  public void slowDown(Duration perRequest, Duration perUploadedByte) {
+    roundTrip = perRequest;
+    timePerByte = perUploadedByte;
   }
 
   public void skip(Duration time) {
@@ -296,6 +304,9 @@ public final class SimulatedCluster implements AutoCloseable {
     String path = exchange.getRequestURI().getPath().substring("/v1/".length());
     boolean get = exchange.getRequestMethod().equals("GET");
     byte[] body = exchange.getRequestBody().readAllBytes();
+    if (roundTrip.isPositive()) {
+      skip(roundTrip.plus(timePerByte.multipliedBy(body.length)));
+    }
     if (silent.contains(node)) {
       send(exchange, 502, Json.of());
     } else if (path.equals("sys/seal-status")) {

@@ -69,6 +69,11 @@ public final class BaoApi {
         REQUEST_TIMEOUT);
   }
 
+  /** Returns the same client for another server, such as a load balancer. */
+  public BaoApi through(URI other) {
+    return new BaoApi(other, client, token, timeout);
+  }
+
   /** Returns a client for the same node that sends a token. */
   public BaoApi withToken(String newToken) {
     return new BaoApi(address, client, Optional.of(newToken), timeout);

@@ -77,6 +77,14 @@ public final class InstalledTools {
     return pathOf("slapd", "");
   }
 
+  /** Returns the directory with the unpacked packages of HAProxy, and skips the test without it. */
+  public static Path haproxy() {
+    assumeTrue(
+        Files.isExecutable(pathOf("haproxy", "usr/sbin/haproxy")),
+        "Needs HAProxy. Install it with: tools/install haproxy");
+    return pathOf("haproxy", "");
+  }
+
   public static Path zsh() {
     return installed("zsh", "bin/zsh");
   }

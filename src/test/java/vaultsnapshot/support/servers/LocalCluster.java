@@ -76,15 +76,14 @@ public final class LocalCluster implements AutoCloseable {
    * rare deadlock, see {@link LocalNode#configureAutopilot}.
    */
   public static LocalCluster startWithAutopilot(Product product, int count, String... keys) {
-    return start(
-        product,
-        count,
-        node -> {
-          JsonObject raft = node.getAsJsonObject("storage").getAsJsonObject("raft");
-          raft.remove("autopilot_update_interval");
-          raft.remove("autopilot_reconcile_interval");
-        },
-        keys);
+    return start(product, count, LocalCluster::runAutopilot, keys);
+  }
+
+  /** Changes a node's configuration as {@link #startWithAutopilot} does. */
+  public static void runAutopilot(JsonObject node) {
+    JsonObject raft = node.getAsJsonObject("storage").getAsJsonObject("raft");
+    raft.remove("autopilot_update_interval");
+    raft.remove("autopilot_reconcile_interval");
   }
 
   /** Starts one node of OpenBao with a static key. Unlike Vault, it needs no recovery keys. */
@@ -99,7 +98,11 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Starts one node of the chosen product's oldest server. */
   public static LocalCluster startOld() {
-    return start(Product.chosen(), Product.chosen().oldProgram(), 1, _ -> {}, true);
+    return startOld(1);
+  }
+
+  public static LocalCluster startOld(int count) {
+    return start(Product.chosen(), Product.chosen().oldProgram(), count, _ -> {}, true);
   }
 
   /** Starts a cluster whose nodes all report this address as their own ({@code api_addr}). */

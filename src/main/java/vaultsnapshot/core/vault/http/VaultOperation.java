@@ -33,7 +33,7 @@ public enum VaultOperation {
   MOUNTS("secrets engines and auth methods", "sys/internal/ui/mounts", "read"),
   POLICIES("policies", "sys/policy", "read"),
   NAMESPACES("namespaces", "sys/namespaces?list=true", "list"),
-  DEFAULT_SECRETS("secrets", "secret/metadata?list=true", "list"),
+
   NODES("nodes", "sys/ha-status", "read"),
   PLUGINS("plugins", "sys/plugins/catalog", "read"),
   RUNNING_REQUESTS("in-flight requests", "sys/in-flight-req", "read"),

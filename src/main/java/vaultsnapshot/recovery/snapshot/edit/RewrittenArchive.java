@@ -130,8 +130,12 @@ public final class RewrittenArchive {
     out.write(entry);
   }
 
-  private static final class CountingOutputStream extends OutputStream {
+  static final class CountingOutputStream extends OutputStream {
     private long count;
+
+    long count() {
+      return count;
+    }
 
     @Override
     public void write(int single) {

@@ -114,6 +114,19 @@ public final class SnapshotMerge {
     hashOfMounts = hash(older, folders);
   }
 
+  /** Returns roughly by how much the merged snapshot can exceed the fresh one. */
+  public long addedBytes() throws IOException {
+    RewrittenArchive.CountingOutputStream mounts = new RewrittenArchive.CountingOutputStream();
+    for (String folder : folders) {
+      copy(older, folder, mounts);
+    }
+    return mounts.count()
+        + records.values().stream()
+            .flatMap(record -> record.after().stream())
+            .mapToLong(content -> content.length)
+            .sum();
+  }
+
   private List<Engine> findRemains(Engines present, Engine added) throws IOException {
     MountConflicts conflicts = MountConflicts.find(present, added, changes.movedAside().keySet());
     if (!conflicts.obstacles().isEmpty()) {

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.Link;
 import vaultsnapshot.recovery.cluster.RunningRequests;
 import vaultsnapshot.recovery.cluster.WriteCounters;
 import vaultsnapshot.recovery.restore.TickGuard;
@@ -26,6 +27,7 @@ final class LastLook implements AutoCloseable {
   private final VaultSession cluster;
   private final Polling serverTime;
   private final TickGuard guard;
+  private final Duration blindLimit;
   private final List<Engine> engines;
   private final RunningRequests requests;
   private final WriteCounters counters;
@@ -40,10 +42,13 @@ final class LastLook implements AutoCloseable {
    */
   record Baseline(long raftIndex, List<Rotation> rotations) {}
 
-  LastLook(VaultSession cluster, Polling serverTime, TickGuard guard, List<Engine> engines) {
+  LastLook(
+      VaultSession cluster, Polling serverTime, TickGuard guard, Link link, List<Engine> engines) {
     this.cluster = cluster;
     this.serverTime = serverTime;
     this.guard = guard;
+    // The check of the leader mustn't make each look too late on a slow link.
+    this.blindLimit = BLIND_LIMIT.plus(link.roundTrip());
     this.engines = engines;
     this.requests = new RunningRequests(cluster, serverTime);
     this.counters = new WriteCounters(cluster, serverTime);
@@ -72,11 +77,15 @@ final class LastLook implements AutoCloseable {
       for (int look = 0; look < LOOKS; look++) {
         Instant counted = counters.awaitEndOfInterval();
         List<String> running = requests.working();
+        if (cluster.isPinned()) {
+          // The counters and requests prove nothing if their node has become a standby since.
+          cluster.within(ANSWER_LIMIT).vault().refreshRaftIndex(cluster.node());
+        }
         Activity activity =
             Activity.ofCounters(counters.ofOthers(), engines, dueRotations(snapshot), running);
-        if (!activity.isQuiet() || now().isBefore(counted.plus(BLIND_LIMIT))) {
+        if (!activity.isQuiet() || now().isBefore(counted.plus(blindLimit))) {
           // The end of the interval has fixed the time of this look, so the guard must follow it.
-          guard.awaitWithin(Duration.between(now(), counted.plus(BLIND_LIMIT)));
+          guard.awaitWithin(Duration.between(now(), counted.plus(blindLimit)));
           return activity;
         }
       }

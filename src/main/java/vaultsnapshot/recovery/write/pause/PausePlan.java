@@ -1,8 +1,12 @@
 package vaultsnapshot.recovery.write.pause;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
+import vaultsnapshot.recovery.cluster.Link;
 import vaultsnapshot.recovery.cluster.RunningRequests;
 import vaultsnapshot.recovery.cluster.SealableNamespace;
 import vaultsnapshot.recovery.cluster.Standbys;
@@ -10,6 +14,7 @@ import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.Incoming;
 import vaultsnapshot.recovery.restore.TargetCheck;
 import vaultsnapshot.recovery.restore.TargetWarning;
+import vaultsnapshot.recovery.restore.UploadCheck;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -53,26 +58,32 @@ public record PausePlan(
     SnapshotMerge merge =
         new SnapshotMerge(cluster.snapshot(), older, content.changes(cluster.engines()));
     List<Mount> added = mounts.stream().map(Engine::mount).toList();
+    VaultSession active = ActiveNodeRoute.forPause(cluster.session(), cluster.target());
     List<TargetWarning> warnings =
-        TargetCheck.runAll(
-            cluster.session(),
-            cluster.target(),
-            new Incoming.MadeForTarget(
-                ServerVersion.of(older),
-                MountTableSize.with(cluster.snapshot(), added),
-                cluster.snapshot()));
+        new ArrayList<>(
+            TargetCheck.runAll(
+                active,
+                cluster.target(),
+                new Incoming.MadeForTarget(
+                    ServerVersion.of(older),
+                    MountTableSize.with(cluster.snapshot(), added),
+                    cluster.snapshot())));
+    Link link =
+        Link.measure(cluster.session(), cluster.sizeBytes() + merge.addedBytes(), time.clock());
+    PauseSchedule schedule = PauseSchedule.of(cluster, active, link, time);
+    UploadCheck.run(active, link, schedule.countingTime()).ifPresent(warnings::add);
     return new PausePlan(
         cluster,
         mounts,
         content.items(),
         ExpectedItem.allOf(content, older, cluster.engines()),
         merge,
-        new RunningRequests(cluster.session(), time).areVisible(),
+        new RunningRequests(active, time).areVisible(),
         AuditDevices.describe(cluster.snapshot()),
         new Standbys(cluster.session(), cluster.target(), time).findSilent(),
         SealableNamespace.findAll(cluster.session(), cluster.target()),
         warnings,
-        PauseSchedule.of(cluster, time));
+        schedule);
   }
 
   /** Returns the same plan, whose last attempt goes on although the cluster has written. */

@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.Link;
 import vaultsnapshot.recovery.cluster.MetricsInterval;
 import vaultsnapshot.recovery.cluster.ServerClock;
 import vaultsnapshot.recovery.cluster.WriteCounters;
@@ -16,18 +19,31 @@ import vaultsnapshot.recovery.cluster.WriteCounters;
  * are those of the server's clock.
  *
  * @param downloadTime how long the cluster needed to send the plan's snapshot
+ * @param quotas the number of the cluster's own rate limit quotas
  * @param countersProblem why the counters are unusable. Only a busy cluster's are checked
  * @param mayLoseWrites whether the last attempt goes on although the cluster has written
  */
 public record PauseSchedule(
     Instant plannedAt,
     Duration downloadTime,
+    Link link,
+    int quotas,
     Expiries expiries,
     List<Rotation> rotations,
     Optional<WriteCounters.Problem> countersProblem,
     boolean mayLoseWrites) {
-  /** The pause begins this long before the first interval that it counts. */
-  static final Duration LEAD = Duration.ofSeconds(1);
+  private static final Duration LEAD_MARGIN = Duration.ofSeconds(1);
+
+  /** The server's time for checking and lowering one quota. */
+  private static final Duration QUOTA_TIME = Duration.ofMillis(50);
+
+  /** The round trips from the last check of the quotas until clients are blocked and idle. */
+  private static final int REQUESTS_TO_BEGIN = 18;
+
+  private static final int REQUESTS_TO_BEGIN_PER_QUOTA = 4;
+
+  /** The round trips of an attempt, or of ending the pause. Both also read each quota. */
+  private static final int REQUESTS_PER_STAGE = 20;
 
   private static final int ATTEMPTS = 3;
 
@@ -43,24 +59,27 @@ public record PauseSchedule(
   /** How long the command waits for a better moment, beyond the length of the pause. */
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  static PauseSchedule of(PresentCluster cluster, Polling time)
+  static PauseSchedule of(PresentCluster cluster, VaultSession active, Link link, Polling time)
       throws IOException, InterruptedException {
     Expiries expiries = Expiries.of(cluster.snapshot());
     List<Rotation> rotations = Rotation.findAll(cluster.snapshot(), cluster.engines());
-    Polling serverTime = ServerClock.rough(cluster.session(), time);
+    Polling serverTime = ServerClock.rough(active, time);
     Instant now = serverTime.clock().instant();
     Duration download = cluster.downloadTime();
+    int quotas = cluster.limits().limits().size();
     PauseSchedule unchecked =
-        new PauseSchedule(now, download, expiries, rotations, Optional.empty(), false);
+        new PauseSchedule(
+            now, download, link, quotas, expiries, rotations, Optional.empty(), false);
     if (!unchecked.isBusy()) {
       return unchecked;
     }
-    Optional<WriteCounters.Problem> problem = WriteCounters.check(cluster.session(), serverTime);
-    return new PauseSchedule(now, download, expiries, rotations, problem, false);
+    Optional<WriteCounters.Problem> problem = WriteCounters.check(active, serverTime);
+    return new PauseSchedule(now, download, link, quotas, expiries, rotations, problem, false);
   }
 
   PauseSchedule allowingLostWrites() {
-    return new PauseSchedule(plannedAt, downloadTime, expiries, rotations, countersProblem, true);
+    return new PauseSchedule(
+        plannedAt, downloadTime, link, quotas, expiries, rotations, countersProblem, true);
   }
 
   /** Returns whether tokens or leases expire so soon that the pause may meet one. */
@@ -115,8 +134,28 @@ public record PauseSchedule(
 
   /** Estimates how long the clients will get errors if the first attempt succeeds. */
   public Duration expectedLength() {
-    Duration length = RELOAD_TIME.plus(transferTime());
-    return isBusy() && canCount() ? length.plus(LEAD).plus(MetricsInterval.LENGTH) : length;
+    Duration length =
+        RELOAD_TIME.plus(transferTime()).plus(link.roundTrips(REQUESTS_PER_STAGE + 2 * quotas));
+    return isBusy() && canCount()
+        ? length.plus(lead()).plus(countingTime())
+        : length.plus(link.roundTrips(quotas));
+  }
+
+  /**
+   * Returns how long the first attempt can withhold the upload's end, until the counters appear.
+   */
+  Duration countingTime() {
+    return isBusy() && canCount() ? MetricsInterval.LENGTH : Duration.ZERO;
+  }
+
+  /**
+   * The pause begins this long before the first interval that it counts. If it is late, clients
+   * wait for the next.
+   */
+  Duration lead() {
+    return LEAD_MARGIN
+        .plus(QUOTA_TIME.multipliedBy(quotas + ClientPause.ADDED_WAYS_OUT))
+        .plus(link.roundTrips(REQUESTS_TO_BEGIN + REQUESTS_TO_BEGIN_PER_QUOTA * quotas));
   }
 
   /** Estimates that time for all attempts. One that counts waits for two intervals to end. */
@@ -133,7 +172,10 @@ public record PauseSchedule(
 
   /** The pause takes a snapshot as the plan did, and then moves the same data several times. */
   private Duration transferTime() {
-    return downloadTime.multipliedBy(DOWNLOADS_PER_PAUSE);
+    return downloadTime
+        .multipliedBy(DOWNLOADS_PER_PAUSE)
+        .plus(link.uploadTime().orElse(Duration.ZERO))
+        .plus(link.roundTrips(REQUESTS_PER_STAGE + quotas));
   }
 
   /** The time from the start of the pause until the restore, in which a write would be lost. */

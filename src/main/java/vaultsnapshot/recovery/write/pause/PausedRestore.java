@@ -24,6 +24,7 @@ import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.http.RateLimitWait;
+import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.MetricsInterval;
 import vaultsnapshot.recovery.cluster.PauseState;
@@ -48,8 +49,8 @@ public final class PausedRestore {
   /** A node that has received a whole snapshot stops answering its clients in this time. */
   private static final Duration RESTORE_START = Duration.ofSeconds(5);
 
-  /** The time for checking and lowering one of the cluster's own limits. */
-  private static final Duration LIMIT_TIME = Duration.ofMillis(50);
+  /** The upload, the last look and the reader of the counters run at the same time. */
+  private static final int CONNECTIONS = 3;
 
   /** For what the cluster has written since the plan, and for what comes back. */
   private static final long SPARE_BYTES = 32L << 20;
@@ -63,10 +64,11 @@ public final class PausedRestore {
    */
   private static final Duration INTERRUPTED_LIMIT = Duration.ofSeconds(10);
 
-  private final VaultSession beforePause;
-
-  /** Never waits for a rate limit, which would be the pause itself. */
-  private final VaultSession cluster;
+  /**
+   * Reaches any node. Everything but the end of the pause needs a session that is pinned to the
+   * active one.
+   */
+  private final VaultSession anyNode;
 
   private final PausePlan plan;
   private final PauseListener listener;
@@ -85,9 +87,7 @@ public final class PausedRestore {
   public record Options(String user, Path backup, Path temporaryFolder) {}
 
   public PausedRestore(VaultSession cluster, PausePlan plan, PauseListener listener, Polling time) {
-    this.beforePause = cluster;
-    // The pause itself sets the quota that refuses requests, so waiting for it would be in vain.
-    this.cluster = cluster.with(RateLimitWait.none());
+    this.anyNode = cluster;
     this.plan = plan;
     this.listener = listener;
     this.time = time;
@@ -101,11 +101,15 @@ public final class PausedRestore {
     Polling serverTime;
     String tokenName;
     TickGuard guard;
+    VaultSession beforePause;
     try {
       requireSpace(options);
-      tokenName = ClientPause.checkToken(beforePause, plan.cluster().limits());
-      guard = TickGuard.observe(beforePause, plan.target(), listener::unguarded, time);
-      serverTime = awaitStart();
+      tokenName = ClientPause.checkToken(anyNode, plan.cluster().limits());
+      beforePause = secureConnections();
+      guard =
+          TickGuard.observe(
+              beforePause, plan.target(), plan.schedule().link(), listener::unguarded, time);
+      serverTime = awaitStart(beforePause);
     } catch (IOException | InterruptedException failure) {
       return new PauseResult(
           effect, Optional.of(failure), PauseState.NONE, Duration.ZERO, Activity.NONE);
@@ -128,7 +132,8 @@ public final class PausedRestore {
       // The cluster's own rate limits can refuse the first request. Afterwards, its paths are
       // exempt.
       pause.begin(beforePause.data("").within(ANSWER_LIMIT));
-      sendUntilQuiet(pause, guard, options, polling, tick);
+      // The pause itself sets the quota that refuses requests, so waiting for it would be in vain.
+      sendUntilQuiet(beforePause.with(RateLimitWait.none()), pause, guard, options, polling, tick);
     } catch (ClosedByInterruptException | InterruptedIOException interrupted) {
       failure = Optional.of(new InterruptedException());
     } catch (IOException | InterruptedException | RuntimeException first) {
@@ -164,39 +169,53 @@ public final class PausedRestore {
     }
   }
 
+  /**
+   * Returns a session that is pinned to the active node. Blocked clients mustn't wait for this
+   * search.
+   */
+  private VaultSession secureConnections() throws IOException, InterruptedException {
+    if (plan.target().standbys().isEmpty()) {
+      return anyNode;
+    }
+    // This finds the addresses that only time out, which the search after the restore then asks
+    // last.
+    anyNode.vault().findActiveNode(plan.target().addresses());
+    VaultSession pinned = ActiveNodeRoute.forPause(anyNode, plan.target());
+    pinned.openConnections(CONNECTIONS);
+    return pinned;
+  }
+
   /** Waits for a good moment, while the clients still work. Returns the server's clock. */
-  private Polling awaitStart() throws IOException, InterruptedException {
-    checkCluster();
+  private Polling awaitStart(VaultSession beforePause) throws IOException, InterruptedException {
+    checkCluster(beforePause);
     Polling serverTime = ServerClock.rough(beforePause, time);
     Instant now = serverTime.clock().instant();
     Instant start = plan.schedule().start(now);
     if (start.isAfter(now)) {
       listener.postponed(Duration.between(now, start));
       time.pause().pause(Duration.between(now, start));
-      checkCluster();
+      checkCluster(beforePause);
     }
     if (plan.schedule().counts(1, start)) {
       // Counting starts with an interval, and clients shouldn't have to wait for that.
       serverTime = ServerClock.exact(beforePause, time);
-      Duration lead =
-          PauseSchedule.LEAD.plus(
-              LIMIT_TIME.multipliedBy(
-                  plan.cluster().limits().limits().size() + ClientPause.ADDED_WAYS_OUT));
+      Duration lead = plan.schedule().lead();
       time.pause().pause(MetricsInterval.untilNext(serverTime.clock().instant().plus(lead)));
-      requirePlannedLimits();
+      requirePlannedLimits(beforePause);
     }
     return serverTime;
   }
 
   /** Time has passed while the user read the plan. */
-  private void checkCluster() throws IOException, InterruptedException {
+  private void checkCluster(VaultSession beforePause) throws IOException, InterruptedException {
     // Clients needn't be paused to find a request that never ends.
     new RunningRequests(beforePause, time).awaitEnd(listener::waitsFor);
-    requirePlannedLimits();
+    requirePlannedLimits(beforePause);
     ClientPause.checkToken(beforePause, plan.cluster().limits());
   }
 
-  private void requirePlannedLimits() throws IOException, InterruptedException {
+  private void requirePlannedLimits(VaultSession beforePause)
+      throws IOException, InterruptedException {
     ClientPause.requireNone(beforePause.data(""));
     if (!RateLimits.read(beforePause.data("")).equals(plan.cluster().limits())) {
       throw new ExplainedException(
@@ -205,7 +224,12 @@ public final class PausedRestore {
   }
 
   private void sendUntilQuiet(
-      ClientPause pause, TickGuard guard, Options options, Polling serverTime, Runnable tick)
+      VaultSession cluster,
+      ClientPause pause,
+      TickGuard guard,
+      Options options,
+      Polling serverTime,
+      Runnable tick)
       throws IOException, InterruptedException {
     PauseSchedule schedule = plan.schedule();
     for (int attempt = 1; attempt <= schedule.attempts(); attempt++) {
@@ -215,14 +239,16 @@ public final class PausedRestore {
       new RunningRequests(cluster, serverTime).awaitEnd(listener::waitsFor);
       boolean despiteWrites = schedule.mayLoseWrites() && attempt == schedule.attempts();
       // Each attempt needs a new mark, because its snapshot contains the previous one.
-      Restore restore = new Restore(cluster, plan.target(), listener::reached, serverTime);
+      Restore restore =
+          new Restore(cluster, plan.target(), schedule.link(), listener::reached, serverTime);
       try (StagedFile merged = StagedFile.createIn(options.temporaryFolder());
           LastLook look =
-              new LastLook(cluster, serverTime, guard, plan.cluster().engines().all())) {
+              new LastLook(
+                  cluster, serverTime, guard, schedule.link(), plan.cluster().engines().all())) {
         if (schedule.counts(attempt, serverTime.clock().instant())) {
           look.startCounting();
         }
-        LastLook.Baseline snapshot = takeSnapshot(options, merged, tick);
+        LastLook.Baseline snapshot = takeSnapshot(cluster, options, merged, tick);
         pause.requireIntact(cluster.data("").within(ANSWER_LIMIT));
         Step lastLook = () -> requireQuiet(look.since(snapshot), despiteWrites);
         restore.apply(
@@ -243,7 +269,8 @@ public final class PausedRestore {
   }
 
   /** Writes the backup and the merged snapshot. */
-  private LastLook.Baseline takeSnapshot(Options options, StagedFile merged, Runnable tick)
+  private LastLook.Baseline takeSnapshot(
+      VaultSession cluster, Options options, StagedFile merged, Runnable tick)
       throws IOException, InterruptedException {
     try (StagedFile fresh = StagedFile.createIn(options.temporaryFolder())) {
       UnpackedArchive content = cluster.within(DOWNLOAD_LIMIT).unpackTo(fresh, _ -> tick.run());
@@ -295,7 +322,7 @@ public final class PausedRestore {
       try {
         polling.pause().pause(wait);
         // The pause exempts these requests, but the restore brings back the cluster's own quotas.
-        VaultSession limited = cluster.with(RateLimitWait.upTo(ANSWER_LIMIT));
+        VaultSession limited = anyNode.with(RateLimitWait.upTo(ANSWER_LIMIT));
         ActiveNode active =
             limited.within(RESTORE_START).vault().findActiveNode(plan.target().addresses());
         return pause.end(limited.at(active).data("").within(ANSWER_LIMIT));

@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.recovery.cluster.Link;
 import vaultsnapshot.recovery.cluster.WriteCounters.Problem;
 import vaultsnapshot.recovery.snapshot.Lease;
 import vaultsnapshot.support.Seed;
@@ -128,6 +129,7 @@ final class PauseScheduleTest {
   }
 
   private PauseSchedule schedule() {
-    return new PauseSchedule(NOW, Duration.ofSeconds(1), expiries, rotations, problem, false);
+    return new PauseSchedule(
+        NOW, Duration.ofSeconds(1), Link.LOCAL, 0, expiries, rotations, problem, false);
   }
 }

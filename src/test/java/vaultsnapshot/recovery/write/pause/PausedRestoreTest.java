@@ -75,6 +75,34 @@ final class PausedRestoreTest {
   }
 
   @Test
+  void estimateIncludesTheUpload() throws Exception {
+    // 20 Mbit/s.
+    cluster.slowDown(Duration.ofMillis(40), Duration.ofNanos(400));
+    sizeBytes = 81_000_000;
+
+    PausePlan plan = plan();
+
+    assertThat(plan.schedule().expectedLength().toSeconds()).isBetween(37L, 42L);
+    assertThat(plan.warnings()).singleElement().isInstanceOf(TargetWarning.SlowUpload.class);
+    assertThat(plan.schedule().link().backlogAfter(Duration.ofSeconds(1)).toMillis())
+        .isBetween(1_600L, 1_700L);
+    assertThat(plan.schedule().link().backlogAfter(Duration.ofSeconds(33))).isZero();
+  }
+
+  @Test
+  void latencyDoesNotMakeClientsWaitForAnotherInterval() throws Exception {
+    makeBusy(Map.of());
+    cluster.slowDown(Duration.ofMillis(120), Duration.ZERO);
+    List<Instant> times = new ArrayList<>();
+    actions.put(Stage.PAUSING, () -> times.add(cluster.time().clock().instant()));
+    cluster.onDownload(() -> times.add(cluster.time().clock().instant()));
+
+    assertEnded(run(false), Effect.APPLIED);
+
+    assertThat(Duration.between(times.get(0), times.get(1))).isLessThan(Duration.ofSeconds(6));
+  }
+
+  @Test
   void newerServerOnlyGivesAWarning() throws Exception {
     cluster.upgradeTo("9.1.0");
     assertThat(plan().warnings()).singleElement().isInstanceOf(TargetWarning.UntestedServer.class);
@@ -276,6 +304,22 @@ final class PausedRestoreTest {
         });
     assertEnded(run(false), Effect.APPLIED);
     assertThat(disturbances).hasSize(1);
+  }
+
+  @Test
+  void endIsWithheldIfTheLeaderChangesWhileTheCountersAreAwaited() throws Exception {
+    makeBusy(Map.of());
+    actions.put(
+        Stage.SENDING,
+        () -> {
+          cluster.writeByItself();
+          cluster.after(Duration.ofSeconds(5), () -> cluster.elect(1));
+        });
+
+    PauseResult result = run(true);
+
+    assertThatThrownBy(result::requireSuccess).hasMessageContaining("no longer the leader");
+    assertEnded(result, Effect.UNCHANGED);
   }
 
   @Test

@@ -1,0 +1,60 @@
+package vaultsnapshot.recovery.cluster;
+
+import java.io.IOException;
+import java.util.Optional;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.vault.VaultSession;
+
+/** Makes sure that the requests of a pause or a restore reach the active node, and no standby. */
+public final class ActiveNodeRoute {
+  private ActiveNodeRoute() {}
+
+  /**
+   * Returns a session that only the active node responds to.
+   *
+   * @throws ExplainedException if a load balancer routes each request anew
+   */
+  public static VaultSession forPause(VaultSession cluster, TargetCluster target)
+      throws IOException, InterruptedException {
+    return pin(cluster, target)
+        .orElseThrow(() ->
+            refusal(
+                "Pausing clients through %s is unsafe: that address also routes requests to standbys, which can't tell whether a client is still writing."
+                    .formatted(cluster.node().address()),
+                cluster,
+                target));
+  }
+
+  /** Like {@link #forPause}, but accepts any route to Vault, whose standbys redirect a snapshot. */
+  public static VaultSession forRestore(VaultSession cluster, TargetCluster target)
+      throws IOException, InterruptedException {
+    Optional<VaultSession> pinned = pin(cluster, target);
+    if (pinned.isEmpty() && target.openBao()) {
+      throw refusal(
+          "Restoring through %s is unsafe: that address also routes requests to standbys, and a standby that receives a snapshot seals itself."
+              .formatted(cluster.node().address()),
+          cluster,
+          target);
+    }
+    return pinned.orElse(cluster);
+  }
+
+  private static Optional<VaultSession> pin(VaultSession cluster, TargetCluster target)
+      throws IOException, InterruptedException {
+    if (cluster.isPinned() || target.standbys().isEmpty()) {
+      return Optional.of(cluster);
+    }
+    return cluster.vault().alternatesWithStandbys(cluster.node())
+        ? Optional.empty()
+        : Optional.of(cluster.pinned());
+  }
+
+  private static ExplainedException refusal(
+      String problem, VaultSession cluster, TargetCluster target) {
+    // A node can advertise the balancer's address as its own.
+    boolean hasOwnAddress = !target.address().equals(cluster.node().address());
+    return new ExplainedException(
+        "%s The cluster was not changed. Set VAULT_ADDR to the active node's own address%s, or to a tunnel or TCP load balancer that reaches it. Or let this load balancer route only to the active node: use /v1/sys/health without standbyok as its health check."
+            .formatted(problem, hasOwnAddress ? " (" + target.address() + ")" : ""));
+  }
+}

@@ -1,0 +1,81 @@
+package vaultsnapshot.recovery.cluster;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.VaultException;
+
+/**
+ * What the network between this machine and the cluster adds to a restore.
+ *
+ * @param sizeBytes the size of the snapshot to upload
+ * @param uploadTime the estimate for that size; empty if the link couldn't be measured
+ */
+public record Link(Duration roundTrip, long sizeBytes, Optional<Duration> uploadTime) {
+  /** For a server on this machine. */
+  public static final Link LOCAL = new Link(Duration.ZERO, 0, Optional.of(Duration.ZERO));
+
+  private static final int PROBE_BYTES = 240 << 10;
+  private static final int EMPTY_PROBES = 3;
+
+  /** The first ones are slower, because TCP starts slowly. */
+  private static final int FULL_PROBES = 6;
+
+  private static final Duration MEASURING_LIMIT = Duration.ofSeconds(20);
+
+  /** Linux's largest send buffer, by default. */
+  private static final long BUFFERED_BYTES = 4 << 20;
+
+  /** Times requests that need no token and change nothing. */
+  public static Link measure(VaultSession cluster, long sizeBytes, InstantSource clock)
+      throws InterruptedException {
+    VaultSession limited = cluster.within(MEASURING_LIMIT);
+    Duration roundTrip = Duration.ZERO;
+    try {
+      roundTrip = fastest(limited, 0, EMPTY_PROBES, clock);
+      if (sizeBytes <= PROBE_BYTES) {
+        // Measuring would take longer than the upload.
+        return new Link(roundTrip, sizeBytes, Optional.of(Duration.ZERO));
+      }
+      Duration probe = fastest(limited, PROBE_BYTES, FULL_PROBES, clock).minus(roundTrip);
+      Duration upload =
+          probe.isNegative() ? Duration.ZERO : probe.multipliedBy(sizeBytes).dividedBy(PROBE_BYTES);
+      return new Link(roundTrip, sizeBytes, Optional.of(upload));
+    } catch (VaultException refused) {
+      // Some gateways reject a GET request with a body.
+      return new Link(roundTrip, sizeBytes, Optional.empty());
+    }
+  }
+
+  /** A handshake, a busy server or a rate limit can only make a request slower. */
+  private static Duration fastest(VaultSession cluster, int bytes, int probes, InstantSource clock)
+      throws VaultException, InterruptedException {
+    List<Duration> times = new ArrayList<>();
+    for (int i = 0; i < probes; i++) {
+      Instant start = clock.instant();
+      cluster.vault().system().ping(cluster.node().address(), bytes);
+      times.add(Duration.between(start, clock.instant()));
+    }
+    return Collections.min(times);
+  }
+
+  public Duration roundTrips(int count) {
+    return roundTrip.multipliedBy(count);
+  }
+
+  /**
+   * Estimates how long the upload's last bytes stay in buffers on the way.
+   *
+   * @param writingTime how long it took to hand the upload to the operating system
+   */
+  public Duration backlogAfter(Duration writingTime) {
+    long upload = uploadTime.orElse(Duration.ZERO).toMillis();
+    long fullBuffer = upload * BUFFERED_BYTES / Math.max(BUFFERED_BYTES, sizeBytes);
+    return Duration.ofMillis(Math.clamp(upload - writingTime.toMillis(), 0, fullBuffer));
+  }
+}

@@ -1,0 +1,38 @@
+package vaultsnapshot.core.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.core.catalog.Receipt;
+import vaultsnapshot.core.catalog.ReceiptStatus;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.LocalCluster;
+
+/** A standby of OpenBao 2.6.1 omits {@code is_self} from {@code sys/leader}. */
+final class OldStandbyIT {
+  @Test
+  void backupFindsTheLeader(@TempDir Path folder) throws Exception {
+    try (LocalCluster cluster = LocalCluster.startOld(2);
+        BackupFixture function = new BackupFixture(1, folder)) {
+      BaoSetup setup = new BaoSetup(cluster.admin());
+      setup.snapshotPolicy();
+      setup.enableAuth("approle", "approle");
+      BaoSetup.AppRole role =
+          setup.appRole("approle", "backup", List.of(BaoSetup.SNAPSHOT_POLICY), Map.of());
+      function.secret().addProperty("role_id", role.roleId());
+      function.secret().addProperty("secret_id", role.secretId());
+      function.secret().addProperty("ca_cert", cluster.ca().pem());
+      function.with("VAULT_ADDR", cluster.standbys().getFirst().address().toString());
+
+      Receipt receipt = function.run(BackupFixture.scheduled(Instant.now().toString()));
+
+      assertThat(receipt.status()).isEqualTo(ReceiptStatus.STORED);
+      assertThat(receipt.toJson()).contains(cluster.leader().address().toString());
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package vaultsnapshot.support.servers;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import okhttp3.tls.HeldCertificate;
+
+/** A real HAProxy in front of a cluster. */
+public final class HaProxy implements AutoCloseable {
+  private final WorkFolder folder = WorkFolder.temporary("haproxy");
+  private final URI address = URI.create("https://127.0.0.1:" + LoopbackPorts.free(1).getFirst());
+
+  /** TCP mode chooses a node for each connection, and HTTP mode for each request. */
+  public enum Mode {
+    TCP_ACTIVE,
+    TCP_ROUND_ROBIN,
+    HTTP_ACTIVE,
+    HTTP_ROUND_ROBIN;
+
+    /** Returns the mode that the system property {@code balancer} selects. */
+    public static Mode chosen() {
+      return valueOf(
+          System.getProperty("balancer", "tcp-round-robin")
+              .toUpperCase(Locale.ROOT)
+              .replace('-', '_'));
+    }
+
+    boolean isHttp() {
+      return this == HTTP_ACTIVE || this == HTTP_ROUND_ROBIN;
+    }
+
+    boolean usesStandbys() {
+      return this == TCP_ROUND_ROBIN || this == HTTP_ROUND_ROBIN;
+    }
+  }
+
+  public HaProxy(LocalCluster cluster, Mode mode) {
+    HeldCertificate certificate = cluster.ca().serverCertificate();
+    folder.write("server.pem", certificate.certificatePem() + certificate.privateKeyPkcs8Pem());
+    folder.write("ca.pem", cluster.ca().pem());
+    folder.write("haproxy.cfg", configuration(cluster, mode));
+    Path installed = InstalledTools.haproxy();
+    List<String> command =
+        List.of(
+            installed.resolve("usr/sbin/haproxy").toString(),
+            "-db",
+            "-C",
+            folder.path().toString(),
+            "-f",
+            "haproxy.cfg");
+    LocalProcess.start(
+            "haproxy",
+            folder,
+            command,
+            Map.of("LD_LIBRARY_PATH", installed.resolve("libraries").toString()))
+        .awaitReady(Duration.ofSeconds(30), () -> isReady(cluster, mode));
+  }
+
+  /** HAProxy uses every node until its first health check. */
+  private boolean isReady(LocalCluster cluster, Mode mode) {
+    return cluster.nodes().stream()
+        .allMatch(_ ->
+            BaoApi.at(address, cluster.ca().sslContext())
+                .isHealthy(mode.usesStandbys() ? "?standbyok=true" : ""));
+  }
+
+  private String configuration(LocalCluster cluster, Mode mode) {
+    String servers =
+        cluster.nodes().stream()
+            .map(node -> "  server %s %s\n".formatted(node.id(), node.address().getAuthority()))
+            .collect(Collectors.joining());
+    return """
+    global
+      maxconn 400
+      nbthread 1
+    listen vault
+      mode %s
+      bind %s %s
+      balance roundrobin
+      timeout connect 10s
+      timeout check 10s
+      timeout client 10m
+      timeout server 10m
+      option httpchk GET /v1/sys/health%s
+      default-server check %s ca-file ca.pem inter 2s downinter 500ms rise 1 fall 3
+    %s\
+    """
+        .formatted(
+            mode.isHttp() ? "http" : "tcp",
+            address.getAuthority(),
+            mode.isHttp() ? "ssl crt server.pem" : "",
+            mode.usesStandbys() ? "?standbyok=true" : "",
+            mode.isHttp() ? "ssl" : "check-ssl",
+            servers);
+  }
+
+  public URI address() {
+    return address;
+  }
+
+  @Override
+  public void close() {
+    folder.close();
+  }
+}
