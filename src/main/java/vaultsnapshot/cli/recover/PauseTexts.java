@@ -107,11 +107,11 @@ final class PauseTexts {
       return "The node %s still rejects client requests or doesn't serve the recovered data. Restart and unseal it."
           .formatted(problem.node());
     }
-    return "The node %s is down, sealed or unreachable, so it can't be checked for the recovered data. %s"
+    return "The node %s is down, sealed or unreachable from this machine, so it can't be checked for the recovered data. %s"
         .formatted(
             problem.node(),
             target.openBao()
-                ? "When the node is back and has caught up with the leader, restart and unseal it once more to clear its caches. Until then, it may reject requests or serve outdated data."
+                ? "After the recovery, once the node is running and has caught up with the leader, restart and unseal it to clear its caches. Until then, it may reject requests or serve outdated data."
                 : "It will catch up automatically once it is running and unsealed.");
   }
 }
