@@ -66,17 +66,18 @@ public final class PolicyDiff {
     if (old.isEmpty() || wanted.isEmpty() || old.get().size() + wanted.get().size() > MAX_LINES) {
       return lines(before, after);
     }
-    List<String> changed = new ArrayList<>();
+    List<String> removed = new ArrayList<>();
+    List<String> added = new ArrayList<>();
     for (AbstractDelta<String> delta :
         DiffUtils.diff(linesOf(old.get()), linesOf(wanted.get()), new MyersDiffWithLinearSpace<>())
             .getDeltas()) {
-      add(changed, "- ", delta.getSource().getLines());
-      add(changed, "+ ", delta.getTarget().getLines());
+      removed.addAll(delta.getSource().getLines());
+      added.addAll(delta.getTarget().getLines());
     }
+    List<String> changed = new ArrayList<>(RulePairs.of(removed, added));
     if (changed.isEmpty()) {
       return before.equals(after) ? List.of() : List.of("  (only whitespace differs)");
     }
-    removalsFirst(changed);
     if (isReformatted(old.get(), wanted.get())) {
       changed.add("  (whitespace differs too)");
     }

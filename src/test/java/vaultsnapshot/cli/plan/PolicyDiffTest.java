@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +32,43 @@ final class PolicyDiffTest {
         .satisfiesExactly(
             line -> assertThat(line).matches("- (path )?'b'.*sudo.*"),
             line -> assertThat(line).matches("[+] (path )?'b'.*read.*"));
+  }
+
+  @Test
+  void rulesArePairedByPath() {
+    String policy =
+        IntStream.range(0, 45)
+            .mapToObj("path '{{team}}/%d' { capabilities = ['read'] }\n"::formatted)
+            .collect(Collectors.joining());
+
+    assertThat(diff(policy, "path 'new' {}\n" + policy.replace("'read'", "'read', 'sudo'")))
+        .hasSize(91)
+        .startsWith(
+            "- path '{{team}}/0' { capabilities = ['read'] }",
+            "+ path '{{team}}/0' { capabilities = ['read', 'sudo'] }")
+        .endsWith("+ path 'new' { }");
+  }
+
+  @Test
+  void longListShowsExactlyItsChangedValues() {
+    Random random = new Random(1);
+    List<String> tricky = List.of("a", "], [", "$1", "\\'", "\\\\", ", ");
+    String rule = "path '[a]' { allowed_parameters = { 'name' = [%s] } }";
+    for (int round = 0; round < 200; round++) {
+      List<String> values = new ArrayList<>();
+      for (int i = 0; i < 30; i++) {
+        values.add("'" + i + tricky.get(random.nextInt(tricky.size())) + "'");
+      }
+      String before = rule.formatted(String.join(", ", values));
+      String lost = values.set(random.nextInt(30), "'*'");
+      String after = rule.formatted(String.join(", ", values));
+
+      assertThat(diff(before, after))
+          .containsExactly(
+              "- " + rule.formatted(lost + ", (29 unchanged)"),
+              "+ " + rule.formatted("'*', (29 unchanged)"));
+      assertThat(diff(before.replace("allowed", "denied"), after)).contains("+ " + after);
+    }
   }
 
   @Test
