@@ -113,7 +113,38 @@ public record PlanFile(
     return file;
   }
 
+  /** Returns the request of a saved plan, as {@code --plan} reads it. */
+  public <T extends Record> Optional<T> request(Class<T> type, String subject)
+      throws InvalidInputException {
+    return convert(
+        subject, () -> Json.object(json, "request").map(request -> RecordJson.read(request, type)));
+  }
+
   public List<Line> render(Layout layout, Instant now) {
+    List<Line> lines = new ArrayList<>(author(layout, now));
+    lines.addAll(new PlanRenderer(report, layout, now).complete());
+    List<Skip> absent =
+        report.plan().skipped().stream()
+            .filter(skip -> skip.category() == Skip.Category.ABSENT)
+            .toList();
+    lines.addAll(Section.unfolded(new Sections(report).ofSkips(absent), layout));
+    lines.addAll(outcome(layout, true));
+    return lines;
+  }
+
+  /** Returns one screen: the given lines, and the plan as it is grouped at a prompt. */
+  public List<Line> overview(List<Line> first, Layout layout, Instant now) {
+    List<Line> lines = new ArrayList<>(first);
+    lines.addAll(author(layout, now));
+    List<Line> outcome = outcome(layout, false);
+    int rows = layout.window().rows() - Line.height(lines, layout) - Line.height(outcome, layout);
+    Layout rest = new Layout(layout.width(), new Layout.Window(rows, layout.window().columns()));
+    lines.addAll(new PlanRenderer(report, rest, now).folded("press Enter"));
+    lines.addAll(outcome);
+    return lines;
+  }
+
+  private List<Line> author(Layout layout, Instant now) {
     List<Line> lines = new ArrayList<>();
     time.ifPresent(at ->
         lines.addAll(
@@ -126,14 +157,13 @@ public record PlanFile(
                         user.map(name -> ", by " + SafeText.word(name)).orElse("")),
                 Layout.Colour.NONE,
                 layout)));
-    lines.addAll(new PlanRenderer(report, layout, now).complete());
-    List<Skip> absent =
-        report.plan().skipped().stream()
-            .filter(skip -> skip.category() == Skip.Category.ABSENT)
-            .toList();
-    lines.addAll(Section.unfolded(new Sections(report).ofSkips(absent), layout));
+    return lines;
+  }
+
+  private List<Line> outcome(Layout layout, boolean listsAll) {
+    List<Line> lines = new ArrayList<>();
     result.ifPresent(end -> {
-      ResultRenderer renderer = new ResultRenderer(report, end, layout, true);
+      ResultRenderer renderer = new ResultRenderer(report, end, layout, listsAll);
       boolean wasKilled = end.equals(RunResult.of(RunResult.Status.UNFINISHED));
       lines.add(Line.EMPTY);
       lines.add(

@@ -12,7 +12,7 @@ import vaultsnapshot.core.text.Printable;
  * Quotes text from a cluster, so that it can neither control the terminal nor pass for a line of
  * the plan.
  */
-final class SafeText {
+public final class SafeText {
   /** A longer word can reach the terminal's edge, and its rest would then start a line. */
   private static final int MAX_WITH_SPACES = 48;
 
@@ -21,7 +21,7 @@ final class SafeText {
   private SafeText() {}
 
   /** Returns one shell word. */
-  static String word(String text) {
+  public static String word(String text) {
     String quoted = Printable.shellWord(text);
     if (quoted.length() <= MAX_WITH_SPACES || !SPACE.matcher(quoted).find()) {
       return quoted;

@@ -36,9 +36,6 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  */
 final class PlanReview {
 
-  private static final String MORE =
-      "Line %d of %d. Enter for more, q for the menu (where 'd PATH' shows one path): ";
-
   /** A typo shouldn't send for the key holders again. */
   private static final int ATTEMPTS = 3;
 
@@ -262,17 +259,7 @@ final class PlanReview {
     if (lines.isEmpty()) {
       context.warn("The plan has nothing at that path.");
     }
-    // The last page is followed by the menu, which has one line more.
-    String room = options() + "\n" + MORE.formatted(lines.size(), lines.size());
-    int start = 0;
-    while (start < lines.size()
-        && (start == 0
-            || context.ask(MORE.formatted(start, lines.size()), "an answer").isEmpty())) {
-      List<Line> page =
-          Line.page(lines.subList(start, lines.size()), room, context.layouts().out());
-      print(page);
-      start += page.size();
-    }
+    Pager.show(context, lines, "q for the menu (where 'd PATH' shows one path)", options());
   }
 
   /** Plans again as with {@code --exclude}. */

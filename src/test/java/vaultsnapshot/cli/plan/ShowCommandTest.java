@@ -1,18 +1,27 @@
 package vaultsnapshot.cli.plan;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.cli.Commands;
 import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
@@ -31,11 +40,67 @@ final class ShowCommandTest {
     return cli;
   }
 
+  private String showIfValid(Path file) throws InvalidInputException {
+    PlanFile.read(file, "show");
+    TestCommandLine cli = new TestCommandLine(Map.of());
+    assertThat(cli.run(List.of(), "show", file.toString())).as(cli::err).isIn(0, 2);
+    return cli.out() + cli.err();
+  }
+
+  private String showOnTerminal(String typed, String... options) throws IOException {
+    save(SamplePlans.incident(90));
+    ByteArrayOutputStream screen = new ByteArrayOutputStream();
+    PrintStream out = new SafeOutput(screen);
+    CommandContext context =
+        new CommandContext(
+                Map.of(),
+                new ByteArrayInputStream(typed.getBytes(UTF_8)),
+                out,
+                out,
+                true,
+                InstantSource.system())
+            .with(new Layout.Streams(new Layout(100), new Layout(100)));
+    String[] arguments =
+        Stream.concat(Stream.of("show", home.resolve("plan.json").toString()), Stream.of(options))
+            .toArray(String[]::new);
+    assertThat(new Commands(context).run(arguments)).isZero();
+    return screen.toString(UTF_8);
+  }
+
+  @Test
+  void terminalStartsWithOneScreenThatHasTheUnusualChange() throws IOException {
+    for (String quit : List.of("q\n", "")) {
+      String screen = showOnTerminal(quit);
+      assertThat(screen).contains("Command:", "stripe", "This plan is shortened");
+      assertThat(screen.lines()).hasSizeLessThanOrEqualTo(40);
+    }
+  }
+
+  @Test
+  void pagesAddUpToAllDetails() throws IOException {
+    String paged = showOnTerminal("\n".repeat(50));
+    assertThat(paged).contains("Enter for more");
+    assertThat(paged.replaceAll("Line \\d+ of \\d+. Enter for more, q to quit: ", ""))
+        .endsWith(showOnTerminal("", "--all"));
+  }
+
   private String save(PlanReport report) throws IOException {
     SavedPlan.write(
         home.resolve("plan.json"),
         report,
-        Json.of("window", RecordJson.tree(report.window())),
+        Json.of(
+            "paths",
+            List.of(),
+            "lines",
+            List.of(),
+            "exclude",
+            List.of(),
+            "oldCredentials",
+            List.of(),
+            "exact",
+            false,
+            "window",
+            RecordJson.tree(report.window())),
         new PlanMacs(new byte[32]),
         SamplePlans.NOW);
     return Files.readString(home.resolve("plan.json"));
@@ -48,7 +113,7 @@ final class ShowCommandTest {
     String shown = show(save(report).replace("\"message\": \"", "\"message\": \"forged"), 0).out();
 
     assertThat(shown)
-        .startsWith("Saved:    2026-12-24 16:30:00 UTC")
+        .startsWith("Command:  undo\nSaved:    2026-12-24 16:30:00 UTC")
         .contains("by " + System.getProperty("user.name"))
         .contains(
             Line.join(new PlanRenderer(report, Layout.PLAIN, SamplePlans.NOW).complete())
@@ -95,7 +160,7 @@ final class ShowCommandTest {
               + "\"\\u001b[2J\\r\\nforged\""
               + text.substring(string.end()));
       try {
-        assertThat(Line.join(PlanFile.read(file, "show").render(Layout.PLAIN, SamplePlans.NOW)))
+        assertThat(showIfValid(file))
             .doesNotContain("\u001b", "\r")
             .doesNotContainPattern("\n *forged");
       } catch (InvalidInputException refused) {
