@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -41,10 +42,12 @@ import vaultsnapshot.recovery.cluster.PermissionCheck;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
+import vaultsnapshot.recovery.undo.SecretFields;
 
 /** Shows what differs between snapshots, or between a snapshot and the running cluster. */
 @Command(
@@ -88,13 +91,16 @@ public final class DiffCommand implements Callable<Integer> {
       names = "--path",
       paramLabel = "PATH",
       converter = SecretPath.class,
-      description = "Show only this path and everything under it.")
-  private String path = "";
+      description = "Show only this path and everything under it. Repeat it for several.")
+  private List<String> paths = new ArrayList<>();
 
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
 
-  @Option(names = "--patch", description = "Show a line diff below each policy.")
+  @Option(
+      names = "--patch",
+      description =
+          "Show each policy's changed rules, and the names of each secret's changed fields.")
   private boolean patch;
 
   @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
@@ -138,7 +144,7 @@ public final class DiffCommand implements Callable<Integer> {
   }
 
   private Scope scope() {
-    return new Scope(FullPath.prefixOf(context.namespace()), path);
+    return new Scope(FullPath.prefixOf(context.namespace()), paths);
   }
 
   private Interval betweenSnapshots(String first, String second, SnapshotUnsealer unsealer)
@@ -154,10 +160,19 @@ public final class DiffCommand implements Callable<Integer> {
         boolean backwards = before.takenAt().isAfter(after.takenAt());
         try (OpenSnapshot newer = unsealer.unseal(backwards ? before : after);
             OpenSnapshot older = unsealer.unsealOlder(backwards ? after : before, newer)) {
-          SnapshotDiff diff = backwards ? compare(newer, older) : compare(older, newer);
+          OpenSnapshot start = backwards ? newer : older;
+          OpenSnapshot end = backwards ? older : newer;
+          SnapshotDiff diff = compare(start, end);
           Optional<UncoveredTime> uncovered =
               backwards ? Optional.empty() : UncoveredTime.of(second, other);
-          return new Interval(one.location(), other.location(), diff.to(), diff, uncovered);
+          return new Interval(
+              one.location(),
+              other.location(),
+              diff.from(),
+              diff.to(),
+              diff,
+              secretFields(start, end, diff),
+              uncovered);
         }
       }
     }
@@ -179,7 +194,14 @@ public final class DiffCommand implements Callable<Integer> {
           TemporarySnapshot fromFile = TemporarySnapshot.copy(context, selected);
           OpenSnapshot older = unsealer.unsealOlder(fromFile.read(), present)) {
         SnapshotDiff diff = compare(older, present);
-        return new Interval(selected.location(), address, diff.to(), diff, Optional.empty());
+        return new Interval(
+            selected.location(),
+            address,
+            diff.from(),
+            diff.to(),
+            diff,
+            secretFields(older, present, diff),
+            Optional.empty());
       }
     }
   }
@@ -191,6 +213,18 @@ public final class DiffCommand implements Callable<Integer> {
       after.namespace(context.namespace()); // Explains that it doesn't exist.
     }
     return SnapshotDiff.withExpiries(before, after, scope());
+  }
+
+  private Map<String, List<FieldDiff>> secretFields(
+      OpenSnapshot before, OpenSnapshot after, SnapshotDiff diff)
+      throws IOException, InterruptedException {
+    try {
+      return patch ? SecretFields.between(before, after, diff) : Map.of();
+    } catch (DamagedArchiveException damaged) {
+      // The list of changes doesn't depend on the values, so it is still right.
+      context.warn("Warning: The changed fields of secrets aren't shown. " + damaged.getMessage());
+      return Map.of();
+    }
   }
 
   /** Prints a line for each snapshot since a time. It keeps only two of them at once. */
@@ -225,8 +259,10 @@ public final class DiffCommand implements Callable<Integer> {
                 new Interval(
                     older.file().location(),
                     end.file().location(),
+                    older.time(),
                     end.time(),
                     diff,
+                    secretFields(older.snapshot(), end.snapshot(), diff),
                     Optional.empty()));
           }
         }

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.Line;
 import vaultsnapshot.cli.plan.PolicyDiff;
+import vaultsnapshot.cli.plan.SafeText;
 import vaultsnapshot.cli.selection.UncoveredTime;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.DisplayNames;
@@ -30,6 +31,7 @@ import vaultsnapshot.recovery.inspect.diff.Change.Kind;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
 
 /** Prints the results of {@code diff}: the changes to standard output, all else as notes. */
@@ -46,14 +48,18 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
    * Two compared snapshots.
    *
    * @param from where the first one is
+   * @param since the time that selects the first one
    * @param until the time that selects the second one
+   * @param secretFields the changed fields of KV secrets, by path
    * @param uncovered the time after the second one that the user has asked for too
    */
   record Interval(
       String from,
       String to,
+      Instant since,
       Instant until,
       SnapshotDiff diff,
+      Map<String, List<FieldDiff>> secretFields,
       Optional<UncoveredTime> uncovered) {}
 
   static String download(List<ListedSnapshot> snapshots) {
@@ -82,6 +88,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
                 .formatted(start(item.change()), details(item.change(), diff))
                 .strip());
         // As comments, these lines are skipped if the output is passed to --paths.
+        fieldLines(interval, item).forEach(line -> context.printData("#   " + line));
         Layout layout = context.layouts().out();
         item.policy()
             .filter(_ -> patch)
@@ -94,7 +101,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
     }
     notes(diff).forEach(context::note);
     context.note(summary(diff));
-    explainScope(diff.changes().isEmpty());
+    explainScope(List.of(interval));
     interval.uncovered().ifPresent(time -> context.warn(uncovered(time, typedFrom)));
   }
 
@@ -111,18 +118,20 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
             CommandContext.program(),
             Printable.shellWord(typedFrom),
             time.next().map(next -> " " + Printable.shellWord(next.key())).orElse(""),
-            scope.path().isEmpty() ? "" : " --path " + Printable.shellWord(scope.path()),
+            pathOptions(),
             (patch ? " --patch" : "") + context.sharedOptions());
   }
 
   void printHistory(List<Interval> intervals, List<String> leftOut) {
-    boolean withLines = !scope.path().isEmpty();
+    boolean withLines = !scope.paths().isEmpty();
     TextTable table =
-        new TextTable(1, 2, 3).row("UNTIL", "ADDED", "CHANGED", "DELETED", withLines ? "WHAT" : "");
+        new TextTable(2, 3, 4)
+            .row("FROM", "UNTIL", "ADDED", "CHANGED", "DELETED", withLines ? "WHAT" : "");
     for (Interval interval : intervals) {
       SnapshotDiff diff = interval.diff();
       List<Change> changes = diff.changes();
       table.row(
+          interval.since().toString(),
           interval.until().toString(),
           Long.toString(diff.count(Kind.ADDED)),
           Long.toString(diff.count(Kind.CHANGED)),
@@ -145,7 +154,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
       notes(interval.diff())
           .forEach(note -> context.note("Interval ending " + interval.until() + ": " + note));
     }
-    explainScope(intervals.stream().allMatch(interval -> interval.diff().changes().isEmpty()));
+    explainScope(intervals);
     intervals.stream()
         .filter(interval -> !interval.diff().changes().isEmpty())
         .max(Comparator.comparingLong(interval -> interval.diff().count(Kind.DELETED)))
@@ -157,7 +166,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
                         CommandContext.program(),
                         Printable.shellWord(worst.from()),
                         Printable.shellWord(worst.to()),
-                        withLines ? " --path " + Printable.shellWord(scope.path()) : "",
+                        pathOptions(),
                         context.aws().typedOptions())));
     if (!leftOut.isEmpty()) {
       context.note(
@@ -174,16 +183,16 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
 
   /** Returns the command that takes back what was changed or deleted in an interval. */
   private Optional<String> recovery(Interval interval) {
-    List<String> paths =
-        interval.diff().changes().stream()
-            .filter(change -> change.kind() != Kind.ADDED)
-            .map(Change::path)
+    List<ChangedItem> reverted =
+        interval.diff().items().stream()
+            .filter(item -> item.change().kind() != Kind.ADDED)
             .toList();
+    List<String> paths = reverted.stream().map(item -> item.change().path()).toList();
     if (paths.isEmpty()) {
       return Optional.empty();
     }
     String words =
-        (paths.size() <= MAX_TYPED ? paths : List.of(scope.path().replaceFirst("/?$", "/")))
+        (paths.size() <= MAX_TYPED ? paths : typedPathsFor(reverted, paths))
             .stream().map(Printable::shellWord).collect(Collectors.joining(" "));
     return Optional.of(
         "To revert the last change (in the interval ending %s), run:\n  %s recover %s --snapshot %s --overwrite%s"
@@ -195,17 +204,59 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
                 context.sharedOptions()));
   }
 
+  /** Unlike {@code --path}, {@code recover} needs a slash to select everything under a path. */
+  private List<String> typedPathsFor(List<ChangedItem> items, List<String> changed) {
+    List<String> typed = new ArrayList<>();
+    for (String path : scope.pathsTouching(items)) {
+      String folder = path.replaceFirst("/?$", "/");
+      boolean isItem = !path.equals(folder) && changed.contains(path);
+      if (isItem) {
+        typed.add(path);
+      }
+      if (!isItem || changed.stream().anyMatch(item -> item.startsWith(folder))) {
+        typed.add(folder);
+      }
+    }
+    return typed;
+  }
+
+  private String pathOptions() {
+    return scope.paths().stream()
+        .map(path -> " --path " + Printable.shellWord(path))
+        .collect(Collectors.joining());
+  }
+
+  private static List<String> fieldLines(Interval interval, ChangedItem item) {
+    List<String> lines = new ArrayList<>();
+    for (FieldDiff field : interval.secretFields().getOrDefault(item.change().path(), List.of())) {
+      if (field instanceof FieldDiff.Sensitive secret) {
+        String sign =
+            switch (secret.edit()) {
+              case ADD -> "+ ";
+              case CHANGE -> "~ ";
+              case REMOVE -> "- ";
+            };
+        lines.add(sign + SafeText.word(secret.name()) + " (sensitive)");
+      }
+    }
+    return lines;
+  }
+
   /** A mistyped path or a forgotten variable mustn't look as if nothing had happened. */
-  private void explainScope(boolean isEmpty) {
+  private void explainScope(List<Interval> intervals) {
     if (!scope.namespace().isEmpty()) {
       context.note(
           "Only the namespace %s is shown, because VAULT_NAMESPACE selects it."
               .formatted(Printable.line(scope.namespace())));
     }
-    if (isEmpty && !scope.path().isEmpty()) {
+    List<ChangedItem> changed =
+        intervals.stream().flatMap(interval -> interval.diff().items().stream()).toList();
+    List<String> unchanged = new ArrayList<>(scope.paths());
+    unchanged.removeAll(scope.pathsTouching(changed));
+    for (String path : unchanged) {
       context.note(
           "No changes found under %s. If you expected some, check the path. KV paths omit data/, as in 'vault kv get'."
-              .formatted(Printable.shellWord(scope.path())));
+              .formatted(Printable.shellWord(path)));
     }
   }
 
@@ -318,17 +369,16 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
             hidden.isEmpty() ? "" : " Not shown: " + String.join("; ", hidden) + ".");
   }
 
-  private JsonObject toJson(ChangedItem item) {
+  private JsonObject toJson(Interval interval, ChangedItem item) {
     JsonObject change = RecordJson.tree(item.change());
+    Optional<List<String>> ofPolicy =
+        item.policy()
+            .filter(_ -> patch)
+            .map(policy -> PolicyDiff.lines(policy.before(), policy.after()));
+    List<String> ofSecret = fieldLines(interval, item);
     change
         .asMap()
-        .putAll(
-            Json.of(
-                    "diff",
-                    item.policy()
-                        .filter(_ -> patch)
-                        .map(policy -> PolicyDiff.lines(policy.before(), policy.after())))
-                .asMap());
+        .putAll(Json.of("diff", ofSecret.isEmpty() ? ofPolicy : Optional.of(ofSecret)).asMap());
     return change;
   }
 
@@ -341,7 +391,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
         "added", diff.count(Kind.ADDED),
         "changed", diff.count(Kind.CHANGED),
         "deleted", diff.count(Kind.DELETED),
-        "changes", diff.items().stream().map(this::toJson).toList(),
+        "changes", diff.items().stream().map(item -> toJson(interval, item)).toList(),
         "changesAtOtherPaths", diff.outside(),
         "noise", RecordJson.tree(diff.noise()),
         "notes", notes(diff));

@@ -77,19 +77,21 @@ final class IncidentPicker {
 
   private void show() {
     TextTable table =
-        new TextTable(0, 2, 3, 4).row("ROW", "SNAPSHOT", "DELETED", "CHANGED", "ADDED", "EXAMPLE");
+        new TextTable(0, 3, 4, 5)
+            .row("ROW", "FROM", "UNTIL", "DELETED", "CHANGED", "ADDED", "EXAMPLE");
     int row = 0;
+    String until = "now";
     for (RecentChanges.Interval interval : changes.newestFirst()) {
       table.row(
           String.valueOf(++row),
           interval.takenAt().toString(),
+          until,
           count(interval, Change.Kind.DELETED),
           count(interval, Change.Kind.CHANGED),
           count(interval, Change.Kind.ADDED),
           interval.example().map(Printable::shellWord).orElse(""));
+      until = interval.takenAt().toString();
     }
-    context.print(
-        "Each row counts the changes from its snapshot to the next newer one (row 1: until now).");
     context.printData(table.text());
   }
 

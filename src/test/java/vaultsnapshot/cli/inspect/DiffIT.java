@@ -217,8 +217,8 @@ final class DiffIT {
 
     assertThat(lines(result))
         .containsExactly(
-            "UNTIL ADDED CHANGED DELETED",
-            "2025-12-24T13:00:00Z 0 0 0",
+            "FROM UNTIL ADDED CHANGED DELETED",
+            "2025-12-24T12:00:00Z 2025-12-24T13:00:00Z 0 0 0",
             row("14", firstHalf),
             row("15", secondHalf));
     assertThat(result.err())
@@ -256,7 +256,7 @@ final class DiffIT {
 
     assertThat(result.exitCode()).as(result.err()).isEqualTo(ExitCode.DAMAGED);
     assertThat(result.err()).contains("Skipped damaged/20251224T140000Z.snap");
-    assertThat(lines(result)).hasSize(2).contains(row("15", allDamages()));
+    assertThat(lines(result)).hasSize(2).contains(row(13, "15", allDamages()));
   }
 
   /** No request of the API leaves such a state. */
@@ -378,8 +378,12 @@ final class DiffIT {
   }
 
   private static String row(String hour, List<String> lines) {
-    return "2025-12-24T%s:00:00Z %d %d %d"
-        .formatted(hour, count(lines, "+"), count(lines, "~"), count(lines, "-"));
+    return row(Integer.parseInt(hour) - 1, hour, lines);
+  }
+
+  private static String row(int fromHour, String hour, List<String> lines) {
+    return "2025-12-24T%d:00:00Z 2025-12-24T%s:00:00Z %d %d %d"
+        .formatted(fromHour, hour, count(lines, "+"), count(lines, "~"), count(lines, "-"));
   }
 
   private static long count(List<String> lines, String sign) {

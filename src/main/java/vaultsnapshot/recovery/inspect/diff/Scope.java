@@ -1,25 +1,62 @@
 package vaultsnapshot.recovery.inspect.diff;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * The part of a cluster to compare.
  *
  * @param namespace with a slash at its end; empty for the root namespace. Paths start below it
- * @param path an item or a folder; empty for everything. With a slash at its end, only a folder
+ * @param paths items or folders; none for everything. With a slash at its end, a path is only a
+ *     folder
  */
-public record Scope(String namespace, String path) {
+public record Scope(String namespace, List<String> paths) {
   public static final Scope EVERYTHING = new Scope("", "");
+
+  /** An empty path means everything. */
+  public Scope {
+    paths = paths.contains("") ? List.of() : List.copyOf(paths);
+  }
+
+  public Scope(String namespace, String path) {
+    this(namespace, List.of(path));
+  }
 
   /** Returns whether it contains an item, or all of a folder. */
   boolean contains(String fullPath) {
-    String own = namespace + path;
-    return own.isEmpty()
-        || fullPath.equals(own)
-        || fullPath.startsWith(own.endsWith("/") ? own : own + "/");
+    if (paths.isEmpty()) {
+      return fullPath.startsWith(namespace);
+    }
+    return paths.stream().anyMatch(path -> isUnder(namespace + path, fullPath));
+  }
+
+  /** Returns those of its paths that select one of these items. */
+  public List<String> pathsTouching(List<ChangedItem> items) {
+    List<String> touching = new ArrayList<>();
+    for (String path : paths) {
+      Scope one = new Scope(namespace, path);
+      if (items.stream().anyMatch(one::selects)) {
+        touching.add(path);
+      }
+    }
+    return touching;
+  }
+
+  private boolean selects(ChangedItem item) {
+    return touches(namespace + item.change().path())
+        || item.paths().stream().anyMatch(this::touches);
+  }
+
+  private static boolean isUnder(String own, String fullPath) {
+    return fullPath.equals(own) || fullPath.startsWith(own.endsWith("/") ? own : own + "/");
   }
 
   /** Returns whether it contains something of a folder. */
   boolean touches(String folder) {
-    return contains(folder) || (folder.endsWith("/") && (namespace + path).startsWith(folder));
+    boolean isAbove =
+        namespace.startsWith(folder)
+            || paths.stream().anyMatch(path -> (namespace + path).startsWith(folder));
+    return contains(folder) || (folder.endsWith("/") && isAbove);
   }
 
   /** Returns the path as people type it in the namespace. */

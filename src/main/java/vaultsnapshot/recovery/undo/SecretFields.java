@@ -1,0 +1,84 @@
+package vaultsnapshot.recovery.undo;
+
+import com.google.gson.JsonPrimitive;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.recovery.inspect.diff.Change;
+import vaultsnapshot.recovery.inspect.diff.ChangedItem;
+import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+import vaultsnapshot.recovery.merge.SecretState;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.FieldDiffs;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
+
+/** Finds the fields in which KV secrets differ, for {@code diff --patch}. It returns no values. */
+public final class SecretFields {
+  /** How {@link SecretReader} reports a version whose record is missing. Its fields are unknown. */
+  private static final Optional<String> LOST =
+      Optional.of(SecretState.hashOf(new JsonPrimitive("")));
+
+  private SecretFields() {}
+
+  /**
+   * Returns the differing fields by path, for the changed secrets that have a value in both
+   * snapshots.
+   */
+  public static Map<String, List<FieldDiff>> between(
+      OpenSnapshot from, OpenSnapshot to, SnapshotDiff diff)
+      throws IOException, InterruptedException {
+    List<ChangedItem> secrets =
+        diff.items().stream().filter(SecretFields::isChangedSecret).toList();
+    Map<String, SecretState> before = read(from, secrets);
+    Map<String, SecretState> after = read(to, secrets);
+    Map<String, List<FieldDiff>> fields = new HashMap<>();
+    for (ChangedItem secret : secrets) {
+      SecretState old = before.get(idOf(secret));
+      SecretState newer = after.get(idOf(secret));
+      if (old != null && newer != null) {
+        fields.put(
+            secret.change().path(),
+            FieldDiffs.ofSecret(old.entryHashes(), newer.entryHashes(), Integer::equals));
+      }
+    }
+    return fields;
+  }
+
+  private static boolean isChangedSecret(ChangedItem item) {
+    RecordType.Form form = item.source().type().form();
+    return item.change().kind() == Change.Kind.CHANGED
+        && item.change().subject() == Change.Subject.ITEM
+        && (form == RecordType.Form.KV_METADATA || form == RecordType.Form.OPAQUE);
+  }
+
+  private static String idOf(ChangedItem secret) {
+    return secret.ids().iterator().next();
+  }
+
+  private static Map<String, SecretState> read(OpenSnapshot snapshot, List<ChangedItem> secrets)
+      throws IOException, InterruptedException {
+    Map<String, Map<String, RecordName>> byFolder = new HashMap<>();
+    for (ChangedItem secret : secrets) {
+      String folder = secret.source().folder();
+      byFolder
+          .computeIfAbsent(folder, _ -> new HashMap<>())
+          .put(idOf(secret).substring(folder.length()), secret.source());
+    }
+    Engines engines = new Engines(snapshot);
+    Map<String, SecretState> states = new HashMap<>();
+    for (Engine engine : engines.all()) {
+      Map<String, RecordName> inEngine = byFolder.get(engines.folderOf(engine));
+      if (inEngine != null && !engine.mount().isHalfRemoved()) {
+        states.putAll(new SecretReader(engines, engine, _ -> true).read(inEngine));
+      }
+    }
+    states.values().removeIf(state -> state.hash().isEmpty() || state.hash().equals(LOST));
+    return states;
+  }
+}
