@@ -1,6 +1,7 @@
 package vaultsnapshot.lambda;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
@@ -20,13 +21,15 @@ import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.SharedCertificates;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
 import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.LdapServer;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalIssuer;
+import vaultsnapshot.support.servers.Product;
 
 /**
  * Each login method works, also at another mount, and its token is revoked. OpenBao has no {@code
- * aws} method and no LDAP server is here, so these two use a fake Vault. {@code AwsIamLoginIT}
- * tests {@code aws} with a real one.
+ * aws} method, so that one uses a fake Vault. {@code AwsIamLoginIT} tests {@code aws} with a real
+ * one.
  */
 @Tag("both-products")
 final class LoginMethodsIT {
@@ -138,12 +141,28 @@ final class LoginMethodsIT {
   }
 
   @Test
-  @Tag("openbao-only")
   void ldap() {
-    assertStored("ldap", ldapLogin("love lace"));
+    assumeTrue(Product.chosen() == Product.VAULT, "OpenBao has no built-in ldap auth method");
+    try (LdapServer directory = LdapServer.start()) {
+      directory.addUsers("ada");
+      cluster.setup().enableAuth("ldap", "corp");
+      BaoApi admin = cluster.openBao().admin();
+      admin.post("auth/corp/config", directory.configFor("vault"));
+      admin.post("auth/corp/users/ada", Json.of("policies", PreparedCluster.POLICIES));
 
-    assertThat(fakeVault.revocations()).isEqualTo(1);
-    assertThat(fakeVault.requests("/v1/auth/corp/login/ada")).hasSize(1);
+      assertStoredAndRevoked(
+          "ldap",
+          cluster.secret(
+              Map.of(
+                  "method",
+                  "ldap",
+                  "username",
+                  "ada",
+                  "password",
+                  LdapServer.PASSWORD,
+                  "mount",
+                  "corp")));
+    }
   }
 
   @Test
