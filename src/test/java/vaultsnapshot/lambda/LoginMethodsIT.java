@@ -1,7 +1,6 @@
 package vaultsnapshot.lambda;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
@@ -142,7 +141,12 @@ final class LoginMethodsIT {
 
   @Test
   void ldap() {
-    assumeTrue(Product.chosen() == Product.VAULT, "OpenBao has no built-in ldap auth method");
+    if (Product.chosen() == Product.OPENBAO) {
+      // It has no built-in ldap auth method.
+      assertStored("ldap", ldapLogin("love lace"));
+      assertThat(fakeVault.revocations()).isEqualTo(1);
+      return;
+    }
     try (LdapServer directory = LdapServer.start()) {
       directory.addUsers("ada");
       cluster.setup().enableAuth("ldap", "corp");
