@@ -145,6 +145,11 @@ final class ProblemTexts {
       case TOKEN_GAINS_DENIAL ->
           "Your own token would gain the policy %s, which has a deny rule."
               .formatted(note.values());
+      case TOKEN_LOCKED_OUT ->
+          "Reverting %s would leave your own token with no policy but 'default', and other changes can only be written after it."
+              .formatted(note.paths());
+      case TOKEN_PARENT_UNKNOWN ->
+          "Moving this auth method revokes its tokens and their children, and your token may be one of them. Log in through another auth method, or use an orphan token:\n  vault token create -orphan -policy=POLICY -ttl=1h";
       case NEEDS_OTHER_TOKEN ->
           "Your token could lose access before the command finishes. Use a root token, use --exclude for the item that affects your token, or create the orphan token below. That only helps if this plan changes neither POLICY nor 'default':\n  vault token create -orphan -policy=POLICY -ttl=1h";
       case STILL_DIFFERS ->

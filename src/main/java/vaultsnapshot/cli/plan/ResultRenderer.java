@@ -26,8 +26,13 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * Renders what a run has written, what is left, and the next steps.
  *
  * @param listsAll whether the output is for a script, or the user has asked for every item
+ * @param hasSentWrites whether the command has sent a write, for this plan or an earlier one
  */
-public record ResultRenderer(PlanReport report, RunResult result, Layout layout, boolean listsAll) {
+public record ResultRenderer(
+    PlanReport report, RunResult result, Layout layout, boolean listsAll, boolean hasSentWrites) {
+  public ResultRenderer(PlanReport report, RunResult result, Layout layout, boolean listsAll) {
+    this(report, result, layout, listsAll, !result.written().isEmpty());
+  }
 
   /** Returns the lines for standard output. Scripts look for the words "Recovered" and "Undone". */
   public List<Line> summary() {
@@ -96,19 +101,24 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
     return lines;
   }
 
+  private String unchanged() {
+    return hasSentWrites ? "Nothing else was changed." : "Nothing was changed.";
+  }
+
   private String nothingWritten() {
     if (result.status() == Status.CANCELLED) {
-      return "Nothing was changed.";
+      return unchanged();
     }
     if (report.operation() == PlanReport.Operation.UNDO) {
       return "There is nothing to undo." + reminders();
     }
     long kept = countNeedingOverwrite();
     if (kept > 0) {
-      return "Nothing was changed. To replace the current value of %s with the snapshot's, add --overwrite."
-          .formatted(Amounts.count(kept, "item"));
+      return unchanged()
+          + " To replace the current value of %s with the snapshot's, add --overwrite."
+              .formatted(Amounts.count(kept, "item"));
     }
-    return "Nothing was changed."
+    return unchanged()
         + (report.plan().skipped().isEmpty() && report.excluded().isEmpty()
             ? " If data is still missing or wrong, the damage predates this snapshot, so choose an earlier one with --snapshot. If your snapshots are in S3, find out when the data changed with 'vault-snapshot diff --since 7d'."
             : "");
@@ -159,7 +169,7 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
         text(
             "%sNot everything is %s: %s.%s%s"
                 .formatted(
-                    report.plan().canApply() ? "" : "Nothing was changed. ",
+                    report.plan().canApply() ? "" : unchanged() + " ",
                     report.operation() == PlanReport.Operation.UNDO ? "undone" : "recovered",
                     String.join(", ", counts),
                     listed.size() < failures.size() ? " See the plan above." : "",

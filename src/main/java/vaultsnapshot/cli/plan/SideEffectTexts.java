@@ -29,6 +29,9 @@ final class SideEffectTexts {
               .formatted(note.values());
       case GAINS_ALIAS_MEMBERS ->
           "this external group gets its alias back, so these entities join it: " + note.values();
+      case REGAINS_ALIAS_MEMBERS ->
+          "this external group gets its alias back, so these members from the snapshot rejoin it: "
+              + note.values();
       case LOSES_ALIAS_MEMBERS ->
           "this external group loses its current alias, so these entities leave it: "
               + note.values();

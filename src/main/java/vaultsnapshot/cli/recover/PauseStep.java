@@ -8,6 +8,8 @@ import java.util.List;
 import vaultsnapshot.cli.restore.PresentData;
 import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.archive.UnpackedArchive;
+import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
@@ -19,6 +21,8 @@ import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.restore.Effect;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.write.pause.ItemReadBack;
 import vaultsnapshot.recovery.write.pause.PauseCheck;
 import vaultsnapshot.recovery.write.pause.PausePlan;
@@ -31,6 +35,7 @@ record PauseStep(ClusterAccess access, PauseOptions options, RunRecord runRecord
   RunResult run(PausePlan plan, Runnable onSent) throws IOException, InterruptedException {
     VaultSession cluster = access.logIn();
     CommandContext context = access.context();
+    requireAsPlanned(cluster, plan);
     PausedRestore restore =
         new PausedRestore(
             cluster, options.applyTo(plan), new PauseProgress(context), Polling.REAL_TIME);
@@ -59,7 +64,7 @@ record PauseStep(ClusterAccess access, PauseOptions options, RunRecord runRecord
                   CommandContext.program(),
                   Printable.shellWord(backup.toString())));
     }
-    if (result.failure().isPresent()) {
+    if (result.failure().isPresent() && result.effect() != Effect.UNCHANGED) {
       context.note(StageTexts.effect(result.effect()));
     }
     try {
@@ -75,6 +80,21 @@ record PauseStep(ClusterAccess access, PauseOptions options, RunRecord runRecord
             "This command stopped before it finished. Once the cluster responds, run it again to complete the remaining steps.");
       }
       throw failure;
+    }
+  }
+
+  /** The pause checks this too, but by then the clients are already down. */
+  private void requireAsPlanned(VaultSession cluster, PausePlan plan)
+      throws IOException, InterruptedException {
+    if (cluster.node().raftAppliedIndex() == plan.cluster().session().node().raftAppliedIndex()) {
+      return;
+    }
+    try (StagedFile file = StagedFile.createIn(access.context().temporaryFolder())) {
+      UnpackedArchive content = PresentData.unpack(access.context(), cluster, file);
+      SealedSnapshot sealed = new SealedSnapshot(() -> content.open(_ -> {}, () -> {}));
+      try (OpenSnapshot current = sealed.unsealWith(plan.cluster().snapshot())) {
+        plan.merge().requireApplicableTo(current);
+      }
     }
   }
 

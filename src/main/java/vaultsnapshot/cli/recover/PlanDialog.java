@@ -9,6 +9,7 @@ import vaultsnapshot.cli.plan.Line;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.ResultRenderer;
 import vaultsnapshot.cli.plan.SavedPlan;
+import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.core.vault.Polling;
@@ -18,6 +19,7 @@ import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.restore.Effect;
 import vaultsnapshot.recovery.saved.ApprovedPlan;
 import vaultsnapshot.recovery.saved.SavedPlanCheck;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -63,7 +65,7 @@ record PlanDialog(
   /** For a dry run, the result says whether the real run would be complete. */
   RunResult run(PreparedRun planned) throws IOException, InterruptedException {
     if (saved.isEmpty()) {
-      return askAndWrite(new PlanReview(this, planned, List.of()));
+      return askAndWrite(new PlanReview(this, planned, List.of()), List.of());
     }
     PlanReport fresh = planned.report(Optional.empty());
     saved.get().requireSnapshots(fresh.snapshots());
@@ -84,28 +86,34 @@ record PlanDialog(
     }
     Set<FullPath> unlisted = new HashSet<>(withheld.unlisted());
     limited.plan().changes().forEach(followUp -> unlisted.remove(followUp.path()));
+    List<Skip> unresolved = check.findUnresolved(withheld);
+    unresolved.forEach(skip -> unlisted.remove(skip.path()));
     if (!unlisted.isEmpty()) {
       context()
           .note(
               "Some items differ from the snapshot but aren't in the saved plan. They won't be changed, and are listed as excluded.");
     }
     unlisted.addAll(approved.excluded());
-    return askAndWrite(new PlanReview(this, limited, unlisted));
+    return askAndWrite(new PlanReview(this, limited, unlisted), unresolved);
   }
 
-  private RunResult askAndWrite(PlanReview review) throws IOException, InterruptedException {
+  /**
+   * @param unresolved problems of a saved plan that the limited plan no longer shows
+   */
+  private RunResult askAndWrite(PlanReview review, List<Skip> unresolved)
+      throws IOException, InterruptedException {
     review.show();
     if (options.dryRun()) {
-      return endDryRun(review);
+      return endDryRun(review, unresolved);
     }
     if (!review.approve()) {
       return finish(review.report(), RunResult.of(Status.CANCELLED));
     }
     if (!review.run().plan().canApply()) {
-      return finish(review.report(), unwritten(review));
+      return finish(review.report(), unwritten(review, unresolved));
     }
     runRecord.start(access.api());
-    RunResult result = write(review.run(), review.report());
+    RunResult result = write(review.run(), review.report()).leaving(unresolved);
     // The commands that the result suggests depend on what differs now.
     PlanReport report =
         review.run().report(review.report().downtime()).excluding(review.report().excluded());
@@ -122,6 +130,7 @@ record PlanDialog(
             run.writes(),
             Polling.REAL_TIME,
             run.file().count("Writing", Optional.of(run.plan().changes().size())));
+    runRecord.watch(runner);
     try {
       RunResult result =
           runner.run(onSent ->
@@ -131,29 +140,35 @@ record PlanDialog(
     } catch (IOException | InterruptedException | RuntimeException stopped) {
       run.file().endCount();
       finish(report, runner.result().unfinished());
+      if (!runRecord.hasSentWrites()) {
+        context().note(StageTexts.effect(Effect.UNCHANGED));
+      }
       throw stopped;
     }
   }
 
-  private static RunResult unwritten(PlanReview review) {
-    return RunResult.of(List.of(), review.run().plan().skipped(), List.of());
+  private static RunResult unwritten(PlanReview review, List<Skip> unresolved) {
+    return RunResult.of(List.of(), review.run().plan().skipped(), List.of()).leaving(unresolved);
   }
 
-  private RunResult endDryRun(PlanReview review) throws IOException, InterruptedException {
+  private RunResult endDryRun(PlanReview review, List<Skip> unresolved)
+      throws IOException, InterruptedException {
     review.requireFeasiblePause();
     if (options.out().isPresent()) {
       review.save(options.out().get());
     }
     runRecord.endDryRun();
     context().print(options.out().isPresent() ? "Nothing was changed." : CommandContext.DRY_RUN);
-    RunResult result = unwritten(review);
+    RunResult result = unwritten(review, unresolved);
     if (result.status() != Status.COMPLETE) {
       context()
           .fail(
               "Applying this plan would leave problems unresolved: %s."
                   .formatted(
                       String.join(
-                          ", ", ResultRenderer.countFailures(review.run().plan().failures()))));
+                          ", ",
+                          ResultRenderer.countFailures(
+                              result.remaining().stream().filter(Skip::isFailure).toList()))));
     }
     return result;
   }
@@ -162,7 +177,8 @@ record PlanDialog(
     runRecord.finish(result);
     Layout.Streams layouts = context().layouts();
     ResultRenderer renderer =
-        new ResultRenderer(report, result, layouts.out(), options.listsAll(context()));
+        new ResultRenderer(
+            report, result, layouts.out(), options.listsAll(context()), runRecord.hasSentWrites());
     Line.print(renderer.summary(), context().out(), layouts.out());
     Line.print(renderer.failures(), context().err(), layouts.err());
     return result;

@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.plan.JsonFile;
 import vaultsnapshot.cli.plan.PlanJson;
@@ -16,6 +18,8 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.login.TokenStatus;
+import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 
@@ -32,6 +36,7 @@ final class RunRecord implements AutoCloseable {
   private Optional<RunResult> result = Optional.of(RunResult.of(Status.NOT_STARTED));
   private JsonObject run = new JsonObject();
   private Optional<Path> file = Optional.empty();
+  private final List<PlanRunner> runners = new ArrayList<>();
 
   RunRecord(CommandContext context, Operation operation, boolean isPrinted) {
     this.context = context;
@@ -54,15 +59,15 @@ final class RunRecord implements AutoCloseable {
 
   void start(DataApi api) throws IOException, InterruptedException {
     boolean isRead = isPrinted || report.flatMap(PlanReport::downtime).isPresent();
-    JsonObject token = isRead ? api.readIfAllowed("auth/token/lookup-self") : Json.of();
+    TokenStatus token = isRead ? api.ownToken() : TokenStatus.UNKNOWN;
     run =
         Json.of(
             "user",
             System.getProperty("user.name", ""),
             "tokenName",
-            Json.text(token, "display_name"),
+            token.displayName(),
             "entityId",
-            Json.text(token, "entity_id").filter(id -> !id.isEmpty()),
+            Optional.of(token.entityId()).filter(id -> !id.isEmpty()),
             "startedAt",
             now());
     result = Optional.of(RunResult.of(Status.UNFINISHED));
@@ -71,6 +76,15 @@ final class RunRecord implements AutoCloseable {
   /** Returns whether a plan was approved, and so may have been written. */
   boolean hasStarted() {
     return run.has("startedAt");
+  }
+
+  void watch(PlanRunner runner) {
+    runners.add(runner);
+  }
+
+  /** Decides whether the command may say that nothing was changed. It can apply several plans. */
+  boolean hasSentWrites() {
+    return runners.stream().anyMatch(PlanRunner::hasSentWrites);
   }
 
   /** Saves the document before the pause begins, so that even a killed run leaves its plan. */

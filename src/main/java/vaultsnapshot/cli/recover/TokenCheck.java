@@ -94,7 +94,7 @@ record TokenCheck(ClusterAccess access) {
       access
           .context()
           .warn(
-              "Warning: Your token can't see a mount for %s. Either there is none, or the token has no access to it. If the path is right, you may need these rules:\n%s"
+              "Warning: Your token can't see a mount for %s. Either there is none, or the token has no access to it. If the path is right, you may need these rules. Review them first, because they can override your wildcard rules, including a deny:\n%s"
                   .formatted(
                       Problems.firstOf(paths.stream().map(Printable::line).toList(), ", "),
                       RequiredCapabilities.policy(missing).indent(2).stripTrailing()));

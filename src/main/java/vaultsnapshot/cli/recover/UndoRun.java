@@ -8,8 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.apply.WritePlan;
+import vaultsnapshot.recovery.cluster.PermissionCheck;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.merge.Choice;
@@ -208,6 +210,13 @@ final class UndoRun implements PreparedRun {
       Verdict verdict = Verdict.of(inputs.accident(), choice, afterwards.readWithAnyToken());
       differing = Optional.of(pathsOf(verdict.since()));
       return verdict.resultOf(plan, ofWrites);
+    } catch (ExplainedException failure) {
+      if (!PermissionCheck.isDenial(failure)) {
+        throw failure;
+      }
+      throw new ExplainedException(
+          "The writes were sent, but your token has since lost the permission to verify them, for example because the run reverted its policy. To verify the result and write anything that is left, run the same command with a token that this plan doesn't affect: see docs/reference/policies.md",
+          failure);
     }
   }
 }

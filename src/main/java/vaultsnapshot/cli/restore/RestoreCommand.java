@@ -51,6 +51,7 @@ import vaultsnapshot.recovery.restore.Restore;
 import vaultsnapshot.recovery.restore.RestoreMethod;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.RestoreResult;
+import vaultsnapshot.recovery.restore.RestoreToken;
 import vaultsnapshot.recovery.restore.Review;
 import vaultsnapshot.recovery.restore.RewrittenRestore;
 import vaultsnapshot.recovery.restore.Rotations;
@@ -154,6 +155,7 @@ public final class RestoreCommand implements Callable<Integer> {
         SelectedSnapshot snapshot = SnapshotSelector.select(context, argument)) {
       ClientPause.requireNone(vault.data(ClusterLogin.token(context), ""));
       VaultSession cluster = ClusterLogin.logIn(context, vault);
+      RestoreToken.require(cluster, newCluster);
       TargetCluster target =
           new PermissionCheck(cluster, RequiredCapabilities.RESTORE)
               .run(() -> TargetCluster.read(cluster));

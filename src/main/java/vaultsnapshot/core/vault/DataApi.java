@@ -25,6 +25,7 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.core.vault.http.VaultRequest;
 import vaultsnapshot.core.vault.http.VaultResponse;
+import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.core.vault.login.VaultToken;
 
 /**
@@ -87,6 +88,11 @@ public record DataApi(
   /** Fails if the node doesn't serve requests at all. A missing permission is no failure. */
   public void ping() throws IOException, InterruptedException {
     readIfAllowed("auth/token/lookup-self");
+  }
+
+  /** Looks up the token, or returns {@link TokenStatus#UNKNOWN} if Vault refuses that. */
+  public TokenStatus ownToken() throws IOException, InterruptedException {
+    return TokenStatus.read(readIfAllowed("auth/token/lookup-self"));
   }
 
   /** Returns the names at a path that can be listed. */

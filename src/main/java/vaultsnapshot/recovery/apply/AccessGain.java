@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /**
  * The ways in which a write can extend access.
  *
- * @param attached the policies that can get more holders
+ * @param attached the policies and group IDs that can get more holders
  * @param widened the policies and group IDs whose holders can get more rights
  */
 public record AccessGain(Set<String> attached, Set<String> widened) {
@@ -21,6 +21,11 @@ public record AccessGain(Set<String> attached, Set<String> widened) {
 
   public static AccessGain attaching(Set<String> policies) {
     return new AccessGain(policies, Set.of());
+  }
+
+  public static AccessGain joining(String group, Set<String> policies) {
+    return attaching(
+        Stream.concat(Stream.of(group), policies.stream()).collect(Collectors.toSet()));
   }
 
   public AccessGain widening(Collection<String> more) {

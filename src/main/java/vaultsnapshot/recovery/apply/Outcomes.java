@@ -32,6 +32,7 @@ final class Outcomes {
   private final Map<FullPath, Integer> unverified = new HashMap<>();
 
   private final List<Skip> remarks = new ArrayList<>();
+  private boolean hasSent;
 
   record Remedy(Note note, boolean evenIfUntouched) {}
 
@@ -40,7 +41,12 @@ final class Outcomes {
     steps.forEach(step -> step.paths().forEach(path -> open.merge(path, 1, Integer::sum)));
   }
 
+  synchronized boolean hasSent() {
+    return hasSent;
+  }
+
   synchronized void sending(List<FullPath> paths) {
+    hasSent = true;
     paths.forEach(path -> unverified.merge(path, 1, Integer::sum));
   }
 

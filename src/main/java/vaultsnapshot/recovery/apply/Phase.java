@@ -21,20 +21,41 @@ public enum Phase {
   /** Quotas, which need their mounts at the old paths, and the rest of {@code sys/}. */
   SYSTEM,
   POLICIES,
+  /** The final policies of the operator's entity and groups, each list in one request. */
+  OWN_GROUPS,
+  /** The policies that {@link #OWN_GROUPS} detaches. */
+  DETACHED_POLICIES,
+  /** Checks and data with access changes, if they need rights that the operator regains. */
+  DEFERRED_ACCESS,
+  /** Policies that need such rights, or must follow {@link #DEFERRED_ACCESS}. */
+  DEFERRED_POLICIES,
   /** Creates entities and groups, and writes their names, metadata and final policies. */
   IDENTITIES,
   MEMBERS,
   ROLES,
   /** Adds or moves aliases, and enables entities. */
   LOGINS,
+  /** Other data that needs rights that the operator regains. */
+  DEFERRED_DATA,
   /** Writes that could lock out the command itself. See {@link WriteOrder}. */
   OWN_ACCESS;
 
   /** Returns whether it is only safe after all earlier access changes have succeeded. */
   boolean canBeBlocked() {
     return switch (this) {
-      case PAUSE, CHECK, DATA, MOVES, SYSTEM -> false;
-      case REVOKE, ROLE_POLICIES, POLICIES, IDENTITIES, MEMBERS, ROLES, LOGINS, OWN_ACCESS -> true;
+      case PAUSE, CHECK, DATA, MOVES, SYSTEM, DEFERRED_ACCESS, DEFERRED_DATA -> false;
+      case REVOKE,
+          ROLE_POLICIES,
+          POLICIES,
+          OWN_GROUPS,
+          DETACHED_POLICIES,
+          DEFERRED_POLICIES,
+          IDENTITIES,
+          MEMBERS,
+          ROLES,
+          LOGINS,
+          OWN_ACCESS ->
+          true;
     };
   }
 }

@@ -91,6 +91,11 @@ public final class PlanRunner {
     return outcomes.result().and(ofPause).and(RunResult.of(List.of(), List.of(), notices));
   }
 
+  /** Returns whether any write was sent, whatever became of it. */
+  public boolean hasSentWrites() {
+    return outcomes.hasSent();
+  }
+
   private List<WriteStep> stepsIn(Phase phase) {
     return plan.steps().stream().filter(step -> step.phase() == phase).toList();
   }

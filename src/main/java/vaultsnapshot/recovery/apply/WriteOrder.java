@@ -3,20 +3,43 @@ package vaultsnapshot.recovery.apply;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Sorts steps by phase, and keeps the planner's order within each. A step that could lock out the
- * command's own token is delayed until just before the first grant that depends on it.
+ * Sorts steps by phase, and keeps the planner's order within each. It departs from the phases so
+ * that no write costs the operator a right that a remaining write needs:
+ *
+ * <ul>
+ *   <li>A step that could take rights away is delayed until just before the first grant that
+ *       depends on it.
+ *   <li>A step that the token may not write yet follows those that could return its rights.
+ *       Removals, role detachments and mount moves never wait, because every grant depends on them.
+ * </ul>
  */
 final class WriteOrder {
   private static final Comparator<WriteStep> ORDER =
       Comparator.comparing(WriteStep::phase).thenComparing(step -> step.lockout().isPresent());
 
-  private WriteOrder() {}
+  private final List<WriteStep> ownGroups;
+  private final boolean defersAccess;
 
-  static List<WriteStep> of(List<WriteStep> steps) {
+  private WriteOrder(List<WriteStep> steps) {
+    ownGroups = steps.stream().filter(step -> step.phase() == Phase.OWN_GROUPS).toList();
+    defersAccess =
+        steps.stream()
+            .filter(step -> step.isDenied() && step.changesAccess())
+            .map(WriteStep::phase)
+            .anyMatch(Set.of(Phase.CHECK, Phase.DATA, Phase.SYSTEM)::contains);
+  }
+
+  static List<WriteStep> of(List<WriteStep> steps, PolicySources sources) {
+    WriteOrder order = new WriteOrder(steps);
     List<WriteStep> sorted = new ArrayList<>(steps);
+    // Steps that are deferred to one phase keep the order of their original phases.
+    sorted.sort(ORDER);
+    sorted.replaceAll(step -> step.in(order.earliestPhase(step)));
     sorted.sort(ORDER);
     // Backwards, because a dependent grant can itself be delayed.
     for (int i = sorted.size() - 1; i >= 0; i--) {
@@ -25,16 +48,50 @@ final class WriteOrder {
       }
     }
     sorted.sort(ORDER);
+    // Nothing depends on the steps of the last phase, so any of them can be the last write.
+    Optional<WriteStep> lockout = sources.findLockout(sorted);
+    if (lockout.isPresent() && lockout.get().phase() == Phase.OWN_ACCESS) {
+      sorted.remove(lockout.get());
+      sorted.add(lockout.get());
+    }
     return List.copyOf(sorted);
+  }
+
+  private Phase earliestPhase(WriteStep step) {
+    if (step.phase() == Phase.POLICIES) {
+      return phaseOfPolicy(step);
+    }
+    if (!step.isDenied()) {
+      return step.phase();
+    }
+    return switch (step.phase()) {
+      case CHECK -> step.changesAccess() ? Phase.DEFERRED_ACCESS : Phase.CHECK;
+      case DATA, SYSTEM -> defersAccess ? Phase.DEFERRED_ACCESS : Phase.DEFERRED_DATA;
+      default -> step.phase();
+    };
+  }
+
+  private Phase phaseOfPolicy(WriteStep policy) {
+    AccessGain attachment = AccessGain.attaching(policy.grants().widened());
+    if (ownGroups.stream()
+        .anyMatch(group ->
+            group.namespace().equals(policy.namespace())
+                && group.grants().includeAnyOf(attachment))) {
+      return Phase.POLICIES;
+    }
+    if (policy.isDenied() || (defersAccess && !policy.mayReturnOwnRights())) {
+      return Phase.DEFERRED_POLICIES;
+    }
+    return ownGroups.stream().anyMatch(policy::dependsOn)
+        ? Phase.DETACHED_POLICIES
+        : Phase.POLICIES;
   }
 
   private static WriteStep delay(WriteStep own, List<WriteStep> all) {
     return own.in(
         all.stream()
-            .filter(other ->
-                other.phase().compareTo(own.phase()) > 0
-                    && other.namespace().equals(own.namespace())
-                    && other.grants().includeAnyOf(own.lockout().orElseThrow()))
+            .filter(other -> other.phase().compareTo(own.phase()) > 0)
+            .filter(other -> other.dependsOn(own) || (other.isDenied() && own.mayReturnOwnRights()))
             .map(WriteStep::phase)
             .min(Comparator.naturalOrder())
             .map(new TreeSet<>(List.of(Phase.values()))::lower)

@@ -1,20 +1,28 @@
 package vaultsnapshot.recovery.apply;
 
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.tasks.Step;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.write.pause.PauseContent;
 
 /** Everything that a run will write. The plan that the user reviews is derived from its steps. */
 public final class WritePlan {
+  /** The path under which a plan lists the problems of the command's own token. */
+  public static final FullPath OWN_TOKEN = new FullPath("auth/token/lookup-self");
+
+  private final List<WriteStep> unordered;
   private final List<WriteStep> steps;
   private final PauseContent pause;
   private final Step ping;
@@ -31,10 +39,56 @@ public final class WritePlan {
       List<Note> notices,
       int unchanged,
       Step ping) {
-    this.steps = WriteOrder.of(steps);
+    this(
+        WriteOrder.of(steps, PolicySources.UNKNOWN),
+        pause,
+        ping,
+        Plan.of(changesOf(steps), skipped, notices, unchanged).withNotices(lockouts(steps)),
+        steps);
+  }
+
+  private WritePlan(
+      List<WriteStep> steps, PauseContent pause, Step ping, Plan plan, List<WriteStep> unordered) {
+    this.steps = steps;
     this.pause = pause;
     this.ping = ping;
-    this.plan = Plan.of(changesOf(steps), skipped, notices, unchanged).withNotices(lockouts(steps));
+    this.plan = plan;
+    this.unordered = unordered;
+  }
+
+  /**
+   * Returns the plan in an order that the operator's token can finish, or with a blocker if a
+   * lockout is certain. It asks the cluster only if a step concerns that token.
+   */
+  public WritePlan fittedTo(OperatorRights rights) throws IOException, InterruptedException {
+    boolean mayGain = unordered.stream().anyMatch(WriteStep::mayReturnOwnRights);
+    boolean mayLose =
+        unordered.stream()
+            .flatMap(step -> step.ownChanges().stream())
+            .anyMatch(change -> !change.isGain());
+    if (!mayGain && !mayLose) {
+      return this;
+    }
+    PolicySources sources = mayLose ? rights.sources() : PolicySources.UNKNOWN;
+    List<WriteStep> ordered =
+        WriteOrder.of(mayGain ? rights.markDenied(unordered) : unordered, sources);
+    List<Skip> skipped = new ArrayList<>(plan.skipped());
+    Optional<WriteStep> lockout = sources.findLockout(ordered);
+    if (lockout.isPresent()) {
+      skipped.add(
+          new Skip(
+              OWN_TOKEN,
+              Skip.Category.BLOCKER,
+              List.of(
+                  Problem.TOKEN_LOCKED_OUT.about(lockout.get().paths()),
+                  Problem.NEEDS_OTHER_TOKEN.note())));
+    }
+    return new WritePlan(
+        ordered,
+        pause,
+        ping,
+        new Plan(plan.changes(), Skip.join(skipped), plan.notices(), plan.unchanged()),
+        unordered);
   }
 
   /** Steps that share a change show it once. */

@@ -13,6 +13,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * @param body reports each of the changes to the writer
  * @param lockout present if the step could take access away from the command's own token. It holds
  *     the grants that are only safe after this step
+ * @param isDenied whether the token lacks a right for it before the run
  */
 public record WriteStep(
     Phase phase,
@@ -20,7 +21,9 @@ public record WriteStep(
     List<PlannedChange> changes,
     Receiver<StepWriter> body,
     AccessGain grants,
-    Optional<AccessGain> lockout) {
+    Optional<AccessGain> lockout,
+    List<OwnChange> ownChanges,
+    boolean isDenied) {
 
   public WriteStep {
     if (changes.isEmpty()) {
@@ -30,7 +33,7 @@ public record WriteStep(
 
   public WriteStep(
       Phase phase, String namespace, List<PlannedChange> changes, Receiver<StepWriter> body) {
-    this(phase, namespace, changes, body, AccessGain.NONE, Optional.empty());
+    this(phase, namespace, changes, body, AccessGain.NONE, Optional.empty(), List.of(), false);
   }
 
   /** Returns a step with a single write. */
@@ -54,18 +57,42 @@ public record WriteStep(
   }
 
   public WriteStep granting(AccessGain others) {
-    return new WriteStep(phase, namespace, changes, body, others, lockout);
+    return new WriteStep(phase, namespace, changes, body, others, lockout, ownChanges, isDenied);
   }
 
   /** Sets {@link #lockout} if the step concerns the command's own token. */
   public WriteStep lockingOutIf(boolean isOwn, AccessGain mustWait) {
     return isOwn
-        ? new WriteStep(phase, namespace, changes, body, grants, Optional.of(mustWait))
+        ? new WriteStep(
+            phase, namespace, changes, body, grants, Optional.of(mustWait), ownChanges, isDenied)
         : this;
   }
 
+  public WriteStep withOwnChanges(List<OwnChange> own) {
+    return new WriteStep(phase, namespace, changes, body, grants, lockout, own, isDenied);
+  }
+
+  public WriteStep denied() {
+    return new WriteStep(phase, namespace, changes, body, grants, lockout, ownChanges, true);
+  }
+
+  /** Returns whether it rewrites a policy of the command's own token, or gives it another one. */
+  public boolean mayReturnOwnRights() {
+    return ownChanges.stream().anyMatch(OwnChange::isGain)
+        || (lockout.isPresent() && !grants.widened().isEmpty());
+  }
+
+  /** Returns whether it grants something that is only safe after this step of the operator. */
+  boolean dependsOn(WriteStep own) {
+    return namespace.equals(own.namespace) && own.lockout.filter(grants::includeAnyOf).isPresent();
+  }
+
+  boolean changesAccess() {
+    return changes.stream().anyMatch(change -> change.access().isPresent());
+  }
+
   WriteStep in(Phase other) {
-    return new WriteStep(other, namespace, changes, body, grants, lockout);
+    return new WriteStep(other, namespace, changes, body, grants, lockout, ownChanges, isDenied);
   }
 
   List<FullPath> paths() {

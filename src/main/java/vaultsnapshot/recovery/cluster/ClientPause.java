@@ -143,16 +143,17 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
    */
   public static String checkToken(VaultSession cluster, RateLimits own)
       throws IOException, InterruptedException {
-    JsonObject token = cluster.read(VaultOperation.LOOK_UP_TOKEN).orElseGet(JsonObject::new);
+    TokenStatus token =
+        cluster
+            .read(VaultOperation.LOOK_UP_TOKEN)
+            .map(TokenStatus::read)
+            .orElse(TokenStatus.UNKNOWN);
     // The restore notices its end by a mark in the cubbyhole.
-    if (Json.text(token, "type").equals(Optional.of("batch"))) {
+    if (token.isBatch()) {
       throw new ExplainedException(
           "Your token is a batch token, but this command needs a service token. Log in with a role or user whose token_type is 'service'.");
     }
-    TokenStatus status = TokenStatus.read(token);
-    if (status.isLimited()
-        || (status.expires()
-            && Json.wholeNumber(token, "ttl").orElse(0L) < MIN_TOKEN_LIFE.toSeconds())) {
+    if (token.isLimited() || (token.expires() && token.ttl().compareTo(MIN_TOKEN_LIFE) < 0)) {
       throw new ExplainedException(
           "Your token expires too soon or has a use limit. This command blocks clients briefly, and needs a valid token to unblock them. Use a token with at least %d minutes of TTL left and no use limit."
               .formatted(MIN_TOKEN_LIFE.toMinutes()));
@@ -172,7 +173,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
         PermissionCheck.require(cluster, "delete", path);
       }
     }
-    return Json.line(token, "display_name").orElse("unknown");
+    return token.displayName().orElse("unknown");
   }
 
   /** Begins the pause. Call {@link #end} also if this fails. */

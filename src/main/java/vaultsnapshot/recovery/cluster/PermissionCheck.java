@@ -1,14 +1,17 @@
 package vaultsnapshot.recovery.cluster;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 
@@ -75,7 +78,7 @@ public record PermissionCheck(
         missing.keySet().stream().anyMatch(path -> path.startsWith(SNAPSHOT))
             && task != RequiredCapabilities.DIFF;
     return new ExplainedException(
-        "Your token lacks permissions that this command needs. The cluster was not changed. Add these rules to one of your token's policies. They cover everything that the command could still need, and keep the capabilities that you already have on these paths:\n%s%s%s"
+        "Your token lacks permissions that this command needs. Add these rules to a new policy, because undo would revert an edit of an existing one:\n%s%s%s%s"
             .formatted(
                 RequiredCapabilities.policy(missing).indent(2),
                 known.isPresent()
@@ -84,11 +87,36 @@ public record PermissionCheck(
                         + RequiredCapabilities.policy(
                                 Map.of("MOUNT/*", RequiredCapabilities.inMount()))
                             .indent(2),
+                advice(),
                 restores
                     ? "Warning: The permission to restore snapshots is as powerful as a root token."
                     : "")
             .stripTrailing(),
         denied);
+  }
+
+  /**
+   * The name is new, so no snapshot has it. An orphan token depends on no entity or auth method.
+   */
+  private String advice() throws IOException, InterruptedException {
+    String name = "recovery-" + Instant.now().getEpochSecond();
+    String held =
+        cluster.data("").ownToken().allPolicies().stream()
+            .map(policy -> " -policy=" + Printable.shellWord(policy))
+            .collect(Collectors.joining());
+    return """
+    Save the rules as recovery.hcl, and run the command again with this token:
+      vault policy write %1$s recovery.hcl
+      vault token create -orphan -ttl=1h -policy=%1$s%2$s
+    Warning: Vault applies only the most specific rule for a path. These rules can override yours that have a wildcard, such as +/data/*, and so lift a deny or drop a capability. Review them first.
+    """
+        .formatted(name, held);
+  }
+
+  /** Returns whether a failure is a 403, or the explanation of one. */
+  public static boolean isDenial(ExplainedException failure) {
+    return failure instanceof VaultException.PermissionDenied
+        || failure.getCause() instanceof VaultException.PermissionDenied;
   }
 
   /**

@@ -83,6 +83,9 @@ public enum Problem implements Note.Code {
   TOKEN_LOSES_POLICY,
   /** Value: the policy's name. */
   TOKEN_GAINS_DENIAL,
+  /** Paths: the change that takes its last policy. */
+  TOKEN_LOCKED_OUT,
+  TOKEN_PARENT_UNKNOWN,
   NEEDS_OTHER_TOKEN,
   STILL_DIFFERS,
   /** Path: the failed write that had to come first. */

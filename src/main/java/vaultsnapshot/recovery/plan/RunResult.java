@@ -53,6 +53,10 @@ public record RunResult(
     return new RunResult(Status.UNFINISHED, written, remaining, notices);
   }
 
+  public RunResult leaving(List<Skip> more) {
+    return and(of(List.of(), more, List.of()));
+  }
+
   public RunResult and(RunResult other) {
     return of(
         Stream.concat(written.stream(), other.written.stream()).toList(),

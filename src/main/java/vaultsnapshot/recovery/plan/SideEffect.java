@@ -63,6 +63,8 @@ public enum SideEffect implements Note.Code {
   REGAINS_SUBGROUPS,
   /** Values: the entities that follow an external group's alias. */
   GAINS_ALIAS_MEMBERS,
+  /** Values: such entities that were also members in the snapshot. */
+  REGAINS_ALIAS_MEMBERS,
   /** Values: the entities that follow an external group's alias. */
   LOSES_ALIAS_MEMBERS,
   REVERTS_MFA_SECRETS,

@@ -20,6 +20,7 @@ import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.recover.identity.PlannedIdentities;
@@ -33,6 +34,7 @@ import vaultsnapshot.recovery.recover.records.PoliciesInPause;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.write.LiveRights;
 import vaultsnapshot.recovery.write.Obstacles;
 import vaultsnapshot.recovery.write.OwnToken;
 import vaultsnapshot.recovery.write.Repairs;
@@ -57,13 +59,15 @@ record RecoverySteps(
   WritePlan build(List<Wanted.Repair> repairs, List<Skip> absent, List<Note> ofRoutes)
       throws IOException, InterruptedException {
     RoleWrites roles = settlePause();
+    skipMovesThatMayRevokeOwnToken();
     PauseContent pause = roles.isEmpty() ? findings.pause() : PauseContent.NOTHING;
     List<Skip> skipped = new ArrayList<>(online.skipped());
     findings
         .decisions()
         .forEach((key, decision) -> skipped.addAll(decision.skipsAt(Findings.pathOf(key))));
     skipped.addAll(absent);
-    if (!pause.isEmpty() || !roles.isEmpty()) {
+    boolean checksAncestors = pausePlanner.hasReadCluster() && !movedAuthMethods().isEmpty();
+    if (!pause.isEmpty() || !roles.isEmpty() || checksAncestors) {
       skipped.addAll(findObstacles(pause));
     }
 
@@ -98,7 +102,7 @@ record RecoverySteps(
     if (!plan.plan().paths().collect(Collectors.toSet()).containsAll(writtenPaths())) {
       throw new IllegalStateException("A difference has no step that writes it");
     }
-    return plan;
+    return plan.fittedTo(new LiveRights(request.api(), older));
   }
 
   /**
@@ -128,6 +132,27 @@ record RecoverySteps(
       }
     }
     return roles;
+  }
+
+  private List<String> movedAuthMethods() {
+    return older.all().stream()
+        .filter(engine -> engine.mount().isLogin())
+        .map(Engine::fullPath)
+        .filter(path ->
+            findings.writes(path) && findings.differenceOf(path).has(SideEffect.MOVES_MOUNT))
+        .toList();
+  }
+
+  /**
+   * A move revokes the children of an auth method's tokens, and only a snapshot shows a token's
+   * parent.
+   */
+  private void skipMovesThatMayRevokeOwnToken() throws IOException, InterruptedException {
+    for (String path : movedAuthMethods()) {
+      if (!pausePlanner.hasReadCluster() && !request.api().ownToken().isOrphan()) {
+        findings.refuse(path, Problem.TOKEN_PARENT_UNKNOWN.note());
+      }
+    }
   }
 
   private Set<FullPath> writtenPaths() {

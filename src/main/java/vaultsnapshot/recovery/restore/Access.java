@@ -2,7 +2,6 @@ package vaultsnapshot.recovery.restore;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,6 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.recovery.snapshot.Lease;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -47,14 +47,14 @@ public record Access(
       ClusterComparison comparison,
       boolean rewritten,
       Decrypted data,
-      Optional<JsonObject> token,
+      Optional<TokenStatus> token,
       Optional<Instant> takenAt,
       List<Lease> expiring)
       throws IOException {
     Optional<OpenSnapshot> kept = data.present().filter(_ -> rewritten);
     boolean ends =
         token.isPresent()
-            && !(rewritten && RootTokens.isRoot(token.get()))
+            && !(rewritten && token.get().policies().equals(List.of("root")))
             && (comparison.source() == ClusterComparison.Source.OTHER_CLUSTER
                 || takenAt.filter(time -> isStoredSince(token.get(), time)).isPresent()
                 || isAmong(token.get(), expiring, data));
@@ -63,7 +63,7 @@ public record Access(
     return new Access(
         !rootTokens.isEmpty(),
         rootTokens.isEmpty() ? List.of() : missingIn(data.snapshot().orElseThrow(), rootTokens),
-        token.flatMap(own -> Json.text(own, "accessor")),
+        token.flatMap(TokenStatus::accessor),
         kept.isPresent() && (comparison.target().seal().isShamir() || hasRecoveryKeys(kept.get())),
         ends,
         ends && data.snapshot().isPresent()
@@ -84,26 +84,24 @@ public record Access(
     return ownAccessor.equals(Optional.of(token.accessor()));
   }
 
-  private static boolean isStoredSince(JsonObject token, Instant time) {
-    return !Json.text(token, "type").orElse("").equals("batch")
-        && Json.wholeNumber(token, "creation_time").orElse(0L) > time.getEpochSecond();
+  private static boolean isStoredSince(TokenStatus token, Instant time) {
+    return !token.isBatch() && token.createdAt().isAfter(time);
   }
 
   /**
    * A lease has only a hash of its token, and the token's record under that hash has the accessor.
    */
-  private static boolean isAmong(JsonObject token, List<Lease> leases, Decrypted data)
+  private static boolean isAmong(TokenStatus token, List<Lease> leases, Decrypted data)
       throws IOException {
     Set<String> keys =
         leases.stream()
-            .filter(lease ->
-                lease.isToken() && Json.text(token, "path").equals(Optional.of(lease.path())))
+            .filter(lease -> lease.isToken() && token.path().equals(lease.path()))
             .map(lease -> "sys/token/id/" + LeaseChanges.storedName(lease.id()))
             .collect(Collectors.toSet());
     return !keys.isEmpty()
         && data.snapshot().orElseThrow().getAll(keys).values().stream()
             .flatMap(record -> Json.object(new String(record, UTF_8)).stream())
-            .anyMatch(stored -> Json.text(stored, "accessor").equals(Json.text(token, "accessor")));
+            .anyMatch(stored -> Json.text(stored, "accessor").equals(token.accessor()));
   }
 
   /** This record isn't encrypted. */

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -189,6 +190,7 @@ public final class Restore {
   private void send(InputStream snapshot, long sizeBytes, boolean force, Step beforeEnd)
       throws IOException, InterruptedException {
     Instant start = polling.clock().instant();
+    AtomicBoolean isEndWithheld = new AtomicBoolean();
     Step onceDelivered =
         () -> {
           // Otherwise the end would queue behind buffered bytes, and arrive long after the step's
@@ -196,7 +198,12 @@ public final class Restore {
           polling
               .pause()
               .pause(link.backlogAfter(Duration.between(start, polling.clock().instant())));
-          beforeEnd.run();
+          try {
+            beforeEnd.run();
+          } catch (IOException refused) {
+            isEndWithheld.set(true);
+            throw refused;
+          }
         };
     InputStream tracked =
         new ProgressInputStream(
@@ -209,9 +216,15 @@ public final class Restore {
     try {
       toReceiver.raft().restore(tracked, sizeBytes, force);
       effect = Effect.ACCEPTED;
-    } catch (VaultException refused) {
-      effect = Effect.UNCHANGED;
-      throw refused;
+    } catch (IOException failure) {
+      if (failure instanceof VaultException) {
+        effect = Effect.UNCHANGED;
+      }
+      boolean isCutOff = failure.getCause() instanceof VaultException cause && cause.unanswered();
+      if (target.openBao() && effect == Effect.UNCHANGED && (isCutOff || isEndWithheld.get())) {
+        RestoreToken.requireNoControlGroup(toReceiver.within(CHECK_TIMEOUT), force);
+      }
+      throw failure;
     }
   }
 

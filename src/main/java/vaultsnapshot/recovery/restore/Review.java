@@ -1,12 +1,11 @@
 package vaultsnapshot.recovery.restore;
 
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.recovery.snapshot.Lease;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.Declarations;
@@ -55,8 +54,8 @@ public record Review(
           data.present().filter(_ -> comparison.source() != ClusterComparison.Source.OTHER_CLUSTER);
       consequences = checks.attempt(() -> Consequences.of(data.snapshot().get(), present, now));
     }
-    Optional<JsonObject> token =
-        Task.unlessRefused(() -> api.read("auth/token/lookup-self")).flatMap(found -> found);
+    Optional<TokenStatus> token =
+        Optional.of(api.ownToken()).filter(own -> !own.equals(TokenStatus.UNKNOWN));
     List<Lease> expiring = consequences.map(found -> found.leases().expiring()).orElse(List.of());
     boolean rewritten = replacement instanceof RewrittenRestore;
     Optional<Access> access =

@@ -30,6 +30,10 @@ final class ReviewedFacts {
   private static final Set<Note.Code> IGNORED =
       Set.of(SideEffect.KEEPS_VERSION, SideEffect.RENUMBERED, SideEffect.HAS_NO_VERSION);
 
+  /** These describe the token that applies the plan, or a login that the snapshot already had. */
+  private static final Set<Note.Code> HARMLESS =
+      Set.of(Omission.UNREADABLE_LIMITS, SideEffect.REGAINS_ALIAS_MEMBERS);
+
   /** Their values are wording, or counts that change all the time. */
   private static final Set<Note.Code> WITH_ANY_VALUES =
       Set.of(
@@ -48,10 +52,10 @@ final class ReviewedFacts {
     this.macs = macs;
     saved.plan().changes().forEach(change -> add(change.path(), change.notes()));
     saved.plan().skipped().forEach(skip -> add(skip.path(), skip.reasons()));
+    ignored.addAll(HARMLESS);
     if (saved.isLegacy()) {
       ignored.addAll(
           Set.of(
-              Omission.UNREADABLE_LIMITS,
               SideEffect.FROM_DESTROYED_VERSION,
               SideEffect.RECREATED_DISABLED,
               SideEffect.GAINS_ALIAS_MEMBERS,

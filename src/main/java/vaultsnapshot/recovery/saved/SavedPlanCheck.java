@@ -53,7 +53,26 @@ public final class SavedPlanCheck {
     Set<FullPath> excluded = new HashSet<>(unlisted);
     excluded.retainAll(saved.excluded());
     unlisted.removeAll(excluded);
+    // A listed conflict stays a conflict if its item is edited again.
+    Set<FullPath> stillFailing =
+        saved.plan().failures().stream()
+            .map(Skip::path)
+            .collect(Collectors.toCollection(HashSet::new));
+    fresh.changes().forEach(change -> stillFailing.remove(change.path()));
+    unlisted.removeAll(stillFailing);
     return new PathsLeftOut(excluded, unlisted);
+  }
+
+  /**
+   * Returns the listed problems that remain because the file doesn't approve the change that is now
+   * possible.
+   */
+  public List<Skip> findUnresolved(PathsLeftOut withheld) {
+    return saved.plan().failures().stream()
+        .filter(skip ->
+            skip.category() != Category.BLOCKER && withheld.unlisted().contains(skip.path()))
+        .map(skip -> new Skip(skip.path(), skip.category(), Problem.NOT_IN_SAVED_PLAN.note()))
+        .toList();
   }
 
   /**

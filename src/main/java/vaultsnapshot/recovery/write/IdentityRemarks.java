@@ -79,14 +79,24 @@ public final class IdentityRemarks {
     }
     IdentityStore now = states.now.identitiesIn(write.engine().folder());
     Set<String> before = write.expected().map(now::memberNames).orElse(Set.of());
-    Set<String> after = now.memberNames(now.withPresentMembers(write.wanted().get()));
-    return Stream.concat(
-            SideEffect.GAINS_ALIAS_MEMBERS
-                .ifAny(after.stream().filter(name -> !before.contains(name)).toList())
-                .stream(),
-            SideEffect.LOSES_ALIAS_MEMBERS
-                .ifAny(before.stream().filter(name -> !after.contains(name)).toList())
-                .stream())
+    Identity wanted = now.withPresentMembers(write.wanted().get());
+    Set<String> after = now.memberNames(wanted);
+    Set<String> returning =
+        states
+            .from
+            .identitiesIn(write.engine().folder())
+            .get(wanted.id())
+            .map(old -> now.commonMemberNames(wanted, old))
+            .orElse(Set.of());
+    List<String> gained = after.stream().filter(name -> !before.contains(name)).toList();
+    return Stream.of(
+            SideEffect.GAINS_ALIAS_MEMBERS.ifAny(
+                gained.stream().filter(name -> !returning.contains(name)).toList()),
+            SideEffect.REGAINS_ALIAS_MEMBERS.ifAny(
+                gained.stream().filter(returning::contains).toList()),
+            SideEffect.LOSES_ALIAS_MEMBERS.ifAny(
+                before.stream().filter(name -> !after.contains(name)).toList()))
+        .flatMap(List::stream)
         .toList();
   }
 

@@ -7,6 +7,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
@@ -28,7 +29,6 @@ import vaultsnapshot.recovery.write.pause.RestoredMount;
  * be worse than none.
  */
 public final class Obstacles {
-  private static final FullPath OWN_TOKEN = new FullPath("auth/token/lookup-self");
 
   private Obstacles() {}
 
@@ -56,14 +56,14 @@ public final class Obstacles {
         .forEach((library, other) ->
             add.accept(new FullPath(library), Problem.LIBRARY_ACCOUNT_TAKEN.about(other)));
     (pause.isEmpty() ? token.findRevocation() : findDanger(cluster, pause, token, isReplaced))
-        .forEach(reason -> add.accept(OWN_TOKEN, reason));
+        .forEach(reason -> add.accept(WritePlan.OWN_TOKEN, reason));
     return obstacles;
   }
 
   /** Returns the blockers among identities that the API writes. This needs no fresh snapshot. */
   public static List<Skip> among(List<Wanted.EntityOrGroup> writes, OwnAccess own) {
     return OwnToken.findDisabling(own, writes).stream()
-        .map(reason -> new Skip(OWN_TOKEN, Skip.Category.BLOCKER, reason))
+        .map(reason -> new Skip(WritePlan.OWN_TOKEN, Skip.Category.BLOCKER, reason))
         .toList();
   }
 

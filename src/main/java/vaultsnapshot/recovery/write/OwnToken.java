@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
@@ -27,7 +28,7 @@ import vaultsnapshot.recovery.write.pause.PresentCluster;
 /** Finds out whether a plan could take from the command's own token what it needs to go on. */
 public final class OwnToken {
 
-  private final JsonObject token;
+  private final TokenStatus token;
   private final Engines present;
   private final List<IdentityChange> changes;
   private final Predicate<Engine> losesTokens;
@@ -41,7 +42,13 @@ public final class OwnToken {
   public OwnToken(
       PresentCluster cluster, List<IdentityChange> changes, Predicate<Engine> losesTokens)
       throws IOException, InterruptedException {
-    this.token = cluster.session().data("").read("auth/token/lookup-self").orElse(Json.of());
+    this.token =
+        cluster
+            .session()
+            .data("")
+            .read("auth/token/lookup-self")
+            .map(TokenStatus::read)
+            .orElse(TokenStatus.UNKNOWN);
     this.present = cluster.engines();
     this.changes = changes;
     this.losesTokens = losesTokens;
@@ -60,16 +67,16 @@ public final class OwnToken {
    */
   List<Note> findDanger(Predicate<String> isReplaced) throws IOException {
     List<Note> dangers = new ArrayList<>(revocations());
-    Set<String> policies = new TreeSet<>(Json.texts(token, "policies"));
-    if (policies.contains("root") || !dangers.isEmpty()) {
+    Set<String> policies = new TreeSet<>(token.policies());
+    if (token.isRoot() || !dangers.isEmpty()) {
       return explain(dangers);
     }
-    if (!entityId().isEmpty()) {
+    if (!token.entityId().isEmpty()) {
       String folder = present.folderOf(present.owning("identity/").orElseThrow());
       IdentityStore before = IdentityStore.read(present.snapshot(), folder);
       IdentityStore after =
           before.with(changes.stream().filter(change -> change.folder().equals(folder)).toList());
-      Optional<Identity> entity = before.get(entityId());
+      Optional<Identity> entity = before.get(token.entityId());
       if (entity.isPresent()) {
         policies.addAll(before.policiesOf(entity.get()));
         dangers.addAll(
@@ -84,7 +91,7 @@ public final class OwnToken {
   }
 
   private List<Note> revocations() throws IOException {
-    List<Note> dangers = new ArrayList<>(lossOf(entityId(), changes));
+    List<Note> dangers = new ArrayList<>(lossOf(token.entityId(), changes));
     if (present.all().stream().filter(engine -> engine.mount().isLogin()).anyMatch(losesTokens)) {
       for (String login : loginsOfAncestors()) {
         present
@@ -119,8 +126,8 @@ public final class OwnToken {
 
   /** Returns where the token and its parents were issued. Revoking a token revokes its children. */
   private Set<String> loginsOfAncestors() throws IOException {
-    Set<String> logins = new TreeSet<>(List.of(Json.text(token, "path").orElse("")));
-    if (Json.flag(token, "orphan").orElse(true)) {
+    Set<String> logins = new TreeSet<>(List.of(token.path()));
+    if (token.isOrphan()) {
       return logins;
     }
     Map<String, StoredToken> byId = new HashMap<>();
@@ -135,7 +142,7 @@ public final class OwnToken {
             });
     Optional<StoredToken> ancestor =
         byId.values().stream()
-            .filter(stored -> Json.text(token, "accessor").equals(stored.accessor()))
+            .filter(stored -> token.accessor().equals(stored.accessor()))
             .findFirst();
     while (ancestor.isPresent()) {
       ancestor.get().path().ifPresent(logins::add);
@@ -151,10 +158,6 @@ public final class OwnToken {
     public String toString() {
       return "token";
     }
-  }
-
-  private String entityId() {
-    return Json.text(token, "entity_id").orElse("");
   }
 
   private static List<Note> explain(List<Note> dangers) {

@@ -22,8 +22,10 @@ import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.support.servers.LocalIssuer;
 
 /** What is written is what the reviewer approved, whatever has happened since. */
@@ -108,12 +110,18 @@ final class ApprovedPlanIT {
     assertOutOfDate(command);
   }
 
-  @Test
-  void tokenThatCannotReadTheLimitsDoesNotApplyAnotherUsersPlan() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void unreadableLimitsAloneDoNotOutdateAPlan(boolean evicts) {
     String snapshot = snapshotWithSecrets();
+    vault.write(name + "/config", "{'max_versions':2}");
     put("a", "wrong");
+    if (evicts) {
+      // The truncated history now looks like a limit to a token that can't read the real one.
+      put("a", "worse");
+    }
+    vault.write(name + "/config", "{'max_versions':10}");
     save("recover", snapshot, name + "/a");
-    vault.write(name + "/config", "{'max_versions':1}");
     vault
         .admin()
         .post(
@@ -129,8 +137,78 @@ final class ApprovedPlanIT {
             .get("client_token")
             .getAsString();
 
-    assertThat(JsonPlan.of(apply(vault.withToken(token), "recover"), 3).result().toString())
-        .contains("out-of-date", "unreadable-limits");
+    JsonPlan result = JsonPlan.of(apply(vault.withToken(token), "recover"), evicts ? 3 : 0);
+    assertThat(result.status()).isEqualTo(evicts ? "out-of-date" : "complete");
+    assertThat(result.codes(name + "/a"))
+        .contains(evicts ? SideEffect.EVICTS_VERSIONS : Omission.UNREADABLE_LIMITS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{token_num_uses:4,token_ttl:240}", "{token_ttl:120}"})
+  void listedConflictThatIsEditedAgainStillFails(String edit) {
+    String role = "auth/approle/role/" + name;
+    vault.write(role, "{'token_ttl':60,'token_num_uses':1}");
+    String from = snapshotWithSecrets();
+    vault.write(role, "{'token_ttl':120,'token_num_uses':2}");
+    put("a", "wrong");
+    String to = vault.snapshot();
+    vault.write(role, "{'token_ttl':180,'token_num_uses':1}");
+    output(vault.undo(from, to, "--out=" + file), 3);
+    vault.write(role, edit);
+
+    JsonPlan result = apply("undo", 3);
+
+    assertThat(result.written()).containsExactly(name + "/a");
+    assertThat(result.skipped(Skip.Category.CONFLICT)).containsExactly(role);
+    assertThat(Json.texts(result.json(), "excluded")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyAMemberFromTheSnapshotMayLogInToARecreatedGroup(boolean isStranger) {
+    LocalIssuer provider = new LocalIssuer();
+    String mount = "auth/" + name;
+    String group = "identity/group/name/" + name;
+    String accessor = vault.enable(mount, "jwt");
+    vault.write(mount + "/config", "{'jwt_validation_pubkeys':['%s']}", provider.publicKeyPem());
+    vault.write(
+        mount + "/role/sso",
+        "{'role_type':'jwt','user_claim':'sub','groups_claim':'sub','bound_audiences':'%s'}",
+        LocalIssuer.AUDIENCE);
+    Runnable createEntity =
+        () -> vault.alias(vault.identity("entity", name, "{}"), accessor, "ann");
+    Consumer<String> createGroup =
+        policy ->
+            vault.write(
+                "identity/group-alias",
+                "{'name':'ann','canonical_id':'%s','mount_accessor':'%s'}",
+                vault.identity("group", name, "{'type':'external','policies':'%s'}", policy),
+                accessor);
+    Runnable logIn =
+        () ->
+            vault.logIn(
+                mount + "/login",
+                "{'role':'sso','jwt':'%s'}",
+                provider.token("ann", Duration.ofHours(1)));
+    createEntity.run();
+    createGroup.accept("right");
+    logIn.run();
+    String from = vault.snapshot();
+    vault.delete(group);
+    createGroup.accept("wrong");
+    output(vault.undo(from, vault.snapshot(), "--out=" + file), 0);
+    if (isStranger) {
+      vault.delete("identity/entity/name/" + name);
+      createEntity.run();
+    }
+    logIn.run();
+
+    JsonPlan result = apply("undo", isStranger ? 3 : 0);
+
+    assertThat(result.codes(group))
+        .contains(isStranger ? SideEffect.GAINS_ALIAS_MEMBERS : SideEffect.REGAINS_ALIAS_MEMBERS);
+    assertThat(Json.texts(vault.read(group), "policies"))
+        .containsExactly(isStranger ? "wrong" : "right");
   }
 
   @Test

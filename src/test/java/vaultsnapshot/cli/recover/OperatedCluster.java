@@ -158,14 +158,18 @@ final class OperatedCluster implements AutoCloseable {
 
   /** Restores a snapshot with the server's own means, and waits until that has ended. */
   void restore(String snapshot) {
-    write("cubbyhole/newer", "{'than':'the snapshot'}");
-    admin().restore(Path.of(snapshot), false);
+    restore(snapshot, admin());
+  }
+
+  void restore(String snapshot, BaoApi root) {
+    root.post("cubbyhole/newer", json("{'than':'the snapshot'}"));
+    root.restore(Path.of(snapshot), false);
     Waiting.until(
         "the restore",
         Duration.ofMinutes(1),
         () ->
-            admin().statusOf("cubbyhole/newer").equals(Optional.of(404))
-                && has("sys/mounts")
+            root.statusOf("cubbyhole/newer").equals(Optional.of(404))
+                && root.statusOf("sys/mounts").equals(Optional.of(200))
                 && has("sys/health"));
   }
 

@@ -264,6 +264,61 @@ final class PlanRunnerTest {
   }
 
   @Test
+  void ownGroupFollowsItsGainedPoliciesAndPrecedesItsLostOnes() throws Exception {
+    AccessGain opsRights = AccessGain.NONE.widening(Set.of("ops"));
+    run(
+        step(POLICIES, "ops").granting(opsRights),
+        step(Phase.OWN_GROUPS, "admins").granting(ADMIN_HOLDERS).lockingOutIf(true, opsRights),
+        step(POLICIES, "admin").granting(ADMIN_RIGHTS),
+        step(IDENTITIES, "others"),
+        step(REVOKE, "intruder"));
+
+    assertThat(sent).containsExactly("intruder", "admin", "admins", "ops", "others");
+  }
+
+  @Test
+  void ownPolicyPrecedesADeniedWriteButNoRemovalOrMove() throws Exception {
+    run(
+        step(POLICIES, "admin").granting(ADMIN_RIGHTS).lockingOutIf(true, ADMIN_HOLDERS),
+        step(POLICIES, "web"),
+        step(DATA, "pki/role").denied(),
+        step(MOVES, "kv/").denied(),
+        step(ROLE_POLICIES, "role").denied(),
+        step(REVOKE, "intruder").denied());
+
+    assertThat(sent).containsExactly("intruder", "role", "kv/", "admin", "pki/role", "web");
+  }
+
+  @Test
+  void deniedSecretDoesNotPutOwnPolicyBeforeOtherWrites() throws Exception {
+    run(
+        step(POLICIES, "admin").granting(ADMIN_RIGHTS).lockingOutIf(true, ADMIN_HOLDERS),
+        step(DATA, "kv/a").denied(),
+        step(LOGINS, "ann"));
+
+    assertThat(sent).containsExactly("ann", "admin", "kv/a");
+  }
+
+  @Test
+  void stepThatTakesTheLastPolicyGoesLast() {
+    PolicySources sources =
+        new PolicySources(
+            List.of("default"),
+            "ann",
+            Map.of("ann", Set.of(), "team", Set.of(), "admins", Set.of("admin")),
+            Map.of("ann", Set.of("team"), "team", Set.of("admins")));
+    WriteStep removal =
+        step(REVOKE, "team")
+            .lockingOutIf(true, ADMIN_RIGHTS)
+            .withOwnChanges(List.of(new OwnChange("team", OwnChange.Kind.LEAVES_GROUP, "admins")));
+    List<WriteStep> steps =
+        List.of(removal, step(IDENTITIES, "ann").lockingOutIf(true, AccessGain.NONE));
+
+    assertThat(sources.findLockout(steps)).contains(removal);
+    assertThat(sources.findLockout(WriteOrder.of(steps, sources))).isEmpty();
+  }
+
+  @Test
   void grantInTheSamePhaseDoesNotHoldOwnAccessBack() throws Exception {
     run(
         step(REVOKE, "membership").granting(ADMIN_RIGHTS).lockingOutIf(true, ADMIN_RIGHTS),

@@ -289,7 +289,7 @@ final class SavedPlanCheckTest {
     Plan skipped = skipping("a", Category.OMITTED, omission.note());
 
     assertThat(outdated(plan(update("a")), skipped).isEmpty())
-        .isEqualTo(omission == Omission.ADDED);
+        .isEqualTo(omission == Omission.ADDED || omission == Omission.UNREADABLE_LIMITS);
     assertThat(outdated(plan(update("a", omission.note())), skipped)).isEmpty();
   }
 

@@ -68,6 +68,13 @@ public sealed class VaultException extends ExplainedException {
     }
   }
 
+  /** A control group holds the request until someone approves it. */
+  public static final class AwaitsApproval extends VaultException {
+    AwaitsApproval(String message) {
+      super(message);
+    }
+  }
+
   /** Vault has returned 403, so it hasn't processed the request. */
   public static final class PermissionDenied extends VaultException {
     PermissionDenied(String message) {

@@ -41,7 +41,18 @@ public record VaultResponse(
     if (status != 200 && status != 204) {
       throw failure();
     }
+    if (isWrapped()) {
+      throw new VaultException.AwaitsApproval(
+          request.operation().at(address)
+              + "the request awaits approval by a control group: the server returned a wrapping token instead of a result. Don't approve it, because it would then run without this command's checks. Use a token whose policies have no control group on this path.");
+    }
     return this;
+  }
+
+  /** We never ask for wrapping. The text search avoids parsing every response twice. */
+  private boolean isWrapped() {
+    return body.contains("\"wrap_info\":{")
+        && json().flatMap(json -> Json.object(json, "wrap_info")).isPresent();
   }
 
   /** A load balancer can respond with its own error while the node is still working. */

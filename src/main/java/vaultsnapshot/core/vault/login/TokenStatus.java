@@ -1,25 +1,74 @@
 package vaultsnapshot.core.vault.login;
 
 import com.google.gson.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import vaultsnapshot.core.text.Json;
 
 /**
- * How long a token will work.
+ * What {@code auth/token/lookup-self} says about a token.
  *
  * @param uses how often it still works; 0 is unlimited
- * @param expires false only for root tokens
+ * @param ttl zero only for root tokens
  * @param periodic whether renewals can keep it valid for ever
+ * @param namespace without a trailing slash
+ * @param path the endpoint that issued it, in its namespace
+ * @param entityId empty if it has no entity
+ * @param identityPolicies those that it has through its entity and groups
  */
-public record TokenStatus(long uses, boolean expires, boolean periodic) {
+public record TokenStatus(
+    long uses,
+    Duration ttl,
+    boolean periodic,
+    boolean isBatch,
+    boolean isOrphan,
+    Instant createdAt,
+    Optional<String> accessor,
+    Optional<String> displayName,
+    String namespace,
+    String path,
+    String entityId,
+    List<String> policies,
+    List<String> identityPolicies) {
+  /** Stands for a token that may not look itself up. */
+  public static final TokenStatus UNKNOWN = read(Json.of());
+
   private static final String ADVICE =
       "Store a periodic token there instead. You can create one with: vault token create -orphan -period=768h -policy=snapshot";
 
   public static TokenStatus read(JsonObject data) {
     return new TokenStatus(
         number(data, "num_uses"),
-        number(data, "ttl") > 0,
-        number(data, "period") > 0 && number(data, "explicit_max_ttl") == 0);
+        Duration.ofSeconds(number(data, "ttl")),
+        number(data, "period") > 0 && number(data, "explicit_max_ttl") == 0,
+        Json.text(data, "type").orElse("").equals("batch"),
+        Json.flag(data, "orphan").orElse(false),
+        Instant.ofEpochSecond(number(data, "creation_time")),
+        Json.text(data, "accessor"),
+        Json.line(data, "display_name"),
+        Json.text(data, "namespace_path").orElse("").replaceFirst("/$", ""),
+        Json.text(data, "path").orElse(""),
+        Json.text(data, "entity_id").orElse(""),
+        Json.texts(data, "policies"),
+        Json.texts(data, "identity_policies"));
+  }
+
+  public boolean expires() {
+    return ttl.isPositive();
+  }
+
+  public boolean isRoot() {
+    return policies.contains("root");
+  }
+
+  public Set<String> allPolicies() {
+    Set<String> all = new TreeSet<>(policies);
+    all.addAll(identityPolicies);
+    return all;
   }
 
   private static long number(JsonObject data, String name) {
@@ -38,7 +87,7 @@ public record TokenStatus(long uses, boolean expires, boolean periodic) {
           "The Vault token in the Secrets Manager secret has a limited number of uses left. Backups will stop when it reaches that limit. "
               + ADVICE);
     }
-    return expires && !periodic
+    return expires() && !periodic
         ? Optional.of(
             "The Vault token in the Secrets Manager secret will expire, which will stop backups. "
                 + ADVICE)

@@ -1,10 +1,9 @@
 package vaultsnapshot.recovery.recover.online;
 
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
@@ -61,9 +60,7 @@ final class MovedEngine {
     if (!engine.mount().isLogin()) {
       return false;
     }
-    JsonObject token = request.api().read("auth/token/lookup-self").orElse(Json.of());
-    String login =
-        Json.text(token, "namespace_path").orElse("") + Json.text(token, "path").orElse("");
-    return login.startsWith(live.fullPath());
+    TokenStatus token = request.api().ownToken();
+    return FullPath.of(token.namespace(), token.path()).text().startsWith(live.fullPath());
   }
 }

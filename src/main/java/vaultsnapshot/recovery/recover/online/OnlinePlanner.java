@@ -82,7 +82,7 @@ public final class OnlinePlanner {
     LiveEngine live = destination(engine, typed.getFirst());
     if (!live.accepts(engine.mount())) {
       throw new ExplainedException(
-          "Can't recover into a different type of mount: %s was in %s, but %s is %s now. Nothing was changed. Use --to to recover into a mount of the original type. Or disable the current mount, which deletes all its data, and retry."
+          "Can't recover into a different type of mount: %s was in %s, but %s is %s now. Use --to to recover into a mount of the original type. Or disable the current mount, which deletes all its data, and retry."
               .formatted(
                   request.show(typed.getFirst().path()),
                   engine.mount().kind(),

@@ -67,8 +67,7 @@ public final class RootTokens {
     return tokens;
   }
 
-  /** Takes a token as it is stored, or as the API shows it. */
-  public static boolean isRoot(JsonObject token) {
+  private static boolean isRoot(JsonObject token) {
     return Json.texts(token, "policies").equals(List.of("root"));
   }
 

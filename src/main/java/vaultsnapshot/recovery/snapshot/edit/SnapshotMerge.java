@@ -209,10 +209,7 @@ public final class SnapshotMerge {
         expected.put(namespace.folder(), all);
       }
       List<Mount> mounts = Objects.requireNonNull(expected.get(namespace.folder()));
-      for (Engine remain : findRemains(present, engine)) {
-        if (!replaced.contains(remain)) {
-          throw changedSincePlan(remain.fullPath());
-        }
+      for (Engine remain : plannedRemains(present, engine)) {
         mounts.remove(remain.mount());
         removed.add(present.folderOf(remain));
       }
@@ -229,6 +226,26 @@ public final class SnapshotMerge {
     entries.replace(LIMITS, limits::writeTo);
     new RewrittenArchive(paused, paused, entries).writeTo(out);
     check(paused, removed, expected, contents, written);
+  }
+
+  /** Fails as {@link #writeMerged} would if something has changed since the plan. */
+  public void requireApplicableTo(OpenSnapshot current) throws IOException {
+    Engines present = new Engines(current);
+    requireAsPlanned(present);
+    IdentityBuckets.with(current, changes.identities());
+    for (Engine engine : changes.engines()) {
+      plannedRemains(present, engine);
+    }
+  }
+
+  private List<Engine> plannedRemains(Engines present, Engine added) throws IOException {
+    List<Engine> remains = findRemains(present, added);
+    for (Engine remain : remains) {
+      if (!replaced.contains(remain)) {
+        throw changedSincePlan(remain.fullPath());
+      }
+    }
+    return remains;
   }
 
   /** A password that was rotated since the plan must not be replaced by the one before. */

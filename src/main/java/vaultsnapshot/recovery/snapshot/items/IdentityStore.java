@@ -96,6 +96,13 @@ public final class IdentityStore {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
+  /** Returns the names of a group's entities that were also in its older state, matched by ID. */
+  public Set<String> commonMemberNames(Identity group, Identity older) {
+    Set<String> ids = new HashSet<>(group.storedMembers());
+    ids.retainAll(Set.copyOf(older.storedMembers()));
+    return memberNames(group.withMembers(ids));
+  }
+
   /** Returns an identity as {@link #with} stores it. */
   public Identity withPresentMembers(Identity identity) {
     if (identity.kind() != Identity.Kind.EXTERNAL_GROUP) {

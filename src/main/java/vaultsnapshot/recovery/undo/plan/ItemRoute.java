@@ -66,6 +66,16 @@ final class ItemRoute {
       difference = difference.failing(List.of(Problem.ROLE_ID_TAKEN.note()));
     }
 
+    // Its write would fail, and block the other access changes. A missing policy grants nothing.
+    if (wanted.expected().isEmpty()
+        && Policies.isPolicy(wanted.namespace(), wanted.item().path())
+        && !isValidPolicy(wanted)) {
+      difference =
+          difference.failing(
+              List.of(
+                  Problem.ERROR.note(
+                      "This policy has expired, so it can't be recovered. To read it, run 'vault-snapshot open'.")));
+    }
     return new PlannedWrite(
         wanted,
         difference,

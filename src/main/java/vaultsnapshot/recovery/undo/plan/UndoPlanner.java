@@ -41,6 +41,7 @@ import vaultsnapshot.recovery.undo.write.ListedWrite;
 import vaultsnapshot.recovery.undo.write.UndoSteps;
 import vaultsnapshot.recovery.write.IdentityRecords;
 import vaultsnapshot.recovery.write.IdentityRemarks;
+import vaultsnapshot.recovery.write.LiveRights;
 import vaultsnapshot.recovery.write.Obstacles;
 import vaultsnapshot.recovery.write.OwnToken;
 import vaultsnapshot.recovery.write.compare.Difference;
@@ -131,12 +132,13 @@ public final class UndoPlanner {
     }
     Task<DataApi> activeNode = cluster.activeNode();
     return new WritePlan(
-        steps(writes, pause, roles, api, activeNode),
-        pause,
-        skipped,
-        Notice.ofWholeMounts(pause.engines()),
-        0,
-        () -> activeNode.run().ping());
+            steps(writes, pause, roles, api, activeNode),
+            pause,
+            skipped,
+            Notice.ofWholeMounts(pause.engines()),
+            0,
+            () -> activeNode.run().ping())
+        .fittedTo(new LiveRights(cluster.session().data(""), older));
   }
 
   private RoleWrites replacePause(List<PlannedWrite> writes)

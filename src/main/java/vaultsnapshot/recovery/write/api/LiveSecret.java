@@ -350,7 +350,12 @@ public final class LiveSecret {
       }
     } catch (VaultException.PermissionDenied failure) {
       // A restricted token can still recover the value, unless the wrong limits would then apply.
-      if (SecretLimits.areAmong(compareSettings(settings).fields())) {
+      // Without metadata, there is no history for max_versions to destroy.
+      List<FieldDiff> risky =
+          compareSettings(settings).fields().stream()
+              .filter(field -> hasMetadata() || !field.name().equals("max_versions"))
+              .toList();
+      if (SecretLimits.areAmong(risky)) {
         throw failure;
       }
       refused = Optional.of(failure);

@@ -2,37 +2,84 @@ package vaultsnapshot.recovery.write.api;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.login.TokenStatus;
+import vaultsnapshot.recovery.apply.PolicySources;
+import vaultsnapshot.recovery.snapshot.items.Identity;
 
 /**
  * Where the command's own token gets its rights from.
  *
- * @param policies all of them, or none for a root token
- * @param groups the IDs of its entity's groups, as far as the token may read them
+ * @param groups the IDs of its entity's groups, or empty if the token may not read them
  */
-public record OwnAccess(
-    String namespace, String entityId, Set<String> policies, Set<String> groups) {
-  public static final OwnAccess NONE = new OwnAccess("", "", Set.of(), Set.of());
+public record OwnAccess(TokenStatus token, Optional<List<String>> groups) {
+  public static final OwnAccess NONE = new OwnAccess(TokenStatus.UNKNOWN, Optional.empty());
 
+  /** Returns {@link #NONE} for a root token, whose rights no write can change. */
   public static OwnAccess read(DataApi api) throws IOException, InterruptedException {
-    JsonObject token = api.readIfAllowed("auth/token/lookup-self");
-    Set<String> policies = new HashSet<>(Json.texts(token, "policies"));
-    if (policies.contains("root")) {
+    TokenStatus token = api.ownToken();
+    if (token.isRoot()) {
       return NONE;
     }
-    policies.addAll(Json.texts(token, "identity_policies"));
-    String namespace = Json.text(token, "namespace_path").orElse("").replaceFirst("/$", "");
-    String id = Json.text(token, "entity_id").orElse("");
     JsonObject entity =
-        id.isEmpty() ? Json.of() : api.in(namespace).readIfAllowed("identity/entity/id/" + id);
-    return new OwnAccess(namespace, id, policies, Set.copyOf(Json.texts(entity, "group_ids")));
+        token.entityId().isEmpty()
+            ? Json.of()
+            : api.in(token.namespace()).readIfAllowed("identity/entity/id/" + token.entityId());
+    return new OwnAccess(
+        token, entity.isEmpty() ? Optional.empty() : Optional.of(Json.texts(entity, "group_ids")));
   }
 
-  /** Returns whether this is the ID of the token's entity, or of one of its groups. */
+  public String namespace() {
+    return token.namespace();
+  }
+
+  public String entityId() {
+    return token.entityId();
+  }
+
+  public Set<String> policies() {
+    return Policies.onlyIn(List.copyOf(token.allPolicies()), List.of());
+  }
+
+  /** Returns whether this is the ID of the token's entity, or of one of its known groups. */
   public boolean includes(String id) {
-    return id.equals(entityId) || groups.contains(id);
+    return id.equals(entityId()) || groups.orElse(List.of()).contains(id);
+  }
+
+  /** If the token's groups are unknown, a group counts if the token has all of its policies. */
+  public boolean mayInclude(Identity current) {
+    if (groups.isPresent() || current.isEntity()) {
+      return includes(current.id());
+    }
+    return !current.policies().isEmpty()
+        && Policies.onlyIn(current.policies(), token.identityPolicies()).isEmpty();
+  }
+
+  /** Reads the policies and parents of the token's entity and groups, as far as it may. */
+  public PolicySources readSources(DataApi api) throws IOException, InterruptedException {
+    Map<String, Set<String>> policies = new HashMap<>();
+    Map<String, Set<String>> parents = new HashMap<>();
+    List<String> ids = new ArrayList<>(groups.orElse(List.of()));
+    ids.add(entityId());
+    for (String id : ids) {
+      boolean isEntity = id.equals(entityId());
+      JsonObject identity =
+          api.in(namespace())
+              .readIfAllowed((isEntity ? "identity/entity/id/" : "identity/group/id/") + id);
+      if (!identity.isEmpty()) {
+        policies.put(id, Policies.onlyIn(Json.texts(identity, "policies"), List.of()));
+        parents.put(
+            id,
+            Set.copyOf(Json.texts(identity, isEntity ? "direct_group_ids" : "parent_group_ids")));
+      }
+    }
+    return new PolicySources(token.policies(), entityId(), policies, parents);
   }
 }

@@ -10,6 +10,7 @@ import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.write.api.Policies;
 
 /**
  * What the API does to one entity or group.
@@ -46,6 +47,18 @@ record IdentityEdit(Optional<Identity> expected, Identity wanted) {
     JsonObject settings = wanted.settings();
     settings.keySet().retainAll(changedFields());
     return settings;
+  }
+
+  List<String> currentPolicies() {
+    return expected.map(Identity::policies).orElse(List.of());
+  }
+
+  Set<String> gainedPolicies() {
+    return Policies.onlyIn(wanted.policies(), currentPolicies());
+  }
+
+  Set<String> lostPolicies() {
+    return Policies.onlyIn(currentPolicies(), wanted.policies());
   }
 
   List<Alias> currentAliases() {

@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.write.identity;
 import com.google.gson.JsonObject;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.apply.AccessGain;
+import vaultsnapshot.recovery.apply.OwnChange;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.WriteStep;
@@ -140,35 +142,91 @@ public final class IdentitySteps {
               ? settings(Phase.REVOKE, edit, both)
               : settings(Phase.LOGINS, edit, both).granting(AccessGain.ANY_POLICY));
     }
-    List<String> current = edit.expected().orElseThrow().policies();
-    Set<String> gained = Policies.onlyIn(edit.wanted().policies(), current);
-    Set<String> lost = Policies.onlyIn(current, edit.wanted().policies());
     Set<String> detached =
-        lost.stream()
+        edit.lostPolicies().stream()
             .filter(policy -> isWritten.test(Policies.pathOf(engine.namespace(), policy)))
             .collect(Collectors.toSet());
+    // Detaching first could leave the operator without the right to attach anything.
+    boolean swapsAtOnce =
+        isOwn(edit)
+            && !isGainedByOperator(detached)
+            && (!detached.isEmpty() || (!edit.gainedPolicies().isEmpty() && !settings.has("name")));
+    if (swapsAtOnce) {
+      // Another identity may still have the name.
+      JsonObject name = Json.of("name", Optional.ofNullable(settings.remove("name")));
+      addFinalSettings(Phase.OWN_GROUPS, edit, settings, detached);
+      addFinalSettings(Phase.IDENTITIES, edit, name, Set.of());
+      return;
+    }
     if (!detached.isEmpty()) {
-      List<String> kept =
-          current.stream()
-              .filter(policy -> !detached.contains(policy.toLowerCase(Locale.ROOT)))
-              .toList();
-      steps.add(
-          settings(Phase.REVOKE, edit, Json.of("policies", kept))
-              .lockingOutIf(own.includes(edit.id()), new AccessGain(detached, detached)));
-      if (gained.isEmpty() && detached.equals(lost)) {
+      addDetachment(edit, detached);
+      if (edit.gainedPolicies().isEmpty() && detached.equals(edit.lostPolicies())) {
         settings.remove("policies");
       }
     }
-    if (!settings.isEmpty()) {
-      // Policy templates can use names and metadata.
-      boolean takesAway = !lost.isEmpty() || settings.has("name") || settings.has("metadata");
-      steps.add(
-          settings(Phase.IDENTITIES, edit, settings)
-              .granting(
-                  AccessGain.attaching(gained)
-                      .widening(gained.isEmpty() ? Set.of() : Set.of(edit.id())))
-              .lockingOutIf(own.includes(edit.id()) && takesAway, AccessGain.attaching(lost)));
+    addFinalSettings(Phase.IDENTITIES, edit, settings, Set.of());
+  }
+
+  private boolean isOwn(IdentityEdit edit) {
+    return edit.expected().filter(own::mayInclude).isPresent();
+  }
+
+  /** A policy that moves between the operator's groups must be rewritten between their writes. */
+  private boolean isGainedByOperator(Set<String> policies) {
+    return edits.values().stream()
+        .anyMatch(edit -> isOwn(edit) && !Collections.disjoint(edit.gainedPolicies(), policies));
+  }
+
+  private void addDetachment(IdentityEdit edit, Set<String> detached) {
+    List<String> kept =
+        edit.currentPolicies().stream()
+            .filter(policy -> !detached.contains(policy.toLowerCase(Locale.ROOT)))
+            .toList();
+    steps.add(
+        settings(Phase.REVOKE, edit, Json.of("policies", kept))
+            .lockingOutIf(isOwn(edit), new AccessGain(detached, detached))
+            .withOwnChanges(ownChanges(edit, Set.of(), detached)));
+  }
+
+  /**
+   * @param detached the policies that may only be rewritten after this step
+   */
+  private void addFinalSettings(
+      Phase phase, IdentityEdit edit, JsonObject settings, Set<String> detached) {
+    if (settings.isEmpty()) {
+      return;
     }
+    Set<String> gained = settings.has("policies") ? edit.gainedPolicies() : Set.of();
+    Set<String> lost = settings.has("policies") ? edit.lostPolicies() : Set.of();
+    // Policy templates can use names and metadata.
+    boolean takesAway = !lost.isEmpty() || settings.has("name") || settings.has("metadata");
+    // A returning member must not get the policies that the group loses.
+    AccessGain mustWait = new AccessGain(lost.isEmpty() ? Set.of() : Set.of(edit.id()), detached);
+    steps.add(
+        settings(phase, edit, settings)
+            .granting(
+                AccessGain.attaching(gained)
+                    .widening(gained.isEmpty() ? Set.of() : Set.of(edit.id())))
+            .lockingOutIf(isOwn(edit) && takesAway, mustWait)
+            .withOwnChanges(ownChanges(edit, gained, lost)));
+  }
+
+  private List<OwnChange> ownChanges(IdentityEdit edit, Set<String> gained, Set<String> lost) {
+    if (!isOwn(edit)) {
+      return List.of();
+    }
+    return Stream.concat(
+            gained.stream()
+                .map(name -> new OwnChange(edit.id(), OwnChange.Kind.GAINS_POLICY, name)),
+            lost.stream().map(name -> new OwnChange(edit.id(), OwnChange.Kind.LOSES_POLICY, name)))
+        .toList();
+  }
+
+  private List<OwnChange> ownChanges(List<Membership> links, OwnChange.Kind kind) {
+    return links.stream()
+        .filter(link -> own.includes(link.member()))
+        .map(link -> new OwnChange(link.member(), kind, link.group()))
+        .toList();
   }
 
   private void addAliases() {
@@ -220,25 +278,28 @@ public final class IdentitySteps {
     AccessGain toGroup =
         AccessGain.NONE
             .widening(policiesOf(group).orElse(own.policies()))
-            .widening(own.groups())
+            .widening(own.groups().orElse(List.of()))
             .widening(Set.of(group));
     ofGroup.stream()
         .collect(Collectors.groupingBy(link -> own.includes(link.member())))
         .forEach((isOwn, links) ->
             steps.add(
                 step(Phase.REVOKE, changesOf(links), () -> requests.members(links, false))
-                    .lockingOutIf(isOwn, toGroup)));
+                    .lockingOutIf(isOwn, toGroup)
+                    .withOwnChanges(ownChanges(links, OwnChange.Kind.LEAVES_GROUP))));
   }
 
   private void addMembers(List<Membership> links) {
+    String group = links.getFirst().group();
     AccessGain grants =
-        policiesOf(links.getFirst().group())
-            .map(AccessGain::attaching)
+        policiesOf(group)
+            .map(policies -> AccessGain.joining(group, policies))
             .orElse(AccessGain.ANY_POLICY)
             .widening(links.stream().filter(Membership::isNested).map(Membership::member).toList());
     steps.add(
         step(Phase.MEMBERS, changesOf(links), () -> requests.members(links, true))
-            .granting(grants));
+            .granting(grants)
+            .withOwnChanges(ownChanges(links, OwnChange.Kind.JOINS_GROUP)));
   }
 
   /** Returns all policies that a group gives to its members during the run, if they are known. */

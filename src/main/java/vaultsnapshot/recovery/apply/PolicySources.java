@@ -1,0 +1,82 @@
+package vaultsnapshot.recovery.apply;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The policies of the command's own token, by name. Their text is never evaluated, so a lockout is
+ * only certain once nothing but {@code default} is left.
+ *
+ * @param policies those of each entity and group that could be read, by its ID
+ * @param parents the groups of which each of them is a direct member
+ */
+public record PolicySources(
+    List<String> tokenPolicies,
+    String entityId,
+    Map<String, Set<String>> policies,
+    Map<String, Set<String>> parents) {
+  public static final PolicySources UNKNOWN = new PolicySources(List.of(), "", Map.of(), Map.of());
+
+  /** Returns the step that takes the token's last policy, if another step follows it. */
+  Optional<WriteStep> findLockout(List<WriteStep> ordered) {
+    if (!mayHaveRights()) {
+      // Its rights come from the default policy, which stays attached.
+      return Optional.empty();
+    }
+    PolicySources current = this;
+    for (int i = 0; i < ordered.size() - 1; i++) {
+      for (OwnChange change : ordered.get(i).ownChanges()) {
+        current = current.after(change);
+      }
+      if (!current.mayHaveRights()) {
+        return Optional.of(ordered.get(i));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private PolicySources after(OwnChange change) {
+    return switch (change.kind()) {
+      case GAINS_POLICY, LOSES_POLICY ->
+          new PolicySources(tokenPolicies, entityId, apply(change, policies), parents);
+      case JOINS_GROUP, LEAVES_GROUP ->
+          new PolicySources(tokenPolicies, entityId, policies, apply(change, parents));
+    };
+  }
+
+  private static Map<String, Set<String>> apply(OwnChange change, Map<String, Set<String>> before) {
+    Set<String> targets = new HashSet<>(before.getOrDefault(change.holder(), Set.of()));
+    if (change.isGain()) {
+      targets.add(change.target());
+    } else {
+      targets.remove(change.target());
+    }
+    Map<String, Set<String>> after = new HashMap<>(before);
+    after.replace(change.holder(), targets);
+    return after;
+  }
+
+  private boolean mayHaveRights() {
+    Set<String> held = new HashSet<>(tokenPolicies);
+    Set<String> seen = new HashSet<>();
+    Deque<String> open = new ArrayDeque<>(List.of(entityId));
+    while (!open.isEmpty()) {
+      String id = open.remove();
+      if (!policies.containsKey(id)) {
+        return true;
+      }
+      if (seen.add(id)) {
+        held.addAll(policies.get(id));
+        open.addAll(parents.getOrDefault(id, Set.of()));
+      }
+    }
+    held.remove("default");
+    return !held.isEmpty();
+  }
+}
