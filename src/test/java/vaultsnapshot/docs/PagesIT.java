@@ -26,9 +26,10 @@ final class PagesIT {
 record() { [ "$1" = '#' ] || echo "$(printf '[%s]' "$@")" >> ~/calls; [ -t 0 ] || /bin/cat > /dev/null; echo output; }
 command_not_found_handle() { record "$@"; }
 command_not_found_handler() { record "$@"; }
-for name in ./vault-snapshot ./demo ./test tools/release cd source; do eval "$name() { record $name \\"\\$@\\"; }"; done
+for name in ./vault-snapshot ./demo ./bad-apply ./test tools/release cd source; do eval "$name() { record $name \\"\\$@\\"; }"; done
 alias sleep='break; :'
 : > ~/unseal-key.b64
+: > ~/unseal-keys
 PATH=/nonexistent
 """;
 
