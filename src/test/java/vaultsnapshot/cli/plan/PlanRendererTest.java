@@ -135,8 +135,8 @@ final class PlanRendererTest {
             # Note codes
 
             These are the values of `code` and `reason` in [plans and results](../dev/formats.md#plan-and-result). Match on them, because messages
-            can change. In the sample messages, `ITEM` is the path that the note is listed under, `OTHER` stands for its `paths`, and the numbers
-            1 to 3 stand for its `values`. `PlanRendererTest` generates this page.
+            can change. In the sample messages, `ITEM` is the path that the note is listed under, `OTHER` stands for its `paths`, and names
+            such as `VERSION` stand for its `values`. `PlanRendererTest` generates this page.
             """);
     Map<Class<?>, String> headings =
         Map.of(
@@ -154,6 +154,7 @@ final class PlanRendererTest {
       text.append("\n## %s\n\n```text\n".formatted(headings.get(type)));
       for (Object code : type.getEnumConstants()) {
         FullPath other = new FullPath("OTHER");
+        SampleValues sample = SampleValues.of((Note.Code) code);
         Note note =
             new Note(
                 (Note.Code) code,
@@ -161,13 +162,14 @@ final class PlanRendererTest {
                     ? List.of(
                         new FullPath("identity/entity/name/OTHER"), new FullPath("auth/userpass/"))
                     : Collections.nCopies(code == Reason.LINK_TO_NAMESAKE ? 3 : 1, other),
-                code == Problem.VERSION_STILL_HELD
-                    ? List.of("1", "true", "true")
-                    : List.of("1", "2", "3"));
+                sample.values());
         NoteText words = new NoteText(incident(0), new FullPath("ITEM"), note);
-        text.append(PlanJson.label(note.code())).append(": ").append(words.text()).append('\n');
+        text.append(PlanJson.label(note.code()))
+            .append(": ")
+            .append(sample.withNames(words.text()))
+            .append('\n');
         ReasonTexts.remedies(List.of(words))
-            .forEach(remedy -> text.append("  ").append(remedy).append('\n'));
+            .forEach(remedy -> text.append("  ").append(sample.withNames(remedy)).append('\n'));
       }
       text.append("```\n");
     }
