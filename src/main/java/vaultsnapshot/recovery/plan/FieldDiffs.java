@@ -39,6 +39,11 @@ public final class FieldDiffs {
               "delete_version_after|(ocsp_)?expiry|listing_visibility|plugin_version|rate_limit_exempt_paths",
               "audit_non_hmac_(request|response)_keys|(passthrough_request|allowed_response)_headers"));
 
+  private static final Pattern POLICIES = Pattern.compile("(token_|allowed_)?policies");
+  private static final Pattern BINDING =
+      Pattern.compile(
+          "(token_|secret_id_)?bound_(?!claims_type).+|allowed_.+|allow_any_name|audience|cidr_list|required_extensions");
+
   private static final Pattern DURATION =
       Pattern.compile(".*(ttl|period|duration|leeway|interval)");
   private static final long NANOS_PER_SECOND = 1_000_000_000;
@@ -52,14 +57,21 @@ public final class FieldDiffs {
   }
 
   /**
-   * Returns what a reviewer needs to see of a recreated item: its policy document, or its policies.
+   * Returns what a reviewer needs to see of a recreated item: its policy document, or its policies
+   * and bindings.
    */
   public static List<FieldDiff> ofCreated(Fields rules, JsonObject wanted) {
     return between(rules, Json.of(), wanted).stream()
         .filter(field ->
             field instanceof FieldDiff.Document
-                || field.name().matches("(token_|allowed_)?policies"))
+                || POLICIES.matcher(field.name()).matches()
+                || isBinding(field))
         .toList();
+  }
+
+  /** Returns whether a field limits who may log in with a role, or what the role may issue. */
+  public static boolean isBinding(FieldDiff field) {
+    return BINDING.matcher(field.name()).matches() && !POLICIES.matcher(field.name()).matches();
   }
 
   /** Compares the entries of a KV secret. Unlike a setting, an empty entry counts as set. */

@@ -33,11 +33,20 @@ public record ApprovedPlan(
   void requireIntactExclusions(PlanMacs keyed) throws InvalidInputException {
     if (isLegacy()
         ? excludesListedChange()
-        : !excludedMac.orElseThrow().equals(keyed.ofExclusions(excluded))) {
+        : !excludedMac.orElseThrow().equals(keyed.ofExclusions(excluded))
+            && !predatesBindings(keyed)) {
       throw new InvalidInputException(
           "--plan",
           "the file's 'excluded' list or its 'request' was edited, which can't change what the plan writes. To leave out a path, create a new plan with --exclude PATH --out FILE. Nothing was changed.");
     }
+  }
+
+  /**
+   * Returns whether a version before 0.5 saved it, which didn't list the bindings of created roles.
+   */
+  boolean predatesBindings(PlanMacs keyed) {
+    return isLegacy()
+        || excludedMac.orElseThrow().equals(keyed.ofExclusionsWithoutBindings(excluded));
   }
 
   private boolean excludesListedChange() {

@@ -42,8 +42,21 @@ public final class PlanMacs {
     return of(state + " " + path.text());
   }
 
+  /**
+   * It also proves that the file lists bindings, so nobody can remove them and pass it off as
+   * older.
+   */
   public String ofExclusions(Collection<FullPath> paths) {
-    return of(Json.of("excluded", paths.stream().map(FullPath::text).sorted().toList()).toString());
+    return of(exclusions(paths) + " with bindings");
+  }
+
+  /** Returns the MAC of version 0.4, whose files don't list the bindings of created roles. */
+  String ofExclusionsWithoutBindings(Collection<FullPath> paths) {
+    return of(exclusions(paths));
+  }
+
+  private static String exclusions(Collection<FullPath> paths) {
+    return Json.of("excluded", paths.stream().map(FullPath::text).sorted().toList()).toString();
   }
 
   private String of(String text) {

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.SecretId;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Omission;
@@ -44,12 +45,14 @@ final class ReviewedFacts {
 
   private final ApprovedPlan saved;
   private final PlanMacs macs;
+  private final boolean predatesBindings;
   private final Set<Note.Code> ignored = new HashSet<>(IGNORED);
   private final Map<FullPath, List<Note>> notes = new HashMap<>();
 
   ReviewedFacts(ApprovedPlan saved, PlanMacs macs, boolean isUndo) {
     this.saved = saved;
     this.macs = macs;
+    this.predatesBindings = saved.predatesBindings(macs);
     saved.plan().changes().forEach(change -> add(change.path(), change.notes()));
     saved.plan().skipped().forEach(skip -> add(skip.path(), skip.reasons()));
     ignored.addAll(HARMLESS);
@@ -97,10 +100,13 @@ final class ReviewedFacts {
     return Set.copyOf(change.access().map(AccessChange::secretIds).orElse(List.of()));
   }
 
-  private static boolean coversFields(PlannedChange listed, PlannedChange fresh) {
+  private boolean coversFields(PlannedChange listed, PlannedChange fresh) {
     Map<String, List<FieldDiff>> byName =
         listed.fields().stream().collect(Collectors.groupingBy(FieldDiff::name));
+    // A recreated role's bindings come from the snapshot, which the MAC covers.
+    boolean ignoresBindings = predatesBindings && fresh.action() != PlannedChange.Action.UPDATE;
     return fresh.fields().stream()
+        .filter(field -> !(ignoresBindings && FieldDiffs.isBinding(field)))
         .allMatch(field ->
             byName.getOrDefault(field.name(), List.of()).stream()
                 .anyMatch(seen -> includes(seen, field)));

@@ -2,14 +2,22 @@ package vaultsnapshot.cli.recover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Problem;
 
 /** What a reviewer learns from {@code show} and {@code diff --patch}. */
 @Tag("both-products")
@@ -78,6 +86,29 @@ final class ShownChangesIT {
                     "--out=" + file)))
         .contains(
             "Command:  undo --exact", "Path:     kv/", "Path:     secret/", "Excludes: kv/db");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void bindingsOfACreatedRoleAreShownAndCannotBeHidden(String command) throws IOException {
+    Result saving =
+        command.equals("undo")
+            ? vault.undo(snapshot, "--path=" + ROLE, "--out=" + file)
+            : vault.recover(snapshot, ROLE, "--out=" + file);
+    assertThat(show(saving))
+        .contains("bound_service_account_names: +web", "bound_service_account_namespaces: +'*'");
+    OperatedCluster.output(run(command, "--plan=" + file, "--dry-run"), 0);
+
+    JsonObject plan = Json.object(Files.readString(file)).orElseThrow();
+    Json.objects(plan, "changes")
+        .getFirst()
+        .getAsJsonArray("fields")
+        .asList()
+        .removeIf(field -> field.toString().contains("bound_"));
+    Files.writeString(file, plan.toString());
+
+    assertThat(JsonPlan.of(run(command, "--plan=" + file, "--dry-run", "--json"), 3).codes(ROLE))
+        .contains(Problem.CHANGED_SINCE_SAVED);
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -40,6 +41,7 @@ final class SavedPlanCheckTest {
   private static final FieldDiff LIFETIME = new FieldDiff.Value("delete_version_after", "1h", "0s");
 
   private boolean isLegacy;
+  private boolean isOfVersion04;
   private boolean isUndo = true;
   private Set<FullPath> excluded = Set.of();
   private Set<FullPath> excludedInRequest = Set.of();
@@ -101,7 +103,11 @@ final class SavedPlanCheckTest {
             macs,
             excluded,
             excludedInRequest,
-            Optional.of(MACS.ofExclusions(excluded)).filter(_ -> !isLegacy)),
+            Optional.of(
+                    isOfVersion04
+                        ? MACS.ofExclusionsWithoutBindings(excluded)
+                        : MACS.ofExclusions(excluded))
+                .filter(_ -> !isLegacy)),
         MACS,
         isUndo);
   }
@@ -122,6 +128,25 @@ final class SavedPlanCheckTest {
 
   private boolean covers(PlannedChange saved, PlannedChange fresh) throws Exception {
     return outdated(plan(saved), plan(fresh)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0.3, CREATE, bound_cidrs, true",
+    "0.4, CREATE, bound_cidrs, true",
+    "0.4, REPLACE, bound_cidrs, true",
+    "0.4, UPDATE, bound_cidrs, false",
+    "0.4, CREATE, allowed_policies, false",
+    "0.5, CREATE, bound_cidrs, false"
+  })
+  void onlyOlderFilesMayLackTheBindingsOfARecreatedRole(
+      String version, Action action, String field, boolean applies) throws Exception {
+    isLegacy = version.equals("0.3");
+    isOfVersion04 = version.equals("0.4");
+    FieldDiff unlisted = new FieldDiff.Members(field, List.of(), List.of("any"));
+
+    assertThat(covers(change(action, "role", 0), change(action, "role", 0, unlisted)))
+        .isEqualTo(applies);
   }
 
   @Test
