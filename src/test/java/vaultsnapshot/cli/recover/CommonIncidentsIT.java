@@ -23,6 +23,7 @@ import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCluster;
 
 /** A deleted or overwritten KV v2 secret takes one command. Each test damages its own secrets. */
 @Tag("both-products")
@@ -33,7 +34,11 @@ final class CommonIncidentsIT {
 
   @BeforeAll
   static void takeASnapshot() throws InterruptedException {
-    vault = new OperatedCluster(1);
+    vault =
+        new OperatedCluster(
+            LocalCluster.start(1, node -> node.addProperty("raw_storage_endpoint", true)));
+    vault.enable("broken", "kv2");
+    vault.write("broken/data/db", "{'data':{'password':'right'}}");
     vault.enable("kv", "kv2");
     vault.write("kv/config", "{'cas_required':true, 'max_versions':3}");
     Stream.of(
@@ -119,6 +124,18 @@ final class CommonIncidentsIT {
     output(atTerminal(variables, "recover kv/restored --yes", keys()), 0);
 
     assertThat(state("restored")).isEqualTo("right, version 3");
+  }
+
+  @Test
+  void versionWithoutItsDataIsNotOffered() {
+    WorksAfterRecoveryIT.loseData(vault, "broken");
+
+    assertThat(output(cli.run("recover", "broken/db"), 3)).doesNotContain("still has version");
+    output(
+        vault.run(TestCommandLine.onTerminal(variables), List.of("yes"), "recover", "broken/db"),
+        0);
+
+    assertThat(vault.read("broken/data/db").toString()).contains("right");
   }
 
   @Test

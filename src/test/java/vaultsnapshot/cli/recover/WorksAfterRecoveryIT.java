@@ -39,16 +39,21 @@ final class WorksAfterRecoveryIT {
     vault.enable(mount, "kv2");
     vault.write(mount + "/data/db", "{'data':{'password':'right'}}");
     String before = vault.snapshot();
-    String storage = "sys/raw/logical/" + vault.read("sys/mounts/" + mount, "uuid") + "/";
-    vault.delete(firstIn(firstIn(firstIn(storage) + "versions/")));
-    assertThat(vault.admin().statusOf(mount + "/data/db")).contains(500);
+    loseData(vault, mount);
 
     output(vault.recover(before, typed), 0);
 
     assertThat(vault.read(mount + "/data/db").toString()).contains("right");
   }
 
-  private static String firstIn(String path) {
+  /** Deletes the data of MOUNT/db, which must be the mount's only secret. */
+  static void loseData(OperatedCluster vault, String mount) {
+    String storage = "sys/raw/logical/" + vault.read("sys/mounts/" + mount, "uuid") + "/";
+    vault.delete(firstIn(vault, firstIn(vault, firstIn(vault, storage) + "versions/")));
+    assertThat(vault.admin().statusOf(mount + "/data/db")).contains(500);
+  }
+
+  private static String firstIn(OperatedCluster vault, String path) {
     return path + vault.admin().list(path).getFirst();
   }
 
