@@ -86,6 +86,7 @@ final class ArchitectureTest {
           "recovery.cluster",
           "recovery.snapshot.edit",
           "recovery.products",
+          "recovery.snapshot.damage",
           "recovery.snapshot.items",
           "recovery.snapshot.kv",
           "recovery.snapshot.unseal",

@@ -180,7 +180,7 @@ final class CommandLineIT {
 
     Result unconfirmed = cli.run("restore", "newest");
     assertThat(unconfirmed.exitCode()).as(unconfirmed.err()).isEqualTo(ExitCode.USAGE);
-    assertThat(unconfirmed.out()).contains(key, "complete and undamaged", openBao.vaultAddress());
+    assertThat(unconfirmed.out()).contains(key, "records not checked", openBao.vaultAddress());
     assertThat(unconfirmed.err()).contains("--confirm 127.0.0.1", "was not changed");
     assertThat(cli.run("restore", "newest", "--confirm", "other").err())
         .contains("expected '127.0.0.1'")

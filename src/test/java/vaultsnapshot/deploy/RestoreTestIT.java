@@ -10,10 +10,13 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.sync.RequestBody;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.CraftedSnapshot;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.support.iam.Policies;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
@@ -65,6 +68,26 @@ final class RestoreTestIT {
                 .formatted(stack.name, key, Sha256.hex(stored)));
     assertThat(job.guard.refused()).isEmpty();
     assertThat(job.guard.used()).isEqualTo(policies.allowedActions());
+  }
+
+  @Test
+  void damagedLeaseFailsTheTest() throws IOException {
+    byte[] damaged =
+        CraftedSnapshot.ofOpenBao()
+            .withPlain("sys/expire/id/database/creds/app/1", new byte[64])
+            .archive();
+    LocalAws.shared()
+        .s3()
+        .putObject(
+            put -> put.bucket(stack.name).key(stack.name + "/20260101T000000Z.snap"),
+            RequestBody.fromBytes(damaged));
+    job.variables.put("PATH", InstalledTools.openBao().getParent() + ":" + System.getenv("PATH"));
+    job.input = String.join("\n", OpenableSnapshots.shares());
+
+    Result test = job.run("open --record newest -- true");
+
+    assertThat(test.exitCode()).as(test.err()).isEqualTo(ExitCode.DAMAGED);
+    assertThat(test.err()).contains("database/creds/app/1 (lease)", "result=failed");
   }
 
   @Test

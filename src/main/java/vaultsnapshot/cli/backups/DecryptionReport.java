@@ -5,14 +5,14 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
 
 /**
  * The result of {@code verify --decrypt}. A damaged entry ends the command before there is one.
  *
  * @param authentic whether the snapshot was checked for forgery
  */
-record DecryptionReport(String location, OpenSnapshot.EntryCounts entries, boolean authentic) {
+record DecryptionReport(String location, RecordCheck entries, boolean authentic) {
   void print(CommandContext context, boolean json) {
     if (json) {
       JsonObject result =
@@ -29,13 +29,20 @@ record DecryptionReport(String location, OpenSnapshot.EntryCounts entries, boole
               entries.unencrypted(),
               "notDecrypted",
               entries.locked(),
+              "unchecked",
+              entries.unchecked(),
               "checkedForForgery",
               authentic);
       context.printData(RecordJson.print(result).strip());
       return;
     }
     printCount(context, entries.decrypted(), "decrypted");
-    printCount(context, entries.locked(), "not decrypted, in namespaces with their own keys");
+    printCount(
+        context,
+        entries.locked(),
+        "not decrypted, in namespaces with their own keys or being deleted");
+    printCount(
+        context, entries.unchecked(), "not checked, in an unknown format or outside all mounts");
     printCount(context, entries.unencrypted(), "needed no decryption, such as the seal's settings");
     context.print(verdict());
   }
@@ -46,11 +53,18 @@ record DecryptionReport(String location, OpenSnapshot.EntryCounts entries, boole
     }
   }
 
+  private String coverage() {
+    if (entries.unchecked() > 0) {
+      return "all entries that could be checked.";
+    }
+    return entries.locked() == 0
+        ? "the whole snapshot."
+        : "everything except the namespaces that have their own unseal keys.";
+  }
+
   private String verdict() {
     return "Passed: The keys decrypt "
-        + (entries.locked() == 0
-            ? "the whole snapshot."
-            : "everything except the namespaces that have their own unseal keys.")
+        + coverage()
         + (authentic
             ? ""
             : " Without the seal key that signed it, the snapshot can't be checked for tampering, so use it only if you trust its source.");

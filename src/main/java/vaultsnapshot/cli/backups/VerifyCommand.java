@@ -35,6 +35,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
 /** Checks snapshots in S3 or in a file. */
@@ -172,8 +173,9 @@ public final class VerifyCommand implements Callable<Integer> {
         TemporarySnapshot file = TemporarySnapshot.fetch(context, chosen.value());
         OpenSnapshot opened =
             withoutKms ? unsealer.unsealWithSpareKey(file.read()) : unsealer.unseal(file.read())) {
-      new DecryptionReport(file.location(), opened.decryptAll(), opened.isAuthentic())
-          .print(context, json);
+      RecordCheck records = RecordCheck.of(opened);
+      records.requireIntact();
+      new DecryptionReport(file.location(), records, opened.isAuthentic()).print(context, json);
     }
     return ExitCode.SUCCESS;
   }

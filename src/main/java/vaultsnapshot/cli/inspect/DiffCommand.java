@@ -21,6 +21,7 @@ import vaultsnapshot.cli.options.SecretPath;
 import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.restore.PresentData;
 import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.DamageWarning;
 import vaultsnapshot.cli.selection.FutureTime;
 import vaultsnapshot.cli.selection.RelativeTime;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
@@ -135,7 +136,7 @@ public final class DiffCommand implements Callable<Integer> {
               ? betweenSnapshots(from.orElseThrow(), to.get(), unsealer)
               : withCluster(from.orElseThrow(), unsealer);
       new DiffTexts(context, scope(), json, patch).printChanges(interval, from.orElseThrow());
-      return ExitCode.SUCCESS;
+      return interval.diff().unreadable().isEmpty() ? ExitCode.SUCCESS : ExitCode.DAMAGED;
     }
   }
 
@@ -160,8 +161,10 @@ public final class DiffCommand implements Callable<Integer> {
         boolean backwards = before.takenAt().isAfter(after.takenAt());
         try (OpenSnapshot newer = unsealer.unseal(backwards ? before : after);
             OpenSnapshot older = unsealer.unsealOlder(backwards ? after : before, newer)) {
-          OpenSnapshot start = backwards ? newer : older;
-          OpenSnapshot end = backwards ? older : newer;
+          OpenSnapshot start =
+              DamageWarning.checkSnapshot(context, one.location(), backwards ? newer : older);
+          OpenSnapshot end =
+              DamageWarning.checkSnapshot(context, other.location(), backwards ? older : newer);
           SnapshotDiff diff = compare(start, end);
           Optional<UncoveredTime> uncovered =
               backwards ? Optional.empty() : UncoveredTime.of(second, other);
@@ -193,14 +196,16 @@ public final class DiffCommand implements Callable<Integer> {
       try (OpenSnapshot present = PresentData.read(context, cluster, file, unsealer);
           TemporarySnapshot fromFile = TemporarySnapshot.copy(context, selected);
           OpenSnapshot older = unsealer.unsealOlder(fromFile.read(), present)) {
-        SnapshotDiff diff = compare(older, present);
+        OpenSnapshot start = DamageWarning.checkSnapshot(context, selected.location(), older);
+        OpenSnapshot end = DamageWarning.checkCluster(context, present);
+        SnapshotDiff diff = compare(start, end);
         return new Interval(
             selected.location(),
             address,
             diff.from(),
             diff.to(),
             diff,
-            secretFields(older, present, diff),
+            secretFields(start, end, diff),
             Optional.empty());
       }
     }
@@ -342,7 +347,7 @@ public final class DiffCommand implements Callable<Integer> {
       SealedSnapshot sealed = file.read();
       OpenSnapshot opened =
           newer.isPresent() ? unsealer.unsealOlder(sealed, newer.get()) : unsealer.unseal(sealed);
-      return new Stored(file, opened, time);
+      return new Stored(file, DamageWarning.checkSnapshot(context, file.location(), opened), time);
     } catch (IOException | InterruptedException | RuntimeException failure) {
       file.close();
       throw failure;

@@ -32,6 +32,7 @@ import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
 
 /** Prints the results of {@code diff}: the changes to standard output, all else as notes. */
@@ -249,6 +250,9 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
           "Only the namespace %s is shown, because VAULT_NAMESPACE selects it."
               .formatted(Printable.line(scope.namespace())));
     }
+    if (intervals.stream().anyMatch(interval -> !interval.diff().unreadable().isEmpty())) {
+      return;
+    }
     List<ChangedItem> changed =
         intervals.stream().flatMap(interval -> interval.diff().items().stream()).toList();
     List<String> unchanged = new ArrayList<>(scope.paths());
@@ -324,6 +328,17 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
       notes.add(
           "The first snapshot is the newer one, so the diff is reversed: + marks what was deleted. Swap the two snapshots for the usual order.");
     }
+    if (!diff.unreadable().isEmpty()) {
+      notes.add(
+          "Not compared, because of damaged records: "
+              + Printable.line(
+                  someOf(
+                      diff.unreadable().stream()
+                          .map(UnreadableItems.Unreadable::path)
+                          .distinct()
+                          .toList(),
+                      ", ")));
+    }
     if (diff.otherCluster()) {
       notes.add("The snapshots come from different clusters.");
     }
@@ -385,16 +400,31 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
   private JsonObject toJson(Interval interval) {
     SnapshotDiff diff = interval.diff();
     return Json.of(
-        "from", Json.of("location", interval.from(), "takenAt", diff.from().toString()),
-        "to", Json.of("location", interval.to(), "takenAt", diff.to().toString()),
-        "until", interval.until().toString(),
-        "added", diff.count(Kind.ADDED),
-        "changed", diff.count(Kind.CHANGED),
-        "deleted", diff.count(Kind.DELETED),
-        "changes", diff.items().stream().map(item -> toJson(interval, item)).toList(),
-        "changesAtOtherPaths", diff.outside(),
-        "noise", RecordJson.tree(diff.noise()),
-        "notes", notes(diff));
+        "from",
+        Json.of("location", interval.from(), "takenAt", diff.from().toString()),
+        "to",
+        Json.of("location", interval.to(), "takenAt", diff.to().toString()),
+        "until",
+        interval.until().toString(),
+        "added",
+        diff.count(Kind.ADDED),
+        "changed",
+        diff.count(Kind.CHANGED),
+        "deleted",
+        diff.count(Kind.DELETED),
+        "changes",
+        diff.items().stream().map(item -> toJson(interval, item)).toList(),
+        "unreadable",
+        diff.unreadable().stream()
+            .map(item ->
+                Json.of("path", item.path(), "in", item.isInCluster() ? "cluster" : "snapshot"))
+            .toList(),
+        "changesAtOtherPaths",
+        diff.outside(),
+        "noise",
+        RecordJson.tree(diff.noise()),
+        "notes",
+        notes(diff));
   }
 
   private static String someOf(List<String> all, String separator) {

@@ -17,6 +17,7 @@ import picocli.CommandLine.Spec;
 import vaultsnapshot.cli.options.SnapshotArgument;
 import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.restore.RestoreTexts;
+import vaultsnapshot.cli.selection.DamageWarning;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
@@ -31,6 +32,7 @@ import vaultsnapshot.recovery.restore.TemporaryServer;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
+import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 
 /** Opens a snapshot in a temporary server. */
@@ -161,6 +163,13 @@ public final class OpenCommand implements Callable<Integer> {
       test.ifPresent(running -> running.noteServer(program));
       try (TemporarySnapshot file = TemporarySnapshot.copy(context, watched);
           OpenSnapshot source = spareKey.unseal(context, file.read())) {
+        // The server gets no leases and reads few records, so a successful start proves little.
+        RecordCheck records = RecordCheck.of(source);
+        if (record) {
+          records.requireIntact();
+        } else if (!records.damaged().isEmpty()) {
+          context.warn(DamageWarning.ofSnapshot(file.location(), records.damaged()));
+        }
         context.note("Starting a temporary server.");
         TemporaryServer server = TemporaryServer.start(program, context.temporaryFolder());
         try {

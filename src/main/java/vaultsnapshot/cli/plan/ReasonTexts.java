@@ -63,6 +63,10 @@ final class ReasonTexts {
       case NAMESPACE_LOCKED ->
           "The namespace is locked. Unlock it, then retry:\n  bao namespace unlock "
               + SafeText.word(note.other().text().replaceFirst("/$", ""));
+      case DAMAGED_IN_SNAPSHOT ->
+          "This path can't be compared, because a snapshot has a damaged record there. Recover it from an older snapshot.";
+      case DAMAGED_IN_CLUSTER ->
+          "This path can't be compared, because the running cluster has a damaged record there. See docs/recover/damaged-records.md.";
       case OWN_KEYS -> "The namespace has its own unseal keys, so only 'restore' can recover it.";
       case FIXED_RECORD ->
           "Reverting this storage entry alone could make newer data unreadable, because it may hold a salt or an engine's internal key. Use 'recover --whole' for the entire mount, or 'restore' for the entire cluster.";

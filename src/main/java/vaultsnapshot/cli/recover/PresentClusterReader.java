@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import vaultsnapshot.cli.restore.PresentData;
+import vaultsnapshot.cli.selection.DamageWarning;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.tasks.Task;
@@ -69,8 +71,22 @@ final class PresentClusterReader implements Task<PresentCluster>, AutoCloseable 
     cluster =
         Optional.of(
             new PresentCluster(
-                session, target, limits, new Engines(opened), downloadTime, content.sizeBytes()));
+                session,
+                target,
+                limits,
+                readableEngines(opened),
+                downloadTime,
+                content.sizeBytes()));
     return cluster.get();
+  }
+
+  private Engines readableEngines(OpenSnapshot fresh) throws IOException {
+    try {
+      return new Engines(DamageWarning.checkCluster(access.context(), fresh));
+    } catch (DamagedArchiveException damagedTable) {
+      fresh.close();
+      throw damagedTable.ofRunningCluster();
+    }
   }
 
   /** Forgets the snapshot if the cluster has written anything since. */

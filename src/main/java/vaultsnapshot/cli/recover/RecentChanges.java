@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.DamageWarning;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -90,7 +91,8 @@ final class RecentChanges {
   private Opened open(String location, OpenSnapshot keys) throws IOException, InterruptedException {
     TemporarySnapshot file = TemporarySnapshot.fetch(access.context(), location);
     try {
-      return new Opened(file, access.unsealer().unsealWith(file.read(), keys));
+      OpenSnapshot opened = access.unsealer().unsealWith(file.read(), keys);
+      return new Opened(file, DamageWarning.checkSnapshot(access.context(), location, opened));
     } catch (IOException | InterruptedException | RuntimeException failure) {
       file.close();
       throw failure;

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.selection.DamageWarning;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.TargetCluster;
@@ -26,6 +28,7 @@ import vaultsnapshot.recovery.recover.plan.Selection;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.write.pause.PausePlan;
 
 /** A plan of {@code recover} for one snapshot. Creating it changes nothing. */
@@ -35,6 +38,7 @@ final class RecoverRun implements PreparedRun {
   private final PathsLeftOut withheld;
   private final List<Note> notices;
   private final RecoveryPlan plan;
+  private OpenSnapshot source;
   private Optional<PausePlan> pause = Optional.empty();
 
   /**
@@ -58,15 +62,41 @@ final class RecoverRun implements PreparedRun {
     this.request = request;
     this.withheld = withheld;
     this.notices = notices;
+    this.source = inputs.snapshot();
+    this.plan = planAroundDamage();
+  }
+
+  /** Checking every record takes longer than most plans, so only damage or a pause starts it. */
+  private RecoveryPlan planAroundDamage() throws IOException, InterruptedException {
+    RecoveryPlan first;
     try {
-      this.plan =
-          new Planner(
-                  request,
-                  withheld,
-                  inputs.snapshot(),
-                  inputs.cluster(),
-                  inputs.file().count("Comparing", Optional.empty()))
-              .plan(inputs.hasAllPaths());
+      first = compare();
+    } catch (DamagedArchiveException damaged) {
+      if (!hideDamage()) {
+        throw damaged;
+      }
+      return compare();
+    }
+    return first.needsPause() && hideDamage() ? compare() : first;
+  }
+
+  /** Returns whether the snapshot has any. */
+  private boolean hideDamage() throws IOException {
+    source =
+        DamageWarning.checkSnapshot(
+            inputs.access().context(), inputs.file().location(), inputs.snapshot());
+    return !KnownDamage.behind(source).isEmpty();
+  }
+
+  private RecoveryPlan compare() throws IOException, InterruptedException {
+    try {
+      return new Planner(
+              request,
+              withheld,
+              source,
+              inputs.cluster(),
+              inputs.file().count("Comparing", Optional.empty()))
+          .plan(inputs.hasAllPaths());
     } finally {
       inputs.file().endCount();
     }
@@ -131,7 +161,7 @@ final class RecoverRun implements PreparedRun {
 
   @Override
   public OpenSnapshot source() {
-    return inputs.snapshot();
+    return source;
   }
 
   @Override

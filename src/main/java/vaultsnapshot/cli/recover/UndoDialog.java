@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.selection.DamageWarning;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
@@ -36,8 +37,7 @@ record UndoDialog(
   RunResult run() throws IOException, InterruptedException {
     try (PresentClusterReader reader = new PresentClusterReader(access());
         TemporarySnapshot file = TemporarySnapshot.copyAndHash(context(), times.first());
-        OpenSnapshot from =
-            access().unsealer().unsealWith(file.read(), reader.readWithAnyToken().snapshot())) {
+        OpenSnapshot from = open(file, reader.readWithAnyToken().snapshot())) {
       PlanReport.Snapshot start = describe(file, from);
       Span span = readSpan(from, start.takenAt(), reader.readWithAnyToken().snapshot());
       // A saved plan was checked when it was made, and may already be applied.
@@ -72,6 +72,12 @@ record UndoDialog(
               arguments,
               PathsLeftOut.NOTHING));
     }
+  }
+
+  private OpenSnapshot open(TemporarySnapshot file, OpenSnapshot keys)
+      throws IOException, InterruptedException {
+    return DamageWarning.checkSnapshot(
+        context(), file.location(), access().unsealer().unsealWith(file.read(), keys));
   }
 
   private ClusterAccess access() {
@@ -111,7 +117,7 @@ record UndoDialog(
         return spanOf(from, fresh, Optional.empty());
       }
       try (TemporarySnapshot file = TemporarySnapshot.copyAndHash(context(), end.get());
-          OpenSnapshot to = access().unsealer().unsealWith(file.read(), fresh)) {
+          OpenSnapshot to = open(file, fresh)) {
         requireReviewOfLaterEnd(to, from, start, fresh);
         return spanOf(from, to, Optional.of(describe(file, to)));
       }
@@ -146,7 +152,7 @@ record UndoDialog(
       return SnapshotDiff.between(from, next, scope).items().isEmpty();
     }
     try (TemporarySnapshot file = TemporarySnapshot.copy(context(), times.second().orElseThrow());
-        OpenSnapshot selected = access().unsealer().unsealWith(file.read(), keys)) {
+        OpenSnapshot selected = open(file, keys)) {
       return SnapshotDiff.between(selected, next, scope).items().isEmpty();
     }
   }

@@ -48,6 +48,7 @@ import vaultsnapshot.recovery.restore.OldCluster;
 import vaultsnapshot.recovery.restore.PlainRestore;
 import vaultsnapshot.recovery.restore.Replacement;
 import vaultsnapshot.recovery.restore.Restore;
+import vaultsnapshot.recovery.restore.RestoreDamage;
 import vaultsnapshot.recovery.restore.RestoreMethod;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.RestoreResult;
@@ -62,6 +63,7 @@ import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
 import vaultsnapshot.recovery.snapshot.UnknownContent;
+import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
@@ -124,6 +126,12 @@ public final class RestoreCommand implements Callable<Integer> {
       description =
           "Read unseal keys from standard input, so that the plan can show what will change. Interactive runs prompt for the keys without this option.")
   private boolean decrypt;
+
+  @Option(
+      names = RestoreDamage.FLAG,
+      description =
+          "Leave out leases that can't be decrypted, and list the credentials to revoke by hand. Implies --decrypt.")
+  private boolean skipDamagedLeases;
 
   @Option(
       names = {"--list-all", "--all"},
@@ -224,17 +232,27 @@ public final class RestoreCommand implements Callable<Integer> {
       }
       SealServices services = unsealer.services();
       PlainRestore unchanged = plain(snapshot, comparison, services, data.present().isPresent());
-      RestorePlan plan = plan(cluster, snapshot, comparison, oldCluster, unchanged, data);
-      if (plan.replacement().report().leftOut().isEmpty()) {
+      RestoreDamage damage = RestoreDamage.find(data, skipDamagedLeases);
+      damage.requireSafe(_ -> true);
+      Decrypted readable = damage.readable(data);
+      RestorePlan plan =
+          plan(
+              cluster,
+              snapshot,
+              comparison,
+              oldCluster,
+              damage.applyTo(unchanged, readable),
+              readable);
+      if (plan.replacement().report().leftOut().isEmpty() && damage.dropped().leases().isEmpty()) {
         // The snapshot goes unchanged, and the backup or the server may need the disk space.
         decryption.release();
       }
-      return askAndRestore(cluster, snapshot, plan, /* needsSpareKey= */ false);
+      return askAndRestore(cluster, snapshot, plan, damage, /* needsSpareKey= */ false);
     }
   }
 
   private OptionalDecryption.Asking asking() {
-    if (decrypt) {
+    if (decrypt || skipDamagedLeases) {
       return OptionalDecryption.Asking.REQUIRED;
     }
     return context.terminal() && confirmed.isEmpty()
@@ -301,18 +319,23 @@ public final class RestoreCommand implements Callable<Integer> {
       comparison.requireOtherCluster(source, known);
       try (OpenSnapshot target = PresentData.openUnpacked(context, cluster, present, unsealer)) {
         OldCluster oldCluster = askIfUnknown(snapshot, comparison, known);
-        Replacement rewritten =
+        Decrypted whole = Decrypted.both(source, target);
+        // A copy gets no leases anyway, and the source cluster still revokes their credentials.
+        RestoreDamage damage =
+            RestoreDamage.find(whole, skipDamagedLeases && oldCluster != OldCluster.RUNS);
+        Decrypted data = damage.readable(whole);
+        RewrittenRestore rewritten =
             RewrittenRestore.prepare(
-                source,
+                KnownDamage.reveal(data.snapshot().orElseThrow()),
                 comparison.reported(ServerVersion.of(source)),
-                target,
+                data.present().orElseThrow(),
                 oldCluster.purpose(),
                 comparison.target().plugins());
-        Decrypted data = Decrypted.both(source, target);
+        damage.requireSafe(rewritten.carriesRecord());
         RestorePlan plan = plan(cluster, snapshot, comparison, oldCluster, rewritten, data);
         boolean needsSpareKey =
             unsealer.hasUsedSpareKey() && comparison.target().seal().allowsSpareKey();
-        return askAndRestore(cluster, snapshot, plan, needsSpareKey);
+        return askAndRestore(cluster, snapshot, plan, damage, needsSpareKey);
       }
     }
   }
@@ -340,15 +363,21 @@ public final class RestoreCommand implements Callable<Integer> {
 
   /** Shows the plan, asks, backs up the present data, replaces it, and prints the next steps. */
   private int askAndRestore(
-      VaultSession cluster, SelectedSnapshot snapshot, RestorePlan plan, boolean needsSpareKey)
+      VaultSession cluster,
+      SelectedSnapshot snapshot,
+      RestorePlan plan,
+      RestoreDamage damage,
+      boolean needsSpareKey)
       throws IOException, InterruptedException {
     ClusterComparison comparison = plan.comparison();
     Optional<String> clusterName = context.environment().text("CLUSTER_NAME");
     Optional<PresentData> backup = PresentData.of(context, comparison, !noBackup);
     Optional<Instant> takenAt = snapshot.takenAt();
+    DamageTexts damageTexts = new DamageTexts(damage);
     Function<Folding, String> text =
         folding ->
-            RestoreTexts.plan(snapshot, takenAt, plan, backup, clusterName, listAll, folding)
+            RestoreTexts.plan(
+                    snapshot, takenAt, plan, damageTexts, backup, clusterName, listAll, folding)
                 .stripTrailing();
     context.print(text.apply(folding(Folding.PLAN_LINES, text)));
     if (dryRun) {
@@ -380,7 +409,7 @@ public final class RestoreCommand implements Callable<Integer> {
         stored = Optional.of(backup.get().backUp(cluster));
         context.print(NextSteps.undo(comparison, stored.get(), context.aws().typedOptions()));
       }
-      result = plan.run(restore, guard);
+      result = damage.acceptIn(plan.run(restore, guard));
     } catch (IOException | InterruptedException | RuntimeException failure) {
       context.fail(StageTexts.effect(restore.effect()));
       if (restore.effect() != Effect.UNCHANGED) {
@@ -395,6 +424,9 @@ public final class RestoreCommand implements Callable<Integer> {
             Folding.RESULT_LINES,
             each -> NextSteps.after(plan, result, List.of(), needsSpareKey, each));
     context.print(NextSteps.after(plan, result, repairs(plan, stored), needsSpareKey, folding));
+    if (!damageTexts.inResult().isEmpty()) {
+      context.print(damageTexts.inResult().stripTrailing());
+    }
     boolean usesBucket =
         !(snapshot instanceof SnapshotFile)
             || context.environment().text("SNAPSHOT_BUCKET").isPresent();

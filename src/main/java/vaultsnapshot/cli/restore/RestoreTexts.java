@@ -40,6 +40,7 @@ public final class RestoreTexts {
       SelectedSnapshot snapshot,
       Optional<Instant> takenAt,
       RestorePlan plan,
+      DamageTexts damage,
       Optional<PresentData> backup,
       Optional<String> clusterName,
       boolean listAll,
@@ -50,8 +51,11 @@ public final class RestoreTexts {
     return row(
             "Snapshot",
             snapshot.location(),
-            "complete and undamaged, %s, Raft index %d"
-                .formatted(Amounts.size(snapshot.sizeBytes()), comparison.meta().index()))
+            "%s, %s, Raft index %d"
+                .formatted(
+                    damage.condition(),
+                    Amounts.size(snapshot.sizeBytes()),
+                    comparison.meta().index()))
         + row("Taken", takenAt.map(time -> Times.withAge(time, Instant.now())).orElse("unknown"))
         + row(
             "Cluster",
@@ -91,6 +95,7 @@ public final class RestoreTexts {
             DeclarationTexts.inPlan(plan.review()),
             sharedAddress(plan),
             plan.warnings().stream().map(WarningTexts::inPlan).collect(Collectors.joining("\n")))
+        + damage.inPlan()
         + report(replacement.report(), folding)
         + row("Converted", replacement.report().converted(), folding)
         + row("Required", needed(comparison), String.join("\n", plan.needs()));

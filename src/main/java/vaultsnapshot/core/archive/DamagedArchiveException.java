@@ -46,6 +46,13 @@ public final class DamagedArchiveException extends ExplainedException {
     return new DamagedArchiveException(problem, ". Use another snapshot.", false);
   }
 
+  /**
+   * Returns the failure of a complete archive with damaged records. The text includes the advice.
+   */
+  public static DamagedArchiveException ofRecords(String text) {
+    return new DamagedArchiveException(PREFIX + text, false);
+  }
+
   /** Returns the failure of an archive that its writer didn't complete. */
   static DamagedArchiveException brokenOff(String problem) {
     return new DamagedArchiveException(problem, "", true);

@@ -10,6 +10,7 @@ import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.http.VaultException;
 
 /**
  * Asks the API who has which policy, so that recovering a policy needs no snapshot of the cluster.
@@ -78,7 +79,16 @@ public final class LiveHolders {
   }
 
   private JsonObject read(String path) throws IOException, InterruptedException {
-    return orMissed(() -> api.read(path).orElse(Json.of()), Json.of());
+    try {
+      return orMissed(() -> api.read(path).orElse(Json.of()), Json.of());
+    } catch (VaultException failure) {
+      if (!failure.getMessage().contains("returned 500")) {
+        throw failure;
+      }
+      // A role with a damaged record must not stop the recovery of a policy.
+      holders.miss(AccessChange.Gap.NEEDS_SNAPSHOT);
+      return Json.of();
+    }
   }
 
   private <T> T orMissed(Task<T> request, T nothing) throws IOException, InterruptedException {

@@ -1,5 +1,7 @@
 package vaultsnapshot.recovery.plan;
 
+import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
+
 /** Why the merge doesn't revert something. */
 public enum Reason implements Note.Code {
   /** The details name the fields. */
@@ -58,6 +60,9 @@ public enum Reason implements Note.Code {
   /** The server was already disabling the engine in the first snapshot. */
   INCOMPLETE_ENGINE(Kind.IMPOSSIBLE),
   KV_UPGRADED(Kind.IMPOSSIBLE),
+  /** A snapshot has a record of it that can't be decrypted. */
+  DAMAGED_IN_SNAPSHOT(Kind.IMPOSSIBLE),
+  DAMAGED_IN_CLUSTER(Kind.IMPOSSIBLE),
   /** It is a CA that was revoked. */
   REVOKED(Kind.IMPOSSIBLE),
 
@@ -92,6 +97,10 @@ public enum Reason implements Note.Code {
 
   Reason(Kind kind) {
     this.kind = kind;
+  }
+
+  public static Reason of(UnreadableItems.Unreadable item) {
+    return item.isInCluster() ? DAMAGED_IN_CLUSTER : DAMAGED_IN_SNAPSHOT;
   }
 
   public Kind kind() {

@@ -43,6 +43,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.write.Repairs;
 import vaultsnapshot.recovery.write.api.LiveEngines;
 import vaultsnapshot.recovery.write.api.StoredIssuers;
+import vaultsnapshot.recovery.write.pause.PauseDamage;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
 import vaultsnapshot.recovery.write.references.ClusterIds;
 import vaultsnapshot.recovery.write.references.ReferenceCheck;
@@ -113,6 +114,10 @@ public final class Planner {
         .removeIf(path ->
             findings.decisions().containsKey(path.path())
                 || withheld.contains(new FullPath(path.path())));
+    RecoverDamage damage = RecoverDamage.of(older, freshIfRead());
+    damage.refuseIn(findings, request.selection(), absent.keySet());
+    online.wantedIdentities().keySet().removeIf(engine -> damage.items().covers(engine.fullPath()));
+    PauseDamage.requireIntactMounts(older, findings.pause(), request.selection()::contains);
     requireUsedExclusions();
     checkRevocations(routes);
     return checkReferences(readIdentities(pauses), new SimilarPaths(older).suggest(absent));
@@ -150,9 +155,11 @@ public final class Planner {
   private Map<WantedPath, Route> chooseRoutes(boolean hasAllPaths)
       throws IOException, InterruptedException {
     Router router = new Router(request, older, new RunningCluster());
+    RecoverDamage damage = RecoverDamage.of(older, Optional.empty());
     Map<WantedPath, Route> routes = new LinkedHashMap<>();
     for (WantedPath path : request.selection().paths()) {
-      routes.put(path, router.routeOf(path));
+      Optional<Route> refusal = damage.refusalOf(path);
+      routes.put(path, refusal.isPresent() ? refusal.get() : router.routeOf(path));
     }
     routes.forEach((path, route) ->
         engineOf(route)
@@ -361,6 +368,12 @@ public final class Planner {
     return new RecoveryPlan(writes, all, List.copyOf(absent.keySet()), matching, online.coverage());
   }
 
+  private Optional<Engines> freshIfRead() throws IOException, InterruptedException {
+    return pausePlanner.hasReadCluster()
+        ? Optional.of(pausePlanner.presentEngines())
+        : Optional.empty();
+  }
+
   private List<Wanted.Repair> findRepairs() throws IOException, InterruptedException {
     List<Engine> engines =
         request.selection().paths().stream()
@@ -368,14 +381,11 @@ public final class Planner {
             .flatMap(path -> older.owning(path.path()).stream())
             .distinct()
             .toList();
-    Optional<Engines> fresh =
-        pausePlanner.hasReadCluster()
-            ? Optional.of(pausePlanner.presentEngines())
-            : Optional.empty();
+
     return new Repairs(
             older,
             liveEngines,
-            fresh,
+            freshIfRead(),
             (_, item) ->
                 request.selection().contains(item.path().text()) && !withheld.contains(item.path()),
             _ -> false)

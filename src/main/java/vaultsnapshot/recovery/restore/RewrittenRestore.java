@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.restore;
 
 import java.io.IOException;
+import java.util.function.Predicate;
 import vaultsnapshot.core.tasks.Step;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
@@ -14,7 +15,11 @@ import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
  * unseal keys and root tokens.
  */
 public record RewrittenRestore(
-    RewrittenArchive archive, long sizeBytes, RewriteReport report, Incoming.MadeForTarget incoming)
+    RewrittenArchive archive,
+    long sizeBytes,
+    RewriteReport report,
+    Incoming.MadeForTarget incoming,
+    Predicate<String> carriesRecord)
     implements Replacement {
   /**
    * Rewrites a snapshot, and changes nothing. The other parameters are those of {@link
@@ -33,7 +38,8 @@ public record RewrittenRestore(
     RewrittenArchive archive = rewriter.archive();
     Incoming.MadeForTarget incoming =
         new Incoming.MadeForTarget(version, rewriter.mountTableSize(), target);
-    return new RewrittenRestore(archive, archive.sizeBytes(), rewriter.report(), incoming);
+    return new RewrittenRestore(
+        archive, archive.sizeBytes(), rewriter.report(), incoming, rewriter::carries);
   }
 
   @Override

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -99,7 +100,28 @@ public final class Namespace {
 
   /** Returns whether the cluster's keys don't open the namespace. */
   public static boolean hasOwnKeys(OpenSnapshot snapshot, String folder) {
-    return snapshot.entries().containsKey(folder + Keyring.ENTRY);
+    return snapshot.entries().containsKey(folder + Keyring.ENTRY)
+        || hasLostOwnKeys(snapshot, folder);
+  }
+
+  /** When OpenBao deletes a namespace, its keyring goes before the records that it encrypts. */
+  private static boolean hasLostOwnKeys(OpenSnapshot snapshot, String folder) {
+    for (String key : snapshot.keys(folder + "core/mounts")) {
+      if (snapshot.keyring().canDecrypt(key, Objects.requireNonNull(snapshot.entries().get(key)))) {
+        return false;
+      }
+    }
+    return snapshot.entries().keySet().stream()
+        .anyMatch(key -> (key + "/").endsWith("core/" + folder) && isBeingDeleted(snapshot, key));
+  }
+
+  /** Takes the key of a namespace's record in its parent's {@link #LIST}. */
+  public static boolean isBeingDeleted(OpenSnapshot snapshot, String key) {
+    try {
+      return snapshot.json(key).flatMap(stored -> Json.flag(stored, "tainted")).orElse(false);
+    } catch (IOException unreadable) {
+      return false;
+    }
   }
 
   /** Returns its path without a slash at its end. It is empty for the root namespace. */

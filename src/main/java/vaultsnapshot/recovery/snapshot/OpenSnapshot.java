@@ -7,7 +7,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -94,6 +93,16 @@ public record OpenSnapshot(
         isAuthentic);
   }
 
+  /**
+   * Returns whether the keyring is shown to have all of this snapshot's keys. That of a newer
+   * snapshot can lack some after a rollback.
+   */
+  public boolean hasNewestKey() {
+    // A server encrypts its copy of the root key again after each rotation.
+    String copy = entries.containsKey("core/root-key") ? "core/root-key" : "core/master";
+    return keyring.canDecrypt(copy, entries.getOrDefault(copy, new byte[0]));
+  }
+
   /** Encrypts as the cluster's seal does. A spare key can't do that. */
   public byte[] seal(byte[] content) throws IOException {
     if (sealKey.length == 0 && !rootKeyMessage.isTransit()) {
@@ -156,42 +165,23 @@ public record OpenSnapshot(
     return cluster().flatMap(cluster -> Json.text(cluster, "id"));
   }
 
-  /** Decrypts every entry and returns the number of entries for each result. */
-  public EntryCounts decryptAll() throws IOException {
-    long decrypted = 0;
-    long unencrypted = 0;
-    long locked = 0;
-    Set<String> readable = new HashSet<>(Namespace.folders(this).values());
-    readable.removeIf(folder -> Namespace.hasOwnKeys(this, folder));
-    try (EntryReader reader = new EntryReader(archive.open())) {
-      while (reader.next("")) {
-        String key = reader.key();
-        boolean encrypted = Keyring.isEncrypted(reader.value());
-        boolean unreadable =
-            key.startsWith("namespaces/")
-                && !readable.contains(
-                    key.substring(0, key.indexOf('/', "namespaces/".length()) + 1));
-        if (encrypted && !unreadable && !key.equals(Keyring.ENTRY)) {
-          keyring.decrypt(key, reader.value());
-        }
-        if (unreadable) {
-          locked++;
-        } else if (encrypted) {
-          decrypted++;
-        } else {
-          unencrypted++;
-        }
-      }
-    }
-    return new EntryCounts(decrypted, unencrypted, locked);
-  }
-
   /**
-   * What {@link #decryptAll} has read.
-   *
-   * @param locked the entries in namespaces with their own unseal keys
+   * Returns a view that reads its records elsewhere. Closing either one erases the keys of both.
    */
-  public record EntryCounts(long decrypted, long unencrypted, long locked) {}
+  public OpenSnapshot reading(SealedSnapshot.Archive other) {
+    return new OpenSnapshot(
+        other,
+        entries,
+        keyring,
+        rootKeys,
+        rootKeyMessage,
+        sealKey,
+        unsealKeys,
+        unwrapper,
+        seals,
+        isAuthentic,
+        namespaceFolders);
+  }
 
   /** Returns the keys of those {@link #entries} that begin with {@code prefix}. */
   public Set<String> keys(String prefix) {

@@ -118,6 +118,11 @@ public final class SealedSnapshot {
   public interface Archive {
     /** Opens the archive at its beginning, for an {@link EntryReader}, which closes it. */
     InputStream open() throws IOException;
+
+    /** Returns the archive that the server wrote, if this one leaves out some of its records. */
+    default Archive original() {
+      return this;
+    }
   }
 
   public Archive archive() {
@@ -303,8 +308,11 @@ public final class SealedSnapshot {
     try (OpenSnapshot unchecked = newer.keysFor(archive, entries, false)) {
       try {
         unchecked.mounts();
-      } catch (DamagedArchiveException otherKeys) {
-        throw new OtherClusterException(otherKeys);
+      } catch (DamagedArchiveException unreadable) {
+        if (unchecked.hasNewestKey()) {
+          throw unreadable;
+        }
+        throw new OtherClusterException(unreadable);
       }
       boolean isAuthentic = new OlderSnapshotCheck(this, unchecked, newer, external).isAuthentic();
       return newer.keysFor(archive, entries, isAuthentic);

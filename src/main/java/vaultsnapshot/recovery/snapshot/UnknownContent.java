@@ -26,7 +26,7 @@ public final class UnknownContent {
 
   /** Reads the archive again, unless it is unpacked. */
   public static void requireNone(String subject, OpenSnapshot snapshot) throws IOException {
-    try (InputStream archive = snapshot.archive().open()) {
+    try (InputStream archive = snapshot.archive().original().open()) {
       requireNone(
           subject,
           archive instanceof UnpackedArchive.Pass unpacked

@@ -37,6 +37,7 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.RevokedTokens;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
@@ -45,6 +46,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.undo.plan.UndoPlanner;
+import vaultsnapshot.recovery.write.pause.PauseDamage;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /**
@@ -57,6 +59,7 @@ public final class Accident {
   private final Scope scope;
   private final boolean endsNow;
   private final List<ChangedItem> changes;
+  private final List<UnreadableItems.Unreadable> unreadable;
   private final TouchedItems touched;
   private final List<ServerVersion> versions;
   private final ClusterState before;
@@ -86,6 +89,7 @@ public final class Accident {
     this.versions = Stream.of(ServerVersion.of(from), ServerVersion.of(to)).distinct().toList();
     SnapshotDiff diff = SnapshotDiff.withExpiries(from, to, scope);
     this.changes = diff.items();
+    this.unreadable = diff.unreadable();
     this.end = diff.to();
     this.revokedTokens = RevokedTokens.between(from, to, namespace);
     this.touched = new TouchedItems(older, names);
@@ -211,9 +215,21 @@ public final class Accident {
   public WritePlan plan(PresentCluster cluster, Choice choice, boolean exact)
       throws IOException, InterruptedException {
     ThreeStates states = with(cluster);
-    return new UndoPlanner(
-            older, cluster, states, choice, exact, rest -> merge(states, cluster, rest))
-        .plan(added(choice));
+    WritePlan plan =
+        new UndoPlanner(older, cluster, states, choice, exact, rest -> merge(states, cluster, rest))
+            .plan(added(choice));
+    PauseDamage.requireIntactMounts(
+        older,
+        plan.pause(),
+        path ->
+            choice.wantsWith(
+                older.owning(path).orElseThrow().path(), ItemRef.of("", new FullPath(path))));
+    return plan;
+  }
+
+  /** Returns the items that are damaged in one of the two snapshots. */
+  List<UnreadableItems.Unreadable> unreadable() {
+    return unreadable;
   }
 
   /** The merge can't look into a mount that is disabled, or in another namespace. */
@@ -249,6 +265,12 @@ public final class Accident {
    * and on the cluster's state, so that a second run finishes what a first one has begun.
    */
   public Merge merge(ThreeStates states, PresentCluster cluster, Choice choice)
+      throws IOException, InterruptedException {
+    UndoDamage damage = new UndoDamage(unreadable, changes, older.snapshot(), cluster.snapshot());
+    return mergeReadable(states, cluster, damage.removeFrom(choice)).plus(damage.leftovers(choice));
+  }
+
+  private Merge mergeReadable(ThreeStates states, PresentCluster cluster, Choice choice)
       throws IOException, InterruptedException {
     List<Leftover> tidied = findTidied(choice);
     Set<String> tidiedIds =

@@ -13,6 +13,7 @@ import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.merge.Choice;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 import vaultsnapshot.recovery.write.EngineItem;
 
 /**
@@ -45,6 +46,13 @@ public final class ChoiceCheck {
               .forEach(inner -> changed.add(inner.item().path()));
         }
       }
+    }
+    for (UnreadableItems.Unreadable item : accident.unreadable()) {
+      changed.add(new FullPath(item.path()));
+      Stream.of(choice.paths(), choice.lines(), choice.excluded())
+          .flatMap(Set::stream)
+          .filter(path -> item.covers(path.text()))
+          .forEach(changed::add);
     }
     Set<FullPath> typeable = waysToType(changed.stream());
     require("--path", choice.paths(), typeable, choice);

@@ -20,6 +20,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.archive.ArchiveBuilder;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
@@ -58,7 +59,8 @@ public final class ChangedSnapshotTest {
       assertThatThrownBy(() -> OpenableSnapshots.secret(changed, "old/x"))
           .isInstanceOf(DamagedArchiveException.class)
           .hasMessageContaining(V1 + "x");
-      assertThatThrownBy(changed::decryptAll).isInstanceOf(DamagedArchiveException.class);
+      assertThatThrownBy(RecordCheck.of(changed)::requireIntact)
+          .isInstanceOf(DamagedArchiveException.class);
     }
   }
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
 import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
@@ -33,7 +34,7 @@ final class SpareKeysTest {
   @Test
   void recordedSpareKeyOpensItsSnapshot() throws IOException {
     try (OpenSnapshot opened = spares(RECORDED).unseal(SHARES)) {
-      assertThat(opened.decryptAll()).isEqualTo(withKms().decryptAll());
+      assertThat(RecordCheck.of(opened)).isEqualTo(RecordCheck.of(withKms()));
       assertThat(opened.rootKeys()).isEqualTo(withKms().rootKeys());
       assertThat(opened.isAuthentic()).isFalse();
       assertThatThrownBy(() -> opened.seal(new byte[1]))

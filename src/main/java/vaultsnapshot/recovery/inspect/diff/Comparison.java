@@ -11,9 +11,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
+import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
@@ -182,6 +187,9 @@ final class Comparison {
         outside++;
       }
     }
+    UnreadableItems unreadable =
+        new UnreadableItems(before.snapshot, List.of(KnownDamage.behind(after.snapshot)));
+    removeUnreadable(changes, unreadable);
     // If something was deleted and created again, the deletion comes first.
     changes.sort(
         Comparator.comparing(
@@ -201,6 +209,27 @@ final class Comparison {
         rekeyed && !otherCluster,
         newestTerm(before) != newestTerm(after) && !otherCluster,
         paused,
-        coreRecords);
+        coreRecords,
+        unreadable.all().stream().filter(item -> scope.touches(item.path())).toList());
+  }
+
+  /** A damaged record is hidden in its snapshot, which makes its item look added or deleted. */
+  private void removeUnreadable(List<ChangedItem> changes, UnreadableItems unreadable)
+      throws IOException {
+    KnownDamage earlier = KnownDamage.behind(before.snapshot);
+    UnreadableItems byLaterPaths = new UnreadableItems(after.snapshot, List.of(earlier));
+    changes.removeIf(item ->
+        !item.change().isEngine()
+            && item.source().type().form() != Form.TUNING
+            && item.paths().stream()
+                .anyMatch(path -> unreadable.covers(path) || byLaterPaths.covers(path)));
+    // Without its metadata, nothing shows to which secret a version belongs.
+    Set<String> mounts =
+        Stream.concat(
+                earlier.records().stream(), KnownDamage.behind(after.snapshot).records().stream())
+            .map(record -> before.names.of(record.key()).folder())
+            .collect(Collectors.toSet());
+    changes.removeIf(item ->
+        item.source().type().form() == Form.KV_VERSION && mounts.contains(item.source().folder()));
   }
 }

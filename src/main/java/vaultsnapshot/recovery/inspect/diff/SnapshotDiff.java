@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 
 /**
  * What differs between two snapshots. It contains no secret.
@@ -18,6 +19,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
  * @param rotated whether the cluster got a new key for its data
  * @param paused whether one was taken in the pause of {@code recover}, which changes the quotas
  * @param coreRecords other differing records that describe the cluster itself
+ * @param unreadable the damaged items in the scope, which {@code items} leaves out
  */
 public record SnapshotDiff(
     Instant from,
@@ -31,7 +33,8 @@ public record SnapshotDiff(
     boolean rekeyed,
     boolean rotated,
     boolean paused,
-    List<String> coreRecords) {
+    List<String> coreRecords,
+    List<UnreadableItems.Unreadable> unreadable) {
 
   /** Compares what was written. Memory grows with the differences, not with the snapshots' size. */
   public static SnapshotDiff between(OpenSnapshot from, OpenSnapshot to, Scope scope)

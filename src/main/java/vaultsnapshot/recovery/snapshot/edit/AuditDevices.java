@@ -35,6 +35,13 @@ public final class AuditDevices {
       RewriteReport report)
       throws IOException {
     for (String table : TABLES) {
+      byte[] record = snapshot.entries().get(table);
+      if (purpose != Purpose.MOVE
+          && record != null
+          && !snapshot.keyring().canDecrypt(table, record)) {
+        changes.put(table, Json.of("type", "audit", "entries", List.of()));
+        continue;
+      }
       List<JsonObject> stored = devices(snapshot, table);
       List<JsonObject> kept = new ArrayList<>();
       for (JsonObject device : stored) {

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /** The entries of a snapshot with some changes. All others stay encrypted as they are. */
@@ -28,8 +29,20 @@ final class ChangedEntries implements RewrittenArchive.Entries {
   /** The sizes of the single new entries, as they are stored. */
   private final Map<String, Integer> addedBytes = new HashMap<>();
 
+  private Optional<DroppedTokens> tokens = Optional.empty();
+
   ChangedEntries(OpenSnapshot snapshot) {
-    this.snapshot = snapshot;
+    // Damaged records are carried along: without a policy, for example, its denials would vanish.
+    this.snapshot = KnownDamage.reveal(snapshot);
+  }
+
+  void removeTokens(DroppedTokens dropped) {
+    tokens = Optional.of(dropped);
+  }
+
+  /** Returns whether the snapshot's entry is removed, and no single entry replaces it. */
+  boolean isDropped(String key) {
+    return isRemoved(key) && !addedBytes.containsKey(key);
   }
 
   /** Removes an entry of the snapshot, or a folder if the key ends with a slash. */
@@ -79,6 +92,9 @@ final class ChangedEntries implements RewrittenArchive.Entries {
 
   /** Returns whether the snapshot's entry is removed or replaced. */
   boolean isRemoved(String key) {
+    if (tokens.isPresent() && tokens.get().contains(key)) {
+      return true;
+    }
     String before = removed.floor(key);
     return before != null && (before.endsWith("/") ? key.startsWith(before) : key.equals(before));
   }

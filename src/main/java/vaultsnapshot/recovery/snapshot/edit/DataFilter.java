@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.products.MountEntry;
 import vaultsnapshot.recovery.snapshot.Mount;
@@ -184,39 +185,49 @@ record DataFilter(
       throws IOException {
     try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
       while (reader.next("")) {
-        String key = reader.key();
-        dependents.filterRateLimit(reader);
-        if (purpose == Purpose.MOVE) {
-          dependents.nameLease(key);
-        }
-        Matcher folder = MOUNT_FOLDER.matcher(key);
-        KeptMount owner = folder.lookingAt() ? kept.get(folder.group()) : null;
-        if (owner == null) {
-          conversion.ifPresent(products -> products.convertOther(key));
-          continue;
-        }
-        MountEntry entry =
-            new MountEntry(
-                owner.mount(),
-                owner.namespace() + owner.mount().path(),
-                folder.group(),
-                key.substring(folder.end()),
-                () -> snapshot.keyring().decrypt(key, reader.value()));
-        if (entry.is("database", "config/")) {
-          JsonObject connection = entry.json();
-          checkPlugin(
-              new Plugin(
-                  "database/" + Json.text(connection, "plugin_name").orElse(""),
-                  Json.text(connection, "plugin_version").orElse("")),
-              entry.pathIn("config/"));
-        }
-        if (purpose != Purpose.MOVE) {
-          filterForCopy(owner.namespace(), entry);
-        }
-        if (conversion.isPresent()) {
-          conversion.get().convert(entry);
+        try {
+          filterEntry(reader, kept, conversion);
+        } catch (DamagedArchiveException damaged) {
+          // The record stays as it is. The command's RecordCheck decides whether it may be sent.
         }
       }
+    }
+  }
+
+  private void filterEntry(
+      EntryReader reader, Map<String, KeptMount> kept, Optional<ProductConversion> conversion)
+      throws IOException {
+    String key = reader.key();
+    dependents.filterRateLimit(reader);
+    if (purpose == Purpose.MOVE) {
+      dependents.nameLease(key);
+    }
+    Matcher folder = MOUNT_FOLDER.matcher(key);
+    KeptMount owner = folder.lookingAt() ? kept.get(folder.group()) : null;
+    if (owner == null) {
+      conversion.ifPresent(products -> products.convertOther(key));
+      return;
+    }
+    MountEntry entry =
+        new MountEntry(
+            owner.mount(),
+            owner.namespace() + owner.mount().path(),
+            folder.group(),
+            key.substring(folder.end()),
+            () -> snapshot.keyring().decrypt(key, reader.value()));
+    if (entry.is("database", "config/")) {
+      JsonObject connection = entry.json();
+      checkPlugin(
+          new Plugin(
+              "database/" + Json.text(connection, "plugin_name").orElse(""),
+              Json.text(connection, "plugin_version").orElse("")),
+          entry.pathIn("config/"));
+    }
+    if (purpose != Purpose.MOVE) {
+      filterForCopy(owner.namespace(), entry);
+    }
+    if (conversion.isPresent()) {
+      conversion.get().convert(entry);
     }
   }
 

@@ -3,15 +3,11 @@ package vaultsnapshot.recovery.snapshot.edit;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
@@ -83,7 +79,7 @@ public final class RootTokens {
           for (String field : List.of("id", "accessor")) {
             String value =
                 Json.text(token, field).orElseThrow(() -> StoredJson.unknownForm("A root token"));
-            names.put(storedName(salt, value), storedName(newSalt, value));
+            names.put(TokenNames.of(salt, value), TokenNames.of(newSalt, value));
           }
         }
       }
@@ -95,20 +91,6 @@ public final class RootTokens {
     return STORED_NAME
         .matcher(text)
         .replaceAll(name -> newNames.getOrDefault(name.group(), name.group()));
-  }
-
-  /** Accessors have no dot, and neither have old tokens and those with a chosen ID. */
-  private static String storedName(byte[] salt, String value) {
-    if (value.contains(".")) {
-      return "h" + HexFormat.of().formatHex(Sha256.hmac(salt, utf8(value)));
-    }
-    try {
-      MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
-      sha1.update(salt);
-      return HexFormat.of().formatHex(sha1.digest(utf8(value)));
-    } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException("Every Java platform has SHA-1", impossible);
-    }
   }
 
   private static byte[] utf8(String text) {

@@ -97,6 +97,10 @@ public final class SnapshotRewriter {
     }
     Dependents dependents = new Dependents(snapshot, changes, report);
     new DataFilter(snapshot, purpose, plugins, changes, report, dependents).applyFor(target);
+    changes.removeTokens(
+        purpose == Purpose.MOVE
+            ? DroppedTokens.ofLeases(snapshot, changes::isDropped)
+            : DroppedTokens.allWithTtl(snapshot));
   }
 
   private void keepSeal() throws IOException {
@@ -124,6 +128,11 @@ public final class SnapshotRewriter {
   /** Returns the size of the list of mounts that the target gets. */
   public MountTableSize mountTableSize() {
     return MountTableSize.after(snapshot, changes);
+  }
+
+  /** Returns whether the target gets this record of the snapshot as it is. */
+  public boolean carries(String key) {
+    return !changes.isRemoved(key);
   }
 
   public RewriteReport report() {

@@ -59,7 +59,7 @@ public record RecordName(
   }
 
   /** Returns whether it has all versions of a transit key. */
-  boolean isTransitArchive() {
+  public boolean isTransitArchive() {
     return type.form() == RecordType.Form.COMPANION && name.startsWith("archive/");
   }
 

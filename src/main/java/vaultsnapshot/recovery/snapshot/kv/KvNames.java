@@ -3,8 +3,10 @@ package vaultsnapshot.recovery.snapshot.kv;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.archive.Sha256;
@@ -75,6 +77,39 @@ public final class KvNames {
       parent += "/" + part;
     }
     return key.toString();
+  }
+
+  /** The reverse of {@link #metadataKey}. Returns nothing if the key has another form. */
+  public Optional<String> nameOf(String metadataKey) {
+    String parent = mount.namePrefix().substring(mount.folder().length()).replaceFirst("/$", "");
+    List<String> parts = new ArrayList<>();
+    for (String encrypted : metadataKey.substring(mount.namePrefix().length()).split("/", -1)) {
+      Optional<String> part = decrypt(parent, encrypted);
+      if (part.isEmpty()) {
+        return Optional.empty();
+      }
+      parts.add(part.get());
+      parent += "/" + part.get();
+    }
+    return Optional.of(String.join("/", parts));
+  }
+
+  private Optional<String> decrypt(String parent, String base62) {
+    BigInteger number = BigInteger.ZERO;
+    for (int i = 0; i < base62.length(); i++) {
+      number =
+          number
+              .multiply(BigInteger.valueOf(BASE))
+              .add(BigInteger.valueOf(DIGITS.indexOf(base62.charAt(i))));
+    }
+    String text = new String(number.toByteArray(), StandardCharsets.US_ASCII);
+    try {
+      byte[] encrypted = Base64.getDecoder().decode(text.substring(text.indexOf(':') + 1));
+      return AesGcm.decrypt(expand(new byte[0], parent, 1), encrypted, 0, new byte[0])
+          .map(part -> new String(part, StandardCharsets.UTF_8));
+    } catch (IllegalArgumentException notBase64) {
+      return Optional.empty();
+    }
   }
 
   private String encrypt(String parent, byte[] part) {

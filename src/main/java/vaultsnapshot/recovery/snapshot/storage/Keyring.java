@@ -89,6 +89,15 @@ public final class Keyring implements AutoCloseable {
     return decrypt(entryKey, value, key);
   }
 
+  public boolean canDecrypt(String entryKey, byte[] value) {
+    try {
+      Arrays.fill(decrypt(entryKey, value), (byte) 0);
+      return true;
+    } catch (DamagedArchiveException damaged) {
+      return false;
+    }
+  }
+
   /** Returns a key for another purpose. Every later keyring of the cluster gives the same one. */
   public byte[] deriveKey(String purpose) {
     return Sha256.hmac(

@@ -54,6 +54,7 @@ public record PausePlan(
   static PausePlan of(
       PresentCluster cluster, OpenSnapshot older, PauseContent content, Polling time)
       throws IOException, InterruptedException {
+    PauseDamage.requireSafe(cluster);
     List<Engine> mounts = content.engines();
     SnapshotMerge merge =
         new SnapshotMerge(cluster.snapshot(), older, content.changes(cluster.engines()));

@@ -24,6 +24,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 
@@ -161,7 +162,7 @@ final class KvSecretsTest {
             "namespaces.snap", SealKeyUnwrapper.of(OpenableSnapshots.combine(oneShare)));
     for (Map.Entry<String, SealKeyUnwrapper> seal : seals.entrySet()) {
       try (OpenSnapshot snapshot = open(seal.getKey(), seal.getValue())) {
-        assertThat(snapshot.decryptAll().decrypted()).as(seal.getKey()).isGreaterThan(20);
+        assertThat(RecordCheck.of(snapshot).decrypted()).as(seal.getKey()).isGreaterThan(20);
       }
     }
     try (OpenSnapshot snapshot = open("awskms.snap", OpenableSnapshots::decryptWithKms)) {
@@ -221,8 +222,8 @@ final class KvSecretsTest {
           .hasMessageContaining("'own' has its own unseal keys");
       assertThatThrownBy(() -> snapshot.namespace("absent"))
           .hasMessageContaining("no namespace 'absent'. Check VAULT_NAMESPACE.");
-      assertThat(snapshot.decryptAll().locked()).isPositive();
-      assertThat(snapshot.decryptAll().decrypted()).isGreaterThan(100);
+      assertThat(RecordCheck.of(snapshot).locked()).isPositive();
+      assertThat(RecordCheck.of(snapshot).decrypted()).isGreaterThan(100);
       // Restoring it also reads the engines of the namespaces.
       new SnapshotRewriter(
           snapshot, OpenableSnapshots.openBao(), SnapshotRewriter.Purpose.COPY, _ -> Set.of(""));

@@ -1,0 +1,69 @@
+package vaultsnapshot.cli.restore;
+
+import static vaultsnapshot.cli.restore.Rows.row;
+
+import java.util.List;
+import vaultsnapshot.cli.selection.DamageWarning;
+import vaultsnapshot.recovery.restore.RestoreDamage;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
+import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
+import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
+
+/** What {@code restore} says about damaged records that don't stop it. */
+record DamageTexts(RestoreDamage damage) {
+  String condition() {
+    if (!damage.inSnapshot().isEmpty()) {
+      return "complete, with damaged records";
+    }
+    if (damage.snapshot().isEmpty()) {
+      return "complete, records not checked";
+    }
+    RecordCheck records = damage.snapshot().get();
+    return records.locked() + records.unchecked() == 0
+        ? "complete and undamaged"
+        : "complete, some records not checked";
+  }
+
+  String inPlan() {
+    return row("Damaged", ofSnapshot(), ofCluster()) + toRevoke();
+  }
+
+  /** Repeats the snapshot's part, because a script doesn't stop at the plan. */
+  String inResult() {
+    return row("Damaged", ofSnapshot()) + toRevoke();
+  }
+
+  private String ofSnapshot() {
+    if (damage.inSnapshot().isEmpty()) {
+      return "";
+    }
+    return "These records of the snapshot can't be decrypted, so their items won't work (%s):\n%s%s"
+        .formatted(
+            KnownDamage.MANUAL,
+            DamagedRecord.list(damage.inSnapshot().records()),
+            damage.dropped().leases().isEmpty()
+                ? ""
+                : "\nThe leases are left out. An expiring token that loses its lease is left out too, with its child tokens.");
+  }
+
+  private String ofCluster() {
+    if (damage.cluster().isEmpty()) {
+      return "";
+    }
+    return DamageWarning.ofCluster(damage.cluster().records())
+        + "\nA backup of the current data has the same damage, so "
+        + (damage.cluster().dangerous().isEmpty()
+            ? "a rollback won't bring these items back."
+            : "a rollback may be refused, or leave the cluster sealed.");
+  }
+
+  private String toRevoke() {
+    List<DamagedRecord> leases = damage.dropped().ofCredentials();
+    return leases.isEmpty()
+        ? ""
+        : row(
+            "Revoke",
+            "Vault will never revoke the credentials of these leases. Revoke them by hand in their databases or cloud accounts:",
+            DamagedRecord.list(leases));
+  }
+}

@@ -1,0 +1,52 @@
+package vaultsnapshot.recovery.recover;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.recover.plan.Findings;
+import vaultsnapshot.recovery.recover.plan.Selection;
+import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
+import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
+import vaultsnapshot.recovery.snapshot.damage.UnreadableItems.Unreadable;
+
+/**
+ * Refuses the selected items that are unreadable, which the planners would take for absent ones.
+ */
+record RecoverDamage(UnreadableItems items) {
+  static RecoverDamage of(Engines older, Optional<Engines> fresh) throws IOException {
+    return new RecoverDamage(
+        new UnreadableItems(
+            older.snapshot(),
+            fresh.stream().map(Engines::snapshot).map(KnownDamage::behind).toList()));
+  }
+
+  Optional<Route> refusalOf(WantedPath path) {
+    return items.all().stream()
+        .filter(item -> item.covers(path.path()))
+        .findFirst()
+        .map(item -> new Route.Refused(Reason.of(item).note()));
+  }
+
+  /**
+   * @param absent loses the paths at which the snapshot has something unreadable
+   */
+  void refuseIn(Findings findings, Selection selection, Set<WantedPath> absent) {
+    for (Unreadable item : items.all()) {
+      Set<String> refused = new HashSet<>(findings.decisions().keySet());
+      selection.paths().stream()
+          .map(WantedPath::path)
+          .filter(selection::contains)
+          .forEach(refused::add);
+      refused.removeIf(path -> !item.covers(path));
+      if (findings.wants(selection, item.path())) {
+        refused.add(item.path());
+      }
+      refused.forEach(path -> findings.refuse(path, Reason.of(item).note()));
+      selection.pathsOf(item.path()).forEach(absent::remove);
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package vaultsnapshot.recovery.restore;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.ParallelCalls;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
+import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
+import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
+import vaultsnapshot.recovery.snapshot.edit.DroppedLeases;
+import vaultsnapshot.recovery.snapshot.edit.RewrittenArchive;
+
+/**
+ * The damaged records of a restore's snapshot and of its target. A check that can't run never stops
+ * the restore.
+ *
+ * @param snapshot empty if it wasn't checked
+ * @param whySkipped why a check failed although it had keys
+ */
+public record RestoreDamage(
+    Optional<RecordCheck> snapshot,
+    KnownDamage cluster,
+    DroppedLeases dropped,
+    Optional<String> whySkipped) {
+  public static final String FLAG = "--skip-damaged-leases";
+
+  public static RestoreDamage find(Decrypted data, boolean skipsLeases)
+      throws IOException, InterruptedException {
+    SkippedChecks ofSnapshot = new SkippedChecks();
+    SkippedChecks ofCluster = new SkippedChecks();
+    List<RecordCheck> snapshot = new ArrayList<>();
+    List<DamagedRecord> cluster = new ArrayList<>();
+    ParallelCalls.run(calls -> {
+      calls.add(() ->
+          check(data.present(), ofCluster).map(RecordCheck::damaged).ifPresent(cluster::addAll));
+      check(data.snapshot(), ofSnapshot).ifPresent(snapshot::add);
+    });
+    if (skipsLeases && snapshot.isEmpty()) {
+      throw new ExplainedException(
+          "%s requires decrypting the snapshot, which failed. The cluster was not changed. %s"
+              .formatted(FLAG, ofSnapshot.reason().or(data::problem).orElse("")));
+    }
+    List<DamagedRecord> leases =
+        skipsLeases
+            ? snapshot.getFirst().damaged().stream().filter(DamagedRecord::isLease).toList()
+            : List.of();
+    return new RestoreDamage(
+        snapshot.stream().findFirst(),
+        new KnownDamage(cluster, true),
+        new DroppedLeases(leases),
+        ofSnapshot.reason().or(ofCluster::reason));
+  }
+
+  private static Optional<RecordCheck> check(Optional<OpenSnapshot> snapshot, SkippedChecks checks)
+      throws IOException, InterruptedException {
+    return snapshot.isEmpty()
+        ? Optional.empty()
+        : checks.attempt(() -> RecordCheck.of(snapshot.get()));
+  }
+
+  public KnownDamage inSnapshot() {
+    return new KnownDamage(snapshot.map(RecordCheck::damaged).orElse(List.of()), false);
+  }
+
+  /** Returns what the plan can read, without the dropped leases. */
+  public Decrypted readable(Decrypted data) throws IOException {
+    Optional<OpenSnapshot> source =
+        data.snapshot().isEmpty()
+            ? Optional.empty()
+            : Optional.of(inSnapshot().hideIn(dropped.removeFrom(data.snapshot().get())));
+    // A rewrite keeps the target's root tokens, and one without its lease would never expire.
+    DroppedLeases ofTarget =
+        new DroppedLeases(cluster.records().stream().filter(DamagedRecord::isLease).toList());
+    Optional<OpenSnapshot> target =
+        data.present().isEmpty()
+            ? Optional.empty()
+            : Optional.of(cluster.hideIn(ofTarget.removeFrom(data.present().get())));
+    return new Decrypted(source, target, data.problem().or(() -> whySkipped));
+  }
+
+  /** Returns the restore without the dropped leases. Takes the result of {@link #readable}. */
+  public PlainRestore applyTo(PlainRestore plain, Decrypted readable) throws IOException {
+    if (dropped.leases().isEmpty()) {
+      return plain;
+    }
+    OpenSnapshot source = readable.snapshot().orElseThrow();
+    // New checksums would make a forged snapshot look like one of the cluster.
+    if (!source.isAuthentic()) {
+      throw new ExplainedException(
+          "The CLI won't remove leases from this snapshot, because it can't be checked for tampering. The cluster was not changed. Restore an older snapshot.");
+    }
+    RewrittenArchive archive = DroppedLeases.archiveOf(source);
+    return new PlainRestore(plain.incoming(), archive::open, archive.sizeBytes(), plain.report());
+  }
+
+  /** The user has accepted the damaged policies with the plan, so they aren't a failure. */
+  public RestoreResult acceptIn(RestoreResult result) {
+    Set<String> paths =
+        inSnapshot().records().stream().map(DamagedRecord::path).collect(Collectors.toSet());
+    return new RestoreResult(
+        result.sealed(),
+        result.nodesToRestart(),
+        result.pause(),
+        result.mounts(),
+        result.policies().without(paths));
+  }
+
+  /** Refuses if the cluster would get a record that can seal it. */
+  public void requireSafe(Predicate<String> carriesRecord) throws DamagedArchiveException {
+    List<DamagedRecord> sent =
+        inSnapshot().dangerous().stream()
+            .filter(record -> carriesRecord.test(record.key()))
+            .filter(record -> !record.isLease() || dropped.leases().isEmpty())
+            .toList();
+    if (sent.isEmpty()) {
+      return;
+    }
+    String alternative =
+        sent.stream().allMatch(DamagedRecord::isLease)
+            ? ", or add %s to restore this one without these leases".formatted(FLAG)
+            : "";
+    throw DamagedArchiveException.ofRecords(
+        "%s can't be decrypted, which could leave the cluster sealed, even after a restart:\n%s\nThe cluster was not changed. Restore an older snapshot%s (%s)."
+            .formatted(
+                Amounts.count(sent.size(), "record"),
+                DamagedRecord.list(sent),
+                alternative,
+                KnownDamage.MANUAL));
+  }
+}

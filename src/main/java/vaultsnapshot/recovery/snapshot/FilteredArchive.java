@@ -1,0 +1,80 @@
+package vaultsnapshot.recovery.snapshot;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Predicate;
+import vaultsnapshot.core.archive.ArchiveContent;
+import vaultsnapshot.core.stream.BulkReadInputStream;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+
+/** An archive whose readers don't see the records with some keys. */
+public record FilteredArchive(SealedSnapshot.Archive whole, Predicate<String> isLeftOut)
+    implements SealedSnapshot.Archive {
+  @Override
+  public InputStream open() throws IOException {
+    return new Pass(new EntryReader(whole.open()), isLeftOut);
+  }
+
+  @Override
+  public SealedSnapshot.Archive original() {
+    return whole.original();
+  }
+
+  private static final class Pass extends BulkReadInputStream implements ArchiveContent {
+    private final EntryReader reader;
+    private final Predicate<String> isLeftOut;
+
+    Pass(EntryReader reader, Predicate<String> isLeftOut) {
+      this.reader = reader;
+      this.isLeftOut = isLeftOut;
+    }
+
+    @Override
+    public Optional<byte[]> readEntry() throws IOException {
+      while (reader.next("")) {
+        if (!isLeftOut.test(reader.key())) {
+          return Optional.of(reader.entry());
+        }
+      }
+      return Optional.empty();
+    }
+
+    @Override
+    public void skipTowards(byte[] key) {
+      reader.archive().skipTowards(key);
+    }
+
+    @Override
+    public String metaJson() {
+      return reader.archive().metaJson();
+    }
+
+    @Override
+    public Instant time() {
+      return reader.archive().time();
+    }
+
+    @Override
+    public byte[] readSums() throws IOException {
+      return reader.archive().readSums();
+    }
+
+    @Override
+    public byte[] readSealedSums() throws IOException {
+      return reader.archive().readSealedSums();
+    }
+
+    @Override
+    public int read(byte[] buffer, int offset, int length) {
+      throw new UnsupportedOperationException(
+          "Internal error: vault-snapshot tried to read a filtered snapshot as raw bytes");
+    }
+
+    @Override
+    public void close() throws IOException {
+      reader.close();
+    }
+  }
+}

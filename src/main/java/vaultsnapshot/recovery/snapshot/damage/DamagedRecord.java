@@ -1,0 +1,68 @@
+package vaultsnapshot.recovery.snapshot.damage;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.RecordNames;
+
+/**
+ * A record that doesn't decrypt.
+ *
+ * @param mount the path of its mount, with the namespace
+ * @param path that of its item. If the item is unknown or others depend on the record, a path above
+ *     all of them, with a trailing slash
+ * @param detail which of the records at that path it is; empty if it is the item itself
+ */
+public record DamagedRecord(
+    String key, String mount, String path, String detail, Risk risk, Reading reading) {
+
+  /** What the record does to a server that starts with it. */
+  public enum Risk {
+    OWN_ITEM,
+    /** It seals the cluster, but can be left out without granting access. */
+    LEASE,
+    /** It can seal the cluster, or nobody has shown that it can't. */
+    CLUSTER
+  }
+
+  /** What the record means for a command that compares items. */
+  public enum Reading {
+    /** The items at its path can't be compared. */
+    ITEM_UNREADABLE,
+    /** Comparisons don't need it: a token, a lease, or an earlier version of a KV secret. */
+    SKIPPED,
+    /** A command that needs it fails. */
+    FAILS
+  }
+
+  /** Returns its path in another snapshot, where its mount can be elsewhere. */
+  String pathIn(RecordNames names) {
+    RecordName there = names.of(key);
+    return names.hasUserEngine(there.folder()) && path.startsWith(mount)
+        ? there.enginePath() + path.substring(mount.length())
+        : path;
+  }
+
+  public boolean isLease() {
+    return risk == Risk.LEASE;
+  }
+
+  public String name() {
+    return Printable.line(detail.isEmpty() ? path : "%s (%s)".formatted(path, detail));
+  }
+
+  /** Returns an indented line for each. */
+  public static String list(List<DamagedRecord> records) {
+    return records.stream()
+        .map(record -> "  " + record.name())
+        .sorted()
+        .collect(Collectors.joining("\n"));
+  }
+
+  /** Leaves out the key, which can contain a role ID. */
+  @Override
+  public String toString() {
+    return name();
+  }
+}

@@ -1,0 +1,97 @@
+package vaultsnapshot.recovery.snapshot.damage;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.MountTables;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.TestedVersions;
+
+/** Knows which records of a snapshot the cluster's keyring must decrypt. */
+final class EncryptedRecords {
+  private static final String NAMESPACES = "namespaces/";
+  private static final Pattern TABLES =
+      Pattern.compile("core/((local-)?(mounts|auth|audit)|namespaces)(/.*)?");
+
+  private final OpenSnapshot snapshot;
+  private final Set<String> namespaceFolders = new HashSet<>();
+  private final Set<String> mountFolders = new HashSet<>();
+
+  enum Expectation {
+    ENCRYPTED,
+    /** Servers store some records of {@code core/} in plain text, or encrypted by the seal. */
+    ENCRYPTED_IF_HEADER,
+    /** It is in a namespace that has its own keys, or is being deleted. */
+    OTHER_KEYS,
+    /** Such as the chunks of a large write, and the leftovers of a disabled mount. */
+    NONE
+  }
+
+  EncryptedRecords(OpenSnapshot snapshot) throws IOException {
+    this.snapshot = snapshot;
+    addNamespace("");
+  }
+
+  /** Skips damaged tables, so that the rest is still checked. */
+  private void addNamespace(String folder) throws IOException {
+    namespaceFolders.add(folder);
+    for (String table : MountTables.TABLES) {
+      if (snapshot.keys(folder + table).stream().allMatch(this::isIntact)) {
+        for (List<Mount> mounts : new MountTables(snapshot, folder).entries(table).values()) {
+          mounts.forEach(mount -> mountFolders.add(folder + mount.folder()));
+        }
+      }
+    }
+    for (String key : snapshot.keys(folder + Namespace.LIST)) {
+      String child = NAMESPACES + key.substring(key.lastIndexOf('/') + 1) + "/";
+      if (isIntact(key)
+          && !Namespace.isBeingDeleted(snapshot, key)
+          && !Namespace.hasOwnKeys(snapshot, child)) {
+        addNamespace(child);
+      }
+    }
+  }
+
+  private boolean isIntact(String key) {
+    return snapshot.keyring().canDecrypt(key, Objects.requireNonNull(snapshot.entries().get(key)));
+  }
+
+  Expectation of(String key) {
+    int start = key.startsWith(NAMESPACES) ? key.indexOf('/', NAMESPACES.length()) + 1 : 0;
+    if (start > 0 && !namespaceFolders.contains(key.substring(0, start))) {
+      return Expectation.OTHER_KEYS;
+    }
+    String name = key.substring(start);
+    if (name.startsWith("core/")) {
+      return TABLES.matcher(name).matches()
+          ? Expectation.ENCRYPTED
+          : Expectation.ENCRYPTED_IF_HEADER;
+    }
+    if (name.startsWith("sys/") || name.startsWith(Namespace.WORKFLOWS)) {
+      return name.equals("sys/uiconfig_plaintext") ? Expectation.NONE : Expectation.ENCRYPTED;
+    }
+    int endOfMount = key.indexOf('/', key.indexOf('/', start) + 1) + 1;
+    return mountFolders.contains(key.substring(0, endOfMount))
+        ? Expectation.ENCRYPTED
+        : Expectation.NONE;
+  }
+
+  /** Enterprise's seal wraps further records, and a newer version can have another format. */
+  boolean haveKnownFormat() throws IOException {
+    try {
+      ServerVersion version = ServerVersion.of(snapshot);
+      return !version.isEnterprise()
+          && version.number().isPresent()
+          && !TestedVersions.areOlderThan(version);
+    } catch (DamagedArchiveException unknownVersion) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package vaultsnapshot.recovery.snapshot.damage;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.recovery.snapshot.FilteredArchive;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+
+/**
+ * The damaged records of one snapshot.
+ *
+ * <p>Commands read a view without these records, so that one of them doesn't stop the rest. In that
+ * view, a damaged item looks deleted, so whoever compares items must also ask {@link
+ * UnreadableItems}.
+ *
+ * @param isInCluster whether the snapshot is a fresh one of the running cluster
+ */
+public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
+  public static final String MANUAL = "docs/recover/damaged-records.md";
+
+  private record View(FilteredArchive readable, KnownDamage damage)
+      implements SealedSnapshot.Archive {
+    @Override
+    public InputStream open() throws IOException {
+      return readable.open();
+    }
+
+    @Override
+    public SealedSnapshot.Archive original() {
+      return readable.original();
+    }
+  }
+
+  /** Checks a snapshot that may have been opened with the keys of a newer one. */
+  public static KnownDamage inSnapshot(OpenSnapshot snapshot) throws IOException {
+    // A record whose key is missing isn't damaged.
+    return new KnownDamage(
+        snapshot.hasNewestKey() ? RecordCheck.of(snapshot).damaged() : List.of(), false);
+  }
+
+  public static KnownDamage inCluster(OpenSnapshot fresh) throws IOException {
+    return new KnownDamage(RecordCheck.of(fresh).damaged(), true);
+  }
+
+  /** Returns the view. It shares the snapshot's keys. */
+  public OpenSnapshot hideIn(OpenSnapshot snapshot) {
+    if (isEmpty()) {
+      return snapshot;
+    }
+    Set<String> keys =
+        records.stream()
+            .filter(record -> record.reading() != DamagedRecord.Reading.FAILS)
+            .map(DamagedRecord::key)
+            .collect(Collectors.toSet());
+    return snapshot.reading(
+        new View(new FilteredArchive(snapshot.archive(), keys::contains), this));
+  }
+
+  /** Returns the damage behind a result of {@link #hideIn}, and none for any other snapshot. */
+  public static KnownDamage behind(OpenSnapshot snapshot) {
+    return snapshot.archive() instanceof View view
+        ? view.damage()
+        : new KnownDamage(List.of(), false);
+  }
+
+  /** The reverse of {@link #hideIn}. */
+  public static OpenSnapshot reveal(OpenSnapshot snapshot) {
+    return snapshot.archive() instanceof View view
+        ? snapshot.reading(view.readable().whole())
+        : snapshot;
+  }
+
+  public boolean isEmpty() {
+    return records.isEmpty();
+  }
+
+  /** Returns the records with which a server may never unseal. */
+  public List<DamagedRecord> dangerous() {
+    return records.stream().filter(record -> record.risk() != DamagedRecord.Risk.OWN_ITEM).toList();
+  }
+}

@@ -1,0 +1,64 @@
+package vaultsnapshot.recovery.snapshot.damage;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.EncryptedRecords.Expectation;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.Keyring;
+
+/**
+ * The result of decrypting every record of a snapshot. The archive's checksums can't replace this,
+ * because the server computes them from whatever its storage holds.
+ *
+ * @param locked the records in namespaces that have their own keys, or are being deleted
+ * @param unchecked the records that don't decrypt, but can be like that in a healthy snapshot
+ */
+public record RecordCheck(
+    long decrypted, long unencrypted, long locked, long unchecked, List<DamagedRecord> damaged) {
+
+  public static RecordCheck of(OpenSnapshot snapshot) throws IOException {
+    EncryptedRecords records = new EncryptedRecords(snapshot);
+    boolean hasKnownFormat = records.haveKnownFormat();
+    long decrypted = 0;
+    long unencrypted = 0;
+    long locked = 0;
+    long unchecked = 0;
+    List<String> damaged = new ArrayList<>();
+    try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
+      while (reader.next("")) {
+        String key = reader.key();
+        byte[] value = reader.value();
+        Expectation expected = records.of(key);
+        boolean hasHeader = Keyring.isEncrypted(value);
+        if (expected == Expectation.OTHER_KEYS) {
+          locked++;
+        } else if (!hasHeader && expected != Expectation.ENCRYPTED) {
+          unencrypted++;
+        } else if (key.equals(Keyring.ENTRY) || snapshot.keyring().canDecrypt(key, value)) {
+          decrypted++;
+        } else if (expected == Expectation.NONE || (!hasHeader && !hasKnownFormat)) {
+          unchecked++;
+        } else {
+          damaged.add(key);
+        }
+      }
+    }
+    return new RecordCheck(
+        decrypted, unencrypted, locked, unchecked, DamageNames.describe(snapshot, damaged));
+  }
+
+  public void requireIntact() throws DamagedArchiveException {
+    if (!damaged.isEmpty()) {
+      throw DamagedArchiveException.ofRecords(
+          "%s can't be decrypted:\n%s\nThe cluster that took the snapshot probably has the same damage, so read %s before you restart it."
+              .formatted(
+                  Amounts.count(damaged.size(), "record"),
+                  DamagedRecord.list(damaged),
+                  KnownDamage.MANUAL));
+    }
+  }
+}

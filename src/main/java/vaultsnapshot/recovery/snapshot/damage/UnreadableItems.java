@@ -1,0 +1,52 @@
+package vaultsnapshot.recovery.snapshot.damage;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import vaultsnapshot.recovery.snapshot.Folders;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.items.RecordNames;
+
+/** The items that are damaged in any of the compared snapshots, by their paths in the first one. */
+public final class UnreadableItems {
+  private final Set<Unreadable> items = new LinkedHashSet<>();
+  private final Set<String> paths = new HashSet<>();
+
+  /** An item, or everything below a path that ends with a slash. */
+  public record Unreadable(String path, boolean isInCluster) {
+    public boolean covers(String item) {
+      return path.endsWith("/") ? item.startsWith(path) : item.equals(path);
+    }
+  }
+
+  public UnreadableItems(OpenSnapshot first, List<KnownDamage> others) throws IOException {
+    add(first, KnownDamage.behind(first));
+    for (KnownDamage damage : others) {
+      add(first, damage);
+    }
+  }
+
+  private void add(OpenSnapshot first, KnownDamage damage) throws IOException {
+    if (damage.isEmpty()) {
+      return;
+    }
+    RecordNames names = new RecordNames(first);
+    for (DamagedRecord record : damage.records()) {
+      if (record.reading() == DamagedRecord.Reading.ITEM_UNREADABLE) {
+        String path = record.pathIn(names);
+        items.add(new Unreadable(path, damage.isInCluster()));
+        paths.add(path);
+      }
+    }
+  }
+
+  public List<Unreadable> all() {
+    return List.copyOf(items);
+  }
+
+  public boolean covers(String path) {
+    return !paths.isEmpty() && Folders.upFrom(path).stream().anyMatch(paths::contains);
+  }
+}

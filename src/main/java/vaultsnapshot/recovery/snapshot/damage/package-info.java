@@ -1,0 +1,5 @@
+/** Finds the records that don't decrypt, and their items. Start reading at {@code RecordCheck}. */
+@NullMarked
+package vaultsnapshot.recovery.snapshot.damage;
+
+import org.jspecify.annotations.NullMarked;

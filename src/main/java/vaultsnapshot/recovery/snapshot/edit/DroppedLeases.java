@@ -1,0 +1,33 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.recovery.snapshot.FilteredArchive;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
+
+/** Damaged leases that a restore leaves out. */
+public record DroppedLeases(List<DamagedRecord> leases) {
+  /** Returns the snapshot without these leases, and without the tokens that they would end. */
+  public OpenSnapshot removeFrom(OpenSnapshot snapshot) throws IOException {
+    if (leases.isEmpty()) {
+      return snapshot;
+    }
+    Set<String> keys = leases.stream().map(DamagedRecord::key).collect(Collectors.toSet());
+    DroppedTokens tokens = DroppedTokens.ofLeases(snapshot, keys::contains);
+    return snapshot.reading(
+        new FilteredArchive(snapshot.archive(), key -> keys.contains(key) || tokens.contains(key)));
+  }
+
+  /** Returns an archive for a result of {@link #removeFrom}, with the snapshot's own seal. */
+  public static RewrittenArchive archiveOf(OpenSnapshot snapshot) throws IOException {
+    return new RewrittenArchive(snapshot, snapshot, new ChangedEntries(snapshot));
+  }
+
+  /** Returns the leases of credentials in other systems, which no server will revoke. */
+  public List<DamagedRecord> ofCredentials() {
+    return leases.stream().filter(lease -> !DroppedTokens.isTokenLease(lease.key())).toList();
+  }
+}

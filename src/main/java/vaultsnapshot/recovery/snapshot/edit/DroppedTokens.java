@@ -1,0 +1,146 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.Content;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+
+/**
+ * The tokens that must go with their leases. Only its lease ends a token, and Vault 2.0 accepts a
+ * root token without one for ever.
+ */
+final class DroppedTokens {
+  private static final String LEASES = "sys/expire/id/";
+  private static final String TOKENS = "sys/token/id/";
+  private static final String PARENTS = "sys/token/parent/";
+  private static final Pattern FOLDERS =
+      Pattern.compile("(namespaces/[^/]+/)?sys/(token/(id|accessor|parent)|expire/id)/");
+
+  /** The salted hash of a token or accessor. Some keys append the ID of its namespace. */
+  private static final Pattern HASH = Pattern.compile("h?([0-9a-f]{16})[0-9a-f]{24,}(\\..+)?");
+
+  private final OpenSnapshot snapshot;
+  private final List<String> namespaces = new ArrayList<>(List.of(""));
+
+  /** Only the first 64 bits of each hash, because there can be millions. */
+  private final Set<Long> hashes = new HashSet<>();
+
+  private DroppedTokens(OpenSnapshot snapshot) throws IOException {
+    this.snapshot = snapshot;
+    for (String folder : Namespace.folders(snapshot).values()) {
+      if (!Namespace.hasOwnKeys(snapshot, folder)) {
+        namespaces.add(folder);
+      }
+    }
+  }
+
+  /** For a cluster that gets no leases. It includes tokens that have lost theirs earlier. */
+  static DroppedTokens allWithTtl(OpenSnapshot snapshot) throws IOException {
+    DroppedTokens dropped = new DroppedTokens(snapshot);
+    dropped.addWithDescendants(_ -> true);
+    return dropped;
+  }
+
+  static DroppedTokens ofLeases(OpenSnapshot snapshot, Predicate<String> isDropped)
+      throws IOException {
+    DroppedTokens dropped = new DroppedTokens(snapshot);
+    Set<Long> leases = new HashSet<>();
+    dropped.scan(
+        LEASES,
+        (key, _) -> {
+          if (isDropped.test(key)) {
+            hashIn(key).ifPresent(leases::add);
+          }
+        });
+    if (!leases.isEmpty()) {
+      dropped.addWithDescendants(leases::contains);
+    }
+    return dropped;
+  }
+
+  /** Returns whether a record is one of these tokens, or its accessor, parent entry or lease. */
+  boolean contains(String key) {
+    return !hashes.isEmpty()
+        && FOLDERS.matcher(key).lookingAt()
+        && hashIn(key).filter(hashes::contains).isPresent();
+  }
+
+  /** A token's lease is named after the token. Other leases have random names. */
+  static boolean isTokenLease(String key) {
+    return hashIn(key).isPresent();
+  }
+
+  private void addWithDescendants(Predicate<Long> losesLease) throws IOException {
+    addTokens(losesLease, token -> Json.wholeNumber(token, "ttl").orElse(0L) != 0);
+    Set<Long> descendants = new HashSet<>();
+    int known;
+    do {
+      known = hashes.size();
+      scan(
+          PARENTS,
+          (key, _) -> {
+            if (contains(key.substring(0, key.lastIndexOf('/')))) {
+              hashIn(key).filter(hashes::add).ifPresent(descendants::add);
+            }
+          });
+    } while (hashes.size() > known);
+    if (!descendants.isEmpty()) {
+      addTokens(descendants::contains, _ -> true);
+    }
+  }
+
+  private void addTokens(Predicate<Long> byHash, Predicate<JsonObject> byContent)
+      throws IOException {
+    for (String namespace : namespaces) {
+      String saltKey = namespace + RootTokens.SALT;
+      byte[] salt = snapshot.getAll(Set.of(saltKey)).get(saltKey);
+      snapshot.scan(
+          List.of(namespace + TOKENS),
+          (key, content) -> {
+            Optional<Long> hash = hashIn(key).filter(byHash);
+            Optional<JsonObject> token =
+                hash.isPresent() ? read(key, content).filter(byContent) : Optional.empty();
+            if (token.isPresent()) {
+              hashes.add(hash.orElseThrow());
+              if (salt != null) {
+                hashIn(TokenNames.of(salt, Json.text(token.get(), "accessor").orElse("")))
+                    .ifPresent(hashes::add);
+              }
+            }
+          });
+    }
+  }
+
+  private static Optional<JsonObject> read(String key, Content<byte[]> token) throws IOException {
+    try {
+      return Optional.of(StoredJson.parse(key, token.read()));
+    } catch (DamagedArchiveException damaged) {
+      // No server accepts this token.
+      return Optional.empty();
+    }
+  }
+
+  private void scan(String folder, OpenSnapshot.Visitor visitor) throws IOException {
+    snapshot.scan(namespaces.stream().map(namespace -> namespace + folder).toList(), visitor);
+  }
+
+  private static Optional<Long> hashIn(String key) {
+    Matcher hash = HASH.matcher(key).region(key.lastIndexOf('/') + 1, key.length());
+    return hash.matches()
+        ? Optional.of(HexFormat.fromHexDigitsToLong(hash.group(1)))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,27 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import vaultsnapshot.core.archive.Sha256;
+
+/** The salted hashes under which a cluster stores its tokens and accessors. */
+final class TokenNames {
+  private TokenNames() {}
+
+  /** Accessors have no dot, and neither have old tokens and those with a chosen ID. */
+  static String of(byte[] salt, String value) {
+    if (value.contains(".")) {
+      return "h"
+          + HexFormat.of().formatHex(Sha256.hmac(salt, value.getBytes(StandardCharsets.UTF_8)));
+    }
+    try {
+      MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
+      sha1.update(salt);
+      return HexFormat.of().formatHex(sha1.digest(value.getBytes(StandardCharsets.UTF_8)));
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("Every Java platform has SHA-1", impossible);
+    }
+  }
+}

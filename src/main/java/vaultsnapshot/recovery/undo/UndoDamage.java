@@ -1,0 +1,83 @@
+package vaultsnapshot.recovery.undo;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import vaultsnapshot.recovery.inspect.diff.ChangedItem;
+import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.merge.ItemRef;
+import vaultsnapshot.recovery.merge.Leftover;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
+import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
+import vaultsnapshot.recovery.snapshot.damage.UnreadableItems.Unreadable;
+
+/** Keeps unreadable items out of the merge, which would take them for deleted ones. */
+final class UndoDamage {
+  private final Set<Unreadable> ofIncident;
+  private final Set<Unreadable> all;
+
+  /**
+   * @param ofSnapshots what is unreadable before or after the incident
+   */
+  UndoDamage(
+      List<Unreadable> ofSnapshots,
+      List<ChangedItem> changes,
+      OpenSnapshot from,
+      OpenSnapshot fresh)
+      throws IOException {
+    ofIncident = new LinkedHashSet<>(ofSnapshots);
+    all = new HashSet<>(ofSnapshots);
+    for (Unreadable item : new UnreadableItems(from, List.of(KnownDamage.behind(fresh))).all()) {
+      all.add(item);
+      if (changes.stream().anyMatch(change -> touches(change, item))) {
+        ofIncident.add(item);
+      }
+    }
+  }
+
+  private static boolean touches(ChangedItem change, Unreadable item) {
+    return change.paths().stream()
+        .anyMatch(path ->
+            item.covers(path) || (change.change().isEngine() && item.path().startsWith(path)));
+  }
+
+  Choice removeFrom(Choice choice) {
+    Set<FullPath> prefixes = new HashSet<>(choice.excluded());
+    Set<FullPath> items = new HashSet<>();
+    for (Unreadable item : all) {
+      FullPath path = new FullPath(item.path());
+      // Excluding an item would also exclude the prefix with the same name.
+      (path.isFolder() ? prefixes : items).add(path);
+    }
+    return new Choice(
+        choice.namespace(),
+        choice.paths(),
+        choice.lines(),
+        prefixes,
+        choice.oldCredentials(),
+        choice.refused(),
+        choice.withheld().and(PathsLeftOut.excluding(items)));
+  }
+
+  /** Returns the chosen items that the incident has changed, or may have changed. */
+  List<Leftover> leftovers(Choice choice) {
+    List<Leftover> leftovers = new ArrayList<>();
+    for (Unreadable each : ofIncident) {
+      ItemRef item = ItemRef.of(each.path(), new FullPath(each.path()));
+      if (choice.wants(item)
+          || (item.path().isFolder()
+              && choice.wantsPartOf(item.path())
+              && !choice.excludes(item))) {
+        leftovers.add(new Leftover(item, Reason.of(each), List.of()));
+      }
+    }
+    return leftovers;
+  }
+}
