@@ -7,10 +7,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.JsonPlan;
@@ -25,7 +25,8 @@ import vaultsnapshot.support.servers.Waiting;
 
 /**
  * Applies the plans in {@code saved-plans}, which version 0.3.0 saved for a throwaway cluster.
- * Between them, they have every kind of state that a MAC covers. Never regenerate them.
+ * Those in {@code 0.4} are the same plans from version 0.4.0. Between them, they have every kind of
+ * state that a MAC covers. Never regenerate them.
  */
 final class ReleasedPlansIT {
   private static final Path FIXTURES =
@@ -76,17 +77,22 @@ final class ReleasedPlansIT {
   @ParameterizedTest
   @ValueSource(strings = {"undo", "undo-until-now", "recover", "recover-exact", "recover-secrets"})
   void planIsStillCurrent(String name) throws IOException {
-    assertThat(apply(name, "--dry-run").changes())
-        .containsOnlyKeys(new JsonPlan(read(name)).changes().keySet());
+    for (String file : List.of(name, "0.4/" + name)) {
+      assertThat(apply(file, "--dry-run").changes())
+          .containsOnlyKeys(new JsonPlan(read(file)).changes().keySet());
+    }
   }
 
   @Nested
   final class Applied {
-    @Test
-    void planWritesAllItsChangesOnce() throws IOException {
-      assertThat(apply("recover", "--yes").written())
-          .hasSameElementsAs(new JsonPlan(read("recover")).changes().keySet());
-      assertThat(apply("recover", "--yes").changes()).isEmpty();
+    @ParameterizedTest
+    @ValueSource(strings = {"recover", "0.4/recover"})
+    void planWritesAllItsChangesOnce(String name) throws IOException {
+      vault.restore(
+          FIXTURES.resolve("after.snap").toString(), vault.admin().withToken(keys.rootToken()));
+      assertThat(apply(name, "--yes").written())
+          .hasSameElementsAs(new JsonPlan(read(name)).changes().keySet());
+      assertThat(apply(name, "--yes").changes()).isEmpty();
     }
   }
 }
