@@ -2,6 +2,7 @@ package vaultsnapshot.cli.recover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -19,7 +21,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.support.simulation.ClusterView;
 import vaultsnapshot.support.simulation.Gains;
@@ -37,10 +38,16 @@ import vaultsnapshot.support.simulation.Thing;
 @Tag("both-products")
 final class RecoverSimulationIT {
   @AutoClose private static OperatedCluster vault;
+  private final Baselines baselines = new Baselines(vault);
 
   @BeforeAll
   static void start() {
     vault = new OperatedCluster(1);
+  }
+
+  @AfterEach
+  void compareWithEarlierBuilds() throws IOException, InterruptedException {
+    baselines.assertNoneGetsFurther();
   }
 
   static LongStream seeds() {
@@ -53,12 +60,15 @@ final class RecoverSimulationIT {
   void chosenPathsComeBackAndAllElseStays(long seed) {
     RandomWork work = new RandomWork(vault.admin(), seed);
     work.build();
+    SimulatedOperator operator = new SimulatedOperator(vault, work, seed, baselines);
     Map<String, Thing> from = ClusterView.read(vault.admin());
     String snapshot = vault.snapshot();
     work.play(6, 16);
+    operator.playIncident();
     Map<String, Thing> now = ClusterView.read(vault.admin());
     String damaged = vault.snapshot();
-    RecoverJudge.Command command = pickCommand(work, from, now);
+    RecoverJudge.Command picked = pickCommand(work, from, now);
+    RecoverJudge.Command command = operator.isAffected() ? withOwnAccess(picked) : picked;
     String[] arguments = command.arguments().toArray(String[]::new);
     work.note("recover " + String.join(" ", arguments));
 
@@ -73,7 +83,7 @@ final class RecoverSimulationIT {
         () ->
             seed % 2 == 0 && Files.exists(Path.of(saved))
                 ? vault.run(
-                    new TestCommandLine(vault.variables()),
+                    operator.cli(),
                     List.of("yes"),
                     "recover",
                     "--plan",
@@ -81,8 +91,17 @@ final class RecoverSimulationIT {
                     "--json",
                     "--confirm",
                     "127.0.0.1")
-                : vault.recover(snapshot, arguments);
-    Result first = recover.get();
+                : vault.recover(operator.cli(), snapshot, arguments);
+    Optional<Result> judged =
+        operator.run(
+            Stream.concat(Stream.of("recover", "--snapshot", snapshot), Stream.of(arguments))
+                .toList(),
+            recover);
+    if (judged.isEmpty()) {
+      System.out.printf("Seed %d as %s%n", seed, operator);
+      return;
+    }
+    Result first = judged.get();
     Map<String, Thing> after = ClusterView.read(vault.admin());
     String story = story(seed, work, first);
     JsonPlan run = JsonPlan.parse(first.out());
@@ -117,8 +136,12 @@ final class RecoverSimulationIT {
       }
     }
     System.out.printf(
-        "Seed %d: exit code %d%s%s%n",
-        seed, first.exitCode(), run.json().has("downtime") ? ", with a pause" : "", comparison);
+        "Seed %d as %s: exit code %d%s%s%n",
+        seed,
+        operator,
+        first.exitCode(),
+        run.json().has("downtime") ? ", with a pause" : "",
+        comparison);
   }
 
   private static void assertUndoLeaves(
@@ -177,6 +200,14 @@ final class RecoverSimulationIT {
     int options = work.pick(List.of(0, 0, 1, 1, 2, 3, 3, 3));
     return new RecoverJudge.Command(
         paths, excludes ? work.pick(inside) : "", options % 2 == 1, options >= 2);
+  }
+
+  private static RecoverJudge.Command withOwnAccess(RecoverJudge.Command command) {
+    List<String> paths =
+        Stream.concat(command.paths().stream(), SimulatedOperator.OWN_PATHS.stream())
+            .distinct()
+            .toList();
+    return new RecoverJudge.Command(paths, "", /* overwrite= */ true, /* exact= */ false);
   }
 
   private static String folderOf(String path) {

@@ -2,15 +2,19 @@ package vaultsnapshot.cli.recover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -37,10 +41,12 @@ final class UndoSimulationIT {
   private static final Pattern ADVICE = Pattern.compile("vault (auth|secrets) disable (\\S+)");
 
   @AutoClose private static OperatedCluster vault;
+  private final Baselines baselines = new Baselines(vault);
 
   private long seed;
   private RandomWork work;
   private Clients clients;
+  private SimulatedOperator operator;
 
   /** How an incident goes. The seeds take them in turn. */
   private enum Course {
@@ -60,6 +66,11 @@ final class UndoSimulationIT {
     vault = new OperatedCluster(1);
   }
 
+  @AfterEach
+  void compareWithEarlierBuilds() throws IOException, InterruptedException {
+    baselines.assertNoneGetsFurther();
+  }
+
   static LongStream seeds() {
     long first = Long.getLong("seed", 8);
     return LongStream.range(first, first + Integer.getInteger("rounds", 5));
@@ -72,6 +83,7 @@ final class UndoSimulationIT {
     work = new RandomWork(vault.admin(), seed);
     clients = new Clients(vault.admin());
     work.build();
+    operator = new SimulatedOperator(vault, work, seed, baselines);
     Course course = Course.values()[(int) (seed % Course.values().length)];
     work.note(course.name());
     switch (course) {
@@ -112,6 +124,7 @@ final class UndoSimulationIT {
       clients.shortenLifetime("secret/");
     }
     work.play(4, 12);
+    operator.playIncident();
     Moment to = now();
     work.note("later work");
     work.play(0, 8);
@@ -159,17 +172,25 @@ final class UndoSimulationIT {
     Map<String, Thing> now = ClusterView.read(vault.admin());
     Gains gains = new Gains(vault.admin(), now, work.secretIds());
     String earlierPlan = before.apply(arguments);
-    Result first = vault.undo(arguments);
-    List<MatchResult> advice = ADVICE.matcher(first.err()).results().toList();
+    List<String> command = Stream.concat(Stream.of("undo"), Stream.of(arguments)).toList();
+    Supplier<Result> undo = () -> vault.undo(operator.cli(), arguments);
+    Optional<Result> judged = operator.run(command, undo);
+    List<MatchResult> advice =
+        ADVICE.matcher(judged.map(Result::err).orElse("")).results().toList();
     if (!advice.isEmpty()) {
-      assertThat(ClusterView.read(vault.admin())).as(story(first)).isEqualTo(now);
+      assertThat(ClusterView.read(vault.admin())).as(story(judged.orElseThrow())).isEqualTo(now);
       work.note("the operator makes room, as the plan says");
       advice.forEach(
           step -> work.disable((step.group(1).equals("auth") ? "auth/" : "") + step.group(2)));
       now = ClusterView.read(vault.admin());
       gains = new Gains(vault.admin(), now, work.secretIds());
-      first = vault.undo(arguments);
+      judged = operator.run(command, undo);
     }
+    if (judged.isEmpty()) {
+      System.out.printf("Seed %d as %s%n", seed, operator);
+      return;
+    }
+    Result first = judged.get();
     Map<String, Thing> after = ClusterView.read(vault.admin());
     Judge judge =
         new Judge(
@@ -191,7 +212,7 @@ final class UndoSimulationIT {
         .as(() -> firstStory + "\n# diff\n" + vault.diff(arguments[0], arguments[1]))
         .isEmpty();
 
-    Result second = vault.undo(arguments);
+    Result second = undo.get();
     String story = firstStory + "\n# the second run\n" + second.out() + second.err();
     assertThat(second.exitCode()).as(story).isEqualTo(first.exitCode());
     assertThat(second.err().contains("Pausing") || !ClusterView.read(vault.admin()).equals(after))
@@ -199,8 +220,8 @@ final class UndoSimulationIT {
         .isFalse();
     work.note(first.out() + first.err());
     System.out.printf(
-        "Seed %d: exit code %d%s%n",
-        seed, first.exitCode(), run.json().has("downtime") ? ", with a pause" : "");
+        "Seed %d as %s: exit code %d%s%n",
+        seed, operator, first.exitCode(), run.json().has("downtime") ? ", with a pause" : "");
   }
 
   /** Returns the path of something that the accident has changed, or a folder above it. */
