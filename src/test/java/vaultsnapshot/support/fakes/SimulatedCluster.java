@@ -320,7 +320,11 @@ public final class SimulatedCluster implements AutoCloseable {
     } else if (sealed.contains(node)) {
       send(exchange, 503, Json.of("initialized", true, "errors", List.of("Vault is sealed")));
     } else if (path.equals("sys/storage/raft/snapshot")) {
-      transfer(exchange, get);
+      if (get || body.length > 0) {
+        transfer(exchange, get);
+      } else {
+        send(exchange, 400, error());
+      }
     } else {
       switch (path) {
         case "sys/health" ->
