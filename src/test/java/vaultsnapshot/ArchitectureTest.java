@@ -1,5 +1,6 @@
 package vaultsnapshot;
 
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.Dependency;
@@ -57,25 +58,19 @@ final class ArchitectureTest {
           "stack.status",
           "stack",
           "recovery.undo",
-          "recovery.undo.plan",
-          "recovery.undo.write",
           "recovery.recover",
-          "recovery.recover.online",
-          "recovery.recover.online.kv",
-          "recovery.recover.online.pki",
-          "recovery.recover.online.item",
+          "recovery.recover.api",
           "recovery.recover.identity",
-          "recovery.recover.records",
-          "recovery.recover.plan",
+          "recovery.recover.pause",
+          "recovery.recover.model",
           "recovery.write",
           "recovery.write.roles",
           "recovery.write.identity",
           "recovery.write.api",
           "recovery.apply",
           "recovery.saved",
-          "recovery.write.pause",
-          "recovery.write.compare",
-          "recovery.write.references",
+          "recovery.pause",
+          "recovery.compare",
           "recovery.merge",
           "recovery.plan",
           "recovery.restore",
@@ -85,7 +80,7 @@ final class ArchitectureTest {
           "recovery.foreign",
           "recovery.cluster",
           "recovery.snapshot.edit",
-          "recovery.products",
+          "recovery.snapshot.products",
           "recovery.snapshot.damage",
           "recovery.snapshot.items",
           "recovery.snapshot.kv",
@@ -126,6 +121,12 @@ final class ArchitectureTest {
   void packagesUseOnlyLowerLayers() {
     assertThat(CLASSES.stream().map(ArchitectureTest::layer)).isSubsetOf(LAYERS);
     assertThat(dependencies((from, to) -> LAYERS.indexOf(to) < LAYERS.indexOf(from))).isEmpty();
+  }
+
+  /** The layers alone would allow a cycle through a subpackage. */
+  @Test
+  void packagesUnderRecoveryHaveNoCycles() {
+    slices().matching("vaultsnapshot.recovery.(*)..").should().beFreeOfCycles().check(CLASSES);
   }
 
   /** A rule that one of them needs from the other belongs into {@code merge} or {@code write}. */

@@ -2,8 +2,8 @@ package vaultsnapshot.cli.plan;
 
 import java.util.stream.Collectors;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
+import vaultsnapshot.recovery.compare.IdOwner;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.write.references.IdOwner;
 
 /** The wording for why an item can't be written or won't work, and how to fix it. */
 final class ProblemTexts {

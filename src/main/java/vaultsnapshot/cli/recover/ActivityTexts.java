@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.write.pause.Activity;
+import vaultsnapshot.recovery.pause.Activity;
 
 /** The texts for what a cluster has done during a pause. */
 final class ActivityTexts {

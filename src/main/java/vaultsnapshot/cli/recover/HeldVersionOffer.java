@@ -19,8 +19,8 @@ import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.TimeWindow;
-import vaultsnapshot.recovery.recover.online.kv.KvAdvice;
-import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.recover.api.KvAdvice;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.write.api.HeldVersion;
 

@@ -17,7 +17,7 @@ import vaultsnapshot.cli.options.SecretPath;
 import vaultsnapshot.core.config.TextDecoder;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.recover.model.WantedPath;
 
 /** Reads the file of {@code --paths}: the lines of {@code diff}, or plain paths. */
 final class PathList {

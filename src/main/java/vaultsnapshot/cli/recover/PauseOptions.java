@@ -7,7 +7,7 @@ import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.write.pause.PausePlan;
+import vaultsnapshot.recovery.pause.PausePlan;
 
 /** The options with which a user accepts a pause. */
 final class PauseOptions {

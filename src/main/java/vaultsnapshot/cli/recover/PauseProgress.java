@@ -9,9 +9,9 @@ import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.recovery.cluster.RunningRequests;
+import vaultsnapshot.recovery.pause.Activity;
+import vaultsnapshot.recovery.pause.PauseListener;
 import vaultsnapshot.recovery.restore.Stage;
-import vaultsnapshot.recovery.write.pause.Activity;
-import vaultsnapshot.recovery.write.pause.PauseListener;
 
 /** Shows what happens while the clients are paused. */
 public final class PauseProgress implements PauseListener {

@@ -14,6 +14,11 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.Standbys;
+import vaultsnapshot.recovery.pause.ItemReadBack;
+import vaultsnapshot.recovery.pause.PauseCheck;
+import vaultsnapshot.recovery.pause.PausePlan;
+import vaultsnapshot.recovery.pause.PauseResult;
+import vaultsnapshot.recovery.pause.PausedRestore;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Problem;
@@ -23,11 +28,6 @@ import vaultsnapshot.recovery.restore.Effect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
-import vaultsnapshot.recovery.write.pause.ItemReadBack;
-import vaultsnapshot.recovery.write.pause.PauseCheck;
-import vaultsnapshot.recovery.write.pause.PausePlan;
-import vaultsnapshot.recovery.write.pause.PauseResult;
-import vaultsnapshot.recovery.write.pause.PausedRestore;
 
 /** Pauses the clients, writes a plan's records, and checks that they work. */
 record PauseStep(ClusterAccess access, PauseOptions options, RunRecord runRecord) {

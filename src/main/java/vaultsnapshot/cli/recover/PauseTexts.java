@@ -13,9 +13,9 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.Standbys;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.write.pause.MergedItem;
-import vaultsnapshot.recovery.write.pause.PausePlan;
-import vaultsnapshot.recovery.write.pause.PauseResult;
+import vaultsnapshot.recovery.pause.MergedItem;
+import vaultsnapshot.recovery.pause.PausePlan;
+import vaultsnapshot.recovery.pause.PauseResult;
 
 /** The texts for what {@code recover} brings back while the clients are paused. */
 final class PauseTexts {

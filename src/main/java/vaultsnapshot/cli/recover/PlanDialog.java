@@ -15,6 +15,7 @@ import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
@@ -23,7 +24,6 @@ import vaultsnapshot.recovery.restore.Effect;
 import vaultsnapshot.recovery.saved.ApprovedPlan;
 import vaultsnapshot.recovery.saved.SavedPlanCheck;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.write.pause.PausePlan;
 
 /**
  * Takes a plan of {@code recover} or {@code undo} to its result: limits it to a saved plan, shows

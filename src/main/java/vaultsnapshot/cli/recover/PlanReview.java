@@ -27,7 +27,7 @@ import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**

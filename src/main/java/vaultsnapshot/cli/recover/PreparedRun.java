@@ -8,6 +8,7 @@ import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Plan;
@@ -15,7 +16,6 @@ import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.saved.PlanMacs;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.write.pause.PausePlan;
 
 /**
  * A plan of {@code recover} or {@code undo}, with everything that it takes to narrow, save or apply

@@ -17,9 +17,9 @@ import vaultsnapshot.recovery.cluster.PermissionCheck;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.pause.PresentCluster;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /** Takes a snapshot of the cluster when a plan first needs it, and keeps it until it is closed. */
 final class PresentClusterReader implements Task<PresentCluster>, AutoCloseable {

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.vault.DataApi;
-import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
-import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
-import vaultsnapshot.recovery.recover.plan.Selection;
-import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.model.Selection;
+import vaultsnapshot.recovery.recover.model.WantedPath;
 
 /**
  * A {@link RecoveryRequest} as a saved plan stores it. Its lists have a fixed order, because the

@@ -28,9 +28,9 @@ import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.ScriptInput;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.vault.VaultClient;
-import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
-import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
-import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 

@@ -18,9 +18,9 @@ import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
-import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
-import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 

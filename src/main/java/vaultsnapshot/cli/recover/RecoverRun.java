@@ -13,6 +13,7 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
@@ -22,14 +23,13 @@ import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.Planner;
 import vaultsnapshot.recovery.recover.RecoveryPlan;
-import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
-import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
-import vaultsnapshot.recovery.recover.plan.Selection;
-import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.model.Selection;
+import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
-import vaultsnapshot.recovery.write.pause.PausePlan;
 
 /** A plan of {@code recover} for one snapshot. Creating it changes nothing. */
 final class RecoverRun implements PreparedRun {

@@ -10,8 +10,8 @@ import vaultsnapshot.cli.plan.SafeText;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
-import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**

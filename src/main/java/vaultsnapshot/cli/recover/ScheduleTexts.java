@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.plan.PlanRenderer;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.write.pause.PauseSchedule;
+import vaultsnapshot.recovery.pause.PauseSchedule;
 
 /** The warnings about the timing of a pause. */
 final class ScheduleTexts {

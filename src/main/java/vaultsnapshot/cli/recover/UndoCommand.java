@@ -36,7 +36,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.TimeWindow;
-import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 

@@ -15,6 +15,8 @@ import vaultsnapshot.recovery.cluster.PermissionCheck;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.pause.PausePlan;
+import vaultsnapshot.recovery.pause.PresentCluster;
 import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
@@ -31,8 +33,6 @@ import vaultsnapshot.recovery.undo.Accident;
 import vaultsnapshot.recovery.undo.ChoiceCheck;
 import vaultsnapshot.recovery.undo.LostOriginal;
 import vaultsnapshot.recovery.undo.Verdict;
-import vaultsnapshot.recovery.write.pause.PausePlan;
-import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /** A plan of {@code undo}. Creating it changes nothing. */
 final class UndoRun implements PreparedRun {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
@@ -15,7 +16,6 @@ import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.write.pause.PauseContent;
 
 /** Everything that a run will write. The plan that the user reviews is derived from its steps. */
 public final class WritePlan {

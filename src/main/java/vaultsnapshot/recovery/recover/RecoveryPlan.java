@@ -2,13 +2,13 @@ package vaultsnapshot.recovery.recover;
 
 import java.util.List;
 import vaultsnapshot.recovery.apply.WritePlan;
+import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.recover.plan.Decision;
-import vaultsnapshot.recovery.recover.plan.Findings;
-import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.recover.model.Decision;
+import vaultsnapshot.recovery.recover.model.Findings;
+import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.write.compare.Difference;
 
 /**
  * What a recovery will do with one snapshot.

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.SecretId;
+import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.plan.Note;
@@ -19,7 +20,6 @@ import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.write.compare.Difference;
 
 /**
  * Answers whether the reviewer of a saved plan has seen a fact of a fresh plan. The answer is no,

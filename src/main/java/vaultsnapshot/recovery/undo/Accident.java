@@ -28,6 +28,8 @@ import vaultsnapshot.recovery.merge.Leftover;
 import vaultsnapshot.recovery.merge.Merge;
 import vaultsnapshot.recovery.merge.MountedEngine;
 import vaultsnapshot.recovery.merge.ThreeStates;
+import vaultsnapshot.recovery.pause.PauseDamage;
+import vaultsnapshot.recovery.pause.PresentCluster;
 import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.snapshot.Engine;
@@ -45,9 +47,6 @@ import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
-import vaultsnapshot.recovery.undo.plan.UndoPlanner;
-import vaultsnapshot.recovery.write.pause.PauseDamage;
-import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /**
  * What has changed between two snapshots. It keeps what it needs of the second one, so only the

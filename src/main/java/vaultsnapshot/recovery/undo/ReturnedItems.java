@@ -8,6 +8,7 @@ import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.Leftover;
 import vaultsnapshot.recovery.merge.Merge;
 import vaultsnapshot.recovery.merge.ThreeStates;
+import vaultsnapshot.recovery.pause.PresentCluster;
 import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
@@ -15,7 +16,6 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.write.Repairs;
 import vaultsnapshot.recovery.write.api.LiveEngines;
 import vaultsnapshot.recovery.write.api.StoredIssuers;
-import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /** Finds what deleted CAs, static roles and libraries need beyond their own records. */
 record ReturnedItems(Engines older, ThreeStates states, PresentCluster cluster, Choice choice) {

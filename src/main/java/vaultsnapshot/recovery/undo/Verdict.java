@@ -13,6 +13,7 @@ import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.merge.Choice;
 import vaultsnapshot.recovery.merge.Merge;
+import vaultsnapshot.recovery.pause.PresentCluster;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
@@ -22,7 +23,6 @@ import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
-import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /**
  * How the cluster is after an undo.

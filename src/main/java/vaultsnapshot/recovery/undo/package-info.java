@@ -1,12 +1,12 @@
 /**
- * Takes back an accident, and keeps later work.
+ * Reverts an accident, and keeps later work.
  *
  * <ol>
  *   <li>{@code Accident} reads what has changed between two snapshots, and the same items from a
  *       fresh one.
  *   <li>The package {@code merge} decides which writes are wanted, and what is a conflict.
- *   <li>The package {@code plan} chooses the API or the pause for each write, and refuses what
- *       can't work.
+ *   <li>{@code UndoPlanner} chooses the API or the pause for each write, and refuses what can't
+ *       work. {@code UndoSteps} turns the API's writes into steps.
  *   <li>After the user has agreed, {@code recovery.apply} runs the steps.
  *   <li>The {@code Verdict} is the same merge with another fresh snapshot.
  * </ol>

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
@@ -22,7 +23,6 @@ import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
-import vaultsnapshot.recovery.write.compare.Difference;
 
 /**
  * One item of an engine in a snapshot, for a choice that wants only a part of a deleted engine.

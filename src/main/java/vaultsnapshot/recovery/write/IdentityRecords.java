@@ -7,15 +7,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import vaultsnapshot.recovery.compare.Ids;
+import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.pause.MergedItem;
+import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.Identity;
-import vaultsnapshot.recovery.write.pause.MergedItem;
-import vaultsnapshot.recovery.write.pause.PauseContent;
-import vaultsnapshot.recovery.write.references.Ids;
-import vaultsnapshot.recovery.write.references.ReferenceChange;
 
 /**
  * Chooses the way of entities and groups, and computes their records. They name each other, so all

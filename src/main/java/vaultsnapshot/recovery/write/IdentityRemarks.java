@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.plan.FieldDiff;
@@ -15,8 +17,6 @@ import vaultsnapshot.recovery.snapshot.items.FieldChange;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
-import vaultsnapshot.recovery.write.compare.Difference;
-import vaultsnapshot.recovery.write.compare.Difference.State;
 
 /** Describes what the merge does to entities and groups, for both commands. */
 public final class IdentityRemarks {

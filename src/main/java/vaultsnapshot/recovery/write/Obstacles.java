@@ -12,6 +12,10 @@ import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.pause.LibraryAccounts;
+import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.pause.PresentCluster;
+import vaultsnapshot.recovery.pause.RestoredMount;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Skip;
@@ -19,10 +23,6 @@ import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
 import vaultsnapshot.recovery.write.api.OwnAccess;
-import vaultsnapshot.recovery.write.pause.LibraryAccounts;
-import vaultsnapshot.recovery.write.pause.PauseContent;
-import vaultsnapshot.recovery.write.pause.PresentCluster;
-import vaultsnapshot.recovery.write.pause.RestoredMount;
 
 /**
  * Finds what keeps a whole run from finishing. Then nothing is written, because half a recovery can

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.pause.PresentCluster;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.Engine;
@@ -23,7 +24,6 @@ import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 import vaultsnapshot.recovery.write.api.OwnAccess;
-import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /** Finds out whether a plan could take from the command's own token what it needs to go on. */
 public final class OwnToken {

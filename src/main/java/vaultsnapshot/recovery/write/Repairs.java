@@ -19,8 +19,11 @@ import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.WriteStep;
+import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.pause.LibraryCheckIn;
+import vaultsnapshot.recovery.pause.RestoredMount;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.Engine;
@@ -33,9 +36,6 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 import vaultsnapshot.recovery.write.api.LiveEngine;
 import vaultsnapshot.recovery.write.api.LiveEngines;
-import vaultsnapshot.recovery.write.compare.Difference;
-import vaultsnapshot.recovery.write.pause.LibraryCheckIn;
-import vaultsnapshot.recovery.write.pause.RestoredMount;
 
 /**
  * Finds and makes the requests that recovered items still need: a CRL for a CA, a rotation for a

@@ -1,7 +1,6 @@
 /**
- * What {@code recover} and {@code undo} both use to write. This package chooses the way of a write,
- * and finds what keeps a run from finishing. The package {@code api} writes while the clients work,
- * and {@code pause} writes stored records.
+ * The bodies of the steps that {@code recover} and {@code undo} send through the API. This package
+ * also finds what keeps a run from finishing.
  */
 @NullMarked
 package vaultsnapshot.recovery.write;

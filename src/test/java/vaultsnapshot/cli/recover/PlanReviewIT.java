@@ -23,7 +23,7 @@ import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.Terminal;
 

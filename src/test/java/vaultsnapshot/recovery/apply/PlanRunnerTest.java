@@ -32,6 +32,8 @@ import vaultsnapshot.core.tasks.Step;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.access.AccessChange;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
@@ -39,8 +41,6 @@ import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.write.compare.Difference;
-import vaultsnapshot.recovery.write.pause.PauseContent;
 
 /** Runs steps whose items are in memory. Paths that begin with {@code kv/} don't concern access. */
 final class PlanRunnerTest {

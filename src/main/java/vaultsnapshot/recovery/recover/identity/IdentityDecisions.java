@@ -8,6 +8,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.Difference.Mark;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.Ids;
+import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.merge.Leftover;
 import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.plan.Note;
@@ -16,17 +21,12 @@ import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.identity.IdentityPlanner.Outcome;
-import vaultsnapshot.recovery.recover.plan.Decision;
-import vaultsnapshot.recovery.recover.plan.Findings;
-import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.Decision;
+import vaultsnapshot.recovery.recover.model.Findings;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.write.IdentityRecords;
 import vaultsnapshot.recovery.write.IdentityRemarks;
-import vaultsnapshot.recovery.write.compare.Difference;
-import vaultsnapshot.recovery.write.compare.Difference.Mark;
-import vaultsnapshot.recovery.write.compare.Difference.State;
-import vaultsnapshot.recovery.write.references.Ids;
-import vaultsnapshot.recovery.write.references.ReferenceChange;
 
 /** Turns the merge of entities and groups into the lines of a plan. */
 final class IdentityDecisions {

@@ -10,14 +10,14 @@ import java.util.Set;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.recover.plan.Findings;
+import vaultsnapshot.recovery.recover.model.Findings;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.write.IdentityRecords;
 import vaultsnapshot.recovery.write.api.OwnAccess;
 import vaultsnapshot.recovery.write.identity.IdentitySteps;
-import vaultsnapshot.recovery.write.pause.PauseContent;
 
 /**
  * The writes to the entities and groups of one namespace.

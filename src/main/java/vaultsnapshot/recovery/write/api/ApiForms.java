@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import vaultsnapshot.recovery.products.TransitBackups;
+import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.snapshot.Content;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
@@ -15,7 +15,7 @@ import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
-import vaultsnapshot.recovery.write.compare.LiveComparison;
+import vaultsnapshot.recovery.snapshot.products.TransitBackups;
 
 /**
  * Compares single stored items of the cluster's own snapshots with the running cluster. Each

@@ -16,6 +16,9 @@ import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.apply.WriteStep;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
@@ -23,9 +26,6 @@ import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.write.compare.Difference;
-import vaultsnapshot.recovery.write.compare.Difference.State;
-import vaultsnapshot.recovery.write.pause.PauseContent;
 
 /**
  * A version of a KV v2 secret that Vault still holds, chosen by its date without decrypting a

@@ -2,10 +2,10 @@ package vaultsnapshot.recovery.write.api;
 
 import java.io.IOException;
 import java.util.List;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.snapshot.Content;
-import vaultsnapshot.recovery.write.compare.Difference;
-import vaultsnapshot.recovery.write.compare.LiveComparison;
 
 /**
  * A secret, key, CA, policy or setting of a snapshot. Each of its stored fields is written, or

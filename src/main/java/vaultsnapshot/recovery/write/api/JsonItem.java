@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.Ids;
+import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.snapshot.items.Fields;
-import vaultsnapshot.recovery.write.compare.Difference;
-import vaultsnapshot.recovery.write.compare.Difference.State;
-import vaultsnapshot.recovery.write.compare.LiveComparison;
-import vaultsnapshot.recovery.write.references.Ids;
-import vaultsnapshot.recovery.write.references.ReferenceChange;
 
 /** An item that is one JSON object in the API, such as a role, a policy or a group of settings. */
 public final class JsonItem {

@@ -12,6 +12,9 @@ import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.plan.Note;
@@ -20,9 +23,6 @@ import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
-import vaultsnapshot.recovery.write.compare.Difference;
-import vaultsnapshot.recovery.write.compare.Difference.State;
-import vaultsnapshot.recovery.write.compare.LiveComparison;
 
 /** A KV secret in the live cluster, as it was when this object was created. */
 public final class LiveSecret {

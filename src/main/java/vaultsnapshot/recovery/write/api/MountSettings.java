@@ -10,18 +10,18 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.products.StoredFields;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.Upgrades;
-import vaultsnapshot.recovery.write.compare.Difference;
-import vaultsnapshot.recovery.write.compare.Difference.State;
-import vaultsnapshot.recovery.write.compare.LiveComparison;
+import vaultsnapshot.recovery.snapshot.products.StoredFields;
 
 /** The settings of an engine or login method that {@code vault secrets tune} changes. */
 public final class MountSettings {

@@ -18,17 +18,17 @@ import vaultsnapshot.recovery.apply.AccessGain;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.WriteStep;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.products.ProductOptions;
-import vaultsnapshot.recovery.products.StoredFields;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.Upgrades;
+import vaultsnapshot.recovery.snapshot.products.ProductOptions;
+import vaultsnapshot.recovery.snapshot.products.StoredFields;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
-import vaultsnapshot.recovery.write.compare.Difference.State;
-import vaultsnapshot.recovery.write.compare.LiveComparison;
 
 /** Compares and writes ACL policies. */
 public record Policies(LiveEngine system, Products products) {

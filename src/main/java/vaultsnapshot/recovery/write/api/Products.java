@@ -4,7 +4,7 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
-import vaultsnapshot.recovery.products.ProductOptions;
+import vaultsnapshot.recovery.snapshot.products.ProductOptions;
 
 /** The product that wrote a snapshot, and that of the live cluster. */
 public record Products(boolean fromOpenBao, boolean toOpenBao) {

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.RateLimits;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
-import vaultsnapshot.recovery.write.compare.Difference.State;
-import vaultsnapshot.recovery.write.compare.LiveComparison;
 
 /** Compares and writes the stored items below {@code sys/}. */
 public final class SystemForms {

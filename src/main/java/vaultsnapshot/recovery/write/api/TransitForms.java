@@ -13,16 +13,16 @@ import java.util.Optional;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.compare.ApiLimits;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.items.Fields;
-import vaultsnapshot.recovery.write.compare.ApiLimits;
-import vaultsnapshot.recovery.write.compare.Difference;
-import vaultsnapshot.recovery.write.compare.Difference.State;
-import vaultsnapshot.recovery.write.compare.LiveComparison;
 
 /**
  * Compares and writes a transit key with all its versions. The API takes a missing key as it is

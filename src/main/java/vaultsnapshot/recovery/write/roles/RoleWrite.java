@@ -18,6 +18,7 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.apply.AccessGain;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.pause.MergedItem;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
@@ -25,7 +26,6 @@ import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.write.api.LiveEngine;
 import vaultsnapshot.recovery.write.api.Policies;
-import vaultsnapshot.recovery.write.pause.MergedItem;
 
 /** One API request that gives a role the same stored record as a pause would. */
 final class RoleWrite {

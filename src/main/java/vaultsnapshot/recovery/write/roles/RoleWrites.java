@@ -13,6 +13,10 @@ import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.WriteStep;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.pause.MergedItem;
+import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.pause.PresentCluster;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.Engine;
@@ -22,10 +26,6 @@ import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.TestedVersions;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
 import vaultsnapshot.recovery.snapshot.items.Fields;
-import vaultsnapshot.recovery.write.compare.Difference;
-import vaultsnapshot.recovery.write.pause.MergedItem;
-import vaultsnapshot.recovery.write.pause.PauseContent;
-import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /** Replaces a pause that would write only roles with API requests. */
 public final class RoleWrites {

@@ -8,10 +8,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.recovery.products.MountEntry;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.products.MountEntry;
 
 final class ProductConversionTest {
   private final RewriteReport report = new RewriteReport();

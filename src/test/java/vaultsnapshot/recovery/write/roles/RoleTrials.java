@@ -19,11 +19,11 @@ import org.assertj.core.api.SoftAssertions;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.pause.MergedItem;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.Fields;
-import vaultsnapshot.recovery.write.pause.MergedItem;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.Product;
 

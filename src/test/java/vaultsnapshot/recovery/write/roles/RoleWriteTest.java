@@ -16,10 +16,10 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.TestVaultClient;
 import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.pause.MergedItem;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
-import vaultsnapshot.recovery.write.pause.MergedItem;
 import vaultsnapshot.support.fakes.FakeVault;
 
 final class RoleWriteTest {

@@ -1,0 +1,97 @@
+package vaultsnapshot.recovery.compare;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.RecordName;
+
+/**
+ * The items that another item refers to by name, and without which it doesn't work. A pause writes
+ * records without the server's own checks for these. Its mount and its name serve as the ID of such
+ * an item.
+ */
+public final class Dependencies {
+  private static final String KMS_CONFIGS = "sys/external-keys/configs/";
+
+  /** The storage names of the items that others can depend on. */
+  private static final Pattern NEEDED =
+      Pattern.compile(
+          "(oidc_tokens/named_keys|oidc_provider/(assignment|scope)|config|external-keys)/.+");
+
+  private Dependencies() {}
+
+  /** Returns the ID by which other items depend on this one, if they can. */
+  static Optional<String> idOf(ItemPart item, Engine engine) {
+    boolean canBeNeeded =
+        engine.mount().rootType().matches("identity|database|system")
+            && NEEDED.matcher(item.source().name()).matches();
+    return canBeNeeded ? Optional.of(id(engine, item.source().itemName())) : Optional.empty();
+  }
+
+  /** Only built-in mounts never move. */
+  private static String id(Engine engine, String name) {
+    return (engine.mount().isPermanent() ? engine.fullPath() : engine.uuid() + "/") + name;
+  }
+
+  /** Returns the IDs of the items that this one needs. */
+  public static Set<String> of(ItemPart item, Engine engine) {
+    JsonObject fields = item.fields();
+    if (item.type().isKey()) {
+      return ofKey(engine, fields);
+    }
+    List<String> names = new ArrayList<>();
+    switch (engine.mount().rootType()) {
+      case "identity" -> {
+        Json.text(fields, "key").ifPresent(name -> names.add("oidc/key/" + name));
+        Json.texts(fields, "assignments").forEach(name -> names.add("oidc/assignment/" + name));
+        Json.texts(fields, "scopes_supported").forEach(name -> names.add("oidc/scope/" + name));
+      }
+      case "database" ->
+          Json.text(fields, "db_name").ifPresent(name -> names.add("config/" + name));
+      case "system" -> {
+        if (item.source().name().startsWith("external-keys/keys/")) {
+          names.add(item.source().itemName().replaceFirst("/keys/[^/]+$", ""));
+        }
+      }
+      default -> {}
+    }
+    return names.stream().map(name -> id(engine, name)).collect(Collectors.toSet());
+  }
+
+  /**
+   * Returns the external keys that a PKI key, or the versions of a transit key, name as CONFIG:KEY.
+   */
+  public static Set<String> ofKey(Engine engine, JsonObject key) {
+    JsonObject versions = Json.objectOrEmpty(key, "keys");
+    return Stream.concat(
+            Stream.of(key),
+            versions.keySet().stream().map(number -> Json.objectOrEmpty(versions, number)))
+        .map(each -> Json.text(each, "external_key_ref").orElse("").strip())
+        .filter(reference -> !reference.isEmpty())
+        .map(reference -> engine.namespacePrefix() + KMS_CONFIGS + reference.replace(":", "/keys/"))
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the external keys of a KMS config, which OpenBao deletes together with the config. */
+  public static Set<String> deletedWith(RecordName item, OpenSnapshot snapshot) throws IOException {
+    Set<String> keys = new HashSet<>();
+    if (item.key().matches("(namespaces/[^/]+/)?" + KMS_CONFIGS + ".+")) {
+      String prefix = item.key().replaceFirst("/configs/", "/keys/") + "/";
+      snapshot.scan(
+          List.of(prefix),
+          (key, _) -> keys.add(item.path() + "/keys/" + key.substring(prefix.length())));
+    }
+    return keys;
+  }
+}

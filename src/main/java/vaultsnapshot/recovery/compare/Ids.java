@@ -1,0 +1,59 @@
+package vaultsnapshot.recovery.compare;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.regex.Pattern;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.ItemPart;
+
+/**
+ * Finds what looks like an ID in an item, without knowing its kind: a UUID, the accessor of a login
+ * method, or an alias. The alias of an AppRole has a role ID, so don't show what this returns.
+ */
+public final class Ids {
+  private static final String ACCESSOR = "auth_[\\w-]+_[0-9a-f]{8}";
+  private static final Pattern ID =
+      Pattern.compile("[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|" + ACCESSOR);
+  private static final Pattern ALIAS = Pattern.compile(ACCESSOR + "/.+", Pattern.DOTALL);
+
+  private Ids() {}
+
+  /** Searches all values, also inside texts such as policies and templates. */
+  public static Set<String> in(JsonElement value) {
+    Set<String> ids = new HashSet<>();
+    collect(value, ids);
+    return ids;
+  }
+
+  /** Searches the settings of a stored item. Its credentials and its own ID name nothing. */
+  public static Set<String> in(ItemPart item) {
+    Fields rules = item.type().fields();
+    Set<String> ids = new HashSet<>();
+    for (String field : item.fields().keySet()) {
+      if (!rules.credentials().contains(field) && !rules.ignored().contains(field)) {
+        collect(item.fields().get(field), ids);
+      }
+    }
+    return ids;
+  }
+
+  private static void collect(JsonElement value, Set<String> ids) {
+    switch (value) {
+      case JsonObject object -> object.asMap().values().forEach(member -> collect(member, ids));
+      case JsonArray array -> array.forEach(member -> collect(member, ids));
+      case JsonPrimitive text when text.isString() -> {
+        ID.matcher(text.getAsString()).results().forEach(id -> ids.add(id.group()));
+        if (ALIAS.matcher(text.getAsString()).matches()) {
+          ids.add(text.getAsString());
+        }
+      }
+      default -> {
+        // Numbers and switches name nothing.
+      }
+    }
+  }
+}

@@ -1,0 +1,23 @@
+package vaultsnapshot.recovery.compare;
+
+import vaultsnapshot.core.tasks.Step;
+
+/**
+ * An item compared with what the live cluster had at one moment.
+ *
+ * @param write replaces exactly what was compared, and fails where Vault notices another state
+ */
+public record LiveComparison(Difference difference, ReferenceChange references, Step write) {
+  public LiveComparison(Difference difference, Step write) {
+    this(difference, ReferenceChange.NONE, write);
+  }
+
+  /** Returns a comparison after which there is nothing to write. */
+  public static LiveComparison of(Difference difference) {
+    return new LiveComparison(difference, () -> {});
+  }
+
+  public LiveComparison with(Difference other) {
+    return new LiveComparison(other, references, write);
+  }
+}

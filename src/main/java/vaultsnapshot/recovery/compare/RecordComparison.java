@@ -1,0 +1,384 @@
+package vaultsnapshot.recovery.compare;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.FieldDiffs;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.edit.RecordChange;
+import vaultsnapshot.recovery.snapshot.items.FieldChange;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.ItemComparison;
+import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+
+/**
+ * Compares the records of an item in an older snapshot with those that the cluster has now, and
+ * computes what they become. An item that still exists keeps its present credentials unless it is
+ * told otherwise, because clients and other systems know only those.
+ *
+ * <p>For a deleted item, all records are written, including those that still exist, because the
+ * server can tidy them away at any time.
+ */
+public final class RecordComparison {
+
+  private final Optional<StoredItem> old;
+  private final Optional<StoredItem> now;
+  private final Map<String, byte[]> wanted = new TreeMap<>();
+  private final boolean hasOldCredentials;
+  private Difference difference;
+
+  /**
+   * @param old nothing for settings that had their defaults
+   * @param now the same item, one that was created again in its place, or its leftovers
+   * @param oldCredentials whether the credentials go back too
+   */
+  public RecordComparison(
+      Optional<StoredItem> old, Optional<StoredItem> now, boolean oldCredentials)
+      throws IOException {
+    this.old = old;
+    this.now = now;
+    // Under another ID, it can't have the present credentials.
+    this.hasOldCredentials =
+        oldCredentials || !exists() || (old.isPresent() && !old.get().id().equals(now.get().id()));
+    if (old.isEmpty()) {
+      difference =
+          replace(
+              FieldDiffs.between(
+                  now.orElseThrow().source().type().fields(),
+                  now.orElseThrow().fields(),
+                  Json.of()),
+              List.of(SideEffect.RESETS_TO_DEFAULTS.note()));
+    } else if (exists()) {
+      difference = compare(old.get(), now.orElseThrow());
+    } else {
+      wanted.putAll(old.get().records());
+      difference =
+          old.get().isSettings()
+              ? replace(
+                  FieldDiffs.between(
+                      old.get().source().type().fields(), Json.of(), old.get().fields()),
+                  List.of(SideEffect.REPLACES_DEFAULTS.note()))
+              : missing(old.get());
+    }
+  }
+
+  private boolean exists() {
+    return now.flatMap(StoredItem::main).isPresent();
+  }
+
+  public Difference difference() {
+    if (!exists()) {
+      return difference;
+    }
+    // A rotation doesn't outdate a plan that leaves the credentials alone.
+    StoredItem current = now.orElseThrow();
+    Fields rules = current.source().type().fields();
+    Map<String, JsonElement> replaced = new TreeMap<>(current.fields().asMap());
+    replaced
+        .keySet()
+        .removeIf(field ->
+            rules.credentials().contains(field)
+                ? !hasOldCredentials
+                : rules.ignored().contains(field));
+    return difference.seeing(current.id(), replaced);
+  }
+
+  public boolean hasOldCredentials() {
+    return hasOldCredentials;
+  }
+
+  /**
+   * Keeps the present item under another name.
+   *
+   * @param newPath its path afterwards
+   */
+  public void keepPresentAs(String name, FullPath newPath) throws IOException {
+    StoredItem present = now.orElseThrow();
+    String oldName = present.path().substring(present.path().lastIndexOf('/') + 1);
+    for (Map.Entry<String, byte[]> record : present.records().entrySet()) {
+      String key = record.getKey();
+      byte[] content = record.getValue();
+      if (key.equals(present.source().key()) && present.json().has("name")) {
+        // A transit key writes itself to the name in its record, and would overwrite the original.
+        JsonObject json = present.json();
+        json.addProperty("name", name);
+        content = bytes(json);
+      }
+      boolean hasNameInKey = !present.source().type().form().isStoredById();
+      wanted.put(
+          hasNameInKey ? key.substring(0, key.length() - oldName.length()) + name : key, content);
+    }
+
+    Difference renaming =
+        Difference.of(State.LOSES_VALUE, List.of(SideEffect.RENAMES_KEY.about(newPath)));
+    // A key that was only rotated gives way too, if its old versions are requested.
+    difference =
+        difference.has(SideEffect.RECREATED)
+            ? renaming.createdAgain()
+            : renaming.marked(Difference.Mark.CREATED_AGAIN);
+  }
+
+  /**
+   * Returns the records that change. What a deleted item has left behind counts as missing, because
+   * the server can delete it at any time.
+   */
+  public List<RecordChange> changes(String path, String engineId) {
+    Map<String, byte[]> own = now.map(StoredItem::records).orElse(Map.of());
+    Set<String> keys = new TreeSet<>(wanted.keySet());
+    keys.addAll(own.keySet());
+    return keys.stream()
+        .filter(key -> !exists() || !Arrays.equals(own.get(key), wanted.get(key)))
+        .map(key ->
+            new RecordChange(
+                path,
+                engineId,
+                key,
+                Optional.ofNullable(own.get(key)),
+                Optional.ofNullable(wanted.get(key))))
+        .toList();
+  }
+
+  /** Returns what the change does to IDs. */
+  public ReferenceChange references(Engine engine) {
+    Optional<ItemPart> before = now.flatMap(StoredItem::main);
+    Optional<ItemPart> after = old.flatMap(StoredItem::main);
+    Set<String> idsBefore = ownIds(before, engine);
+    Set<String> idsAfter = new HashSet<>(hasOldCredentials ? ownIds(after, engine) : idsBefore);
+    boolean keepsPresent =
+        before.isPresent()
+            && before.get().type().form().isStoredById()
+            && wanted.containsKey(before.get().source().key());
+    if (keepsPresent) {
+      idsAfter.addAll(idsBefore);
+    }
+    return ReferenceChange.between(
+            before.map(Ids::in).orElse(Set.of()), after.map(Ids::in).orElse(Set.of()))
+        .withOwnIds(idsBefore, idsAfter)
+        .needing(after.map(part -> Dependencies.of(part, engine)).orElse(Set.of()))
+        .replacing(before.map(part -> Set.of(part.id())).orElse(Set.of()));
+  }
+
+  private static Set<String> ownIds(Optional<ItemPart> item, Engine engine) {
+    return item.flatMap(part -> ReferenceIndex.idOf(part, engine)).map(Set::of).orElse(Set.of());
+  }
+
+  /** Returns whether it would replace a record of another item, such as that of a role ID. */
+  public boolean takesFromOthers(Map<String, byte[]> present) {
+    Set<String> own = now.map(item -> item.records().keySet()).orElse(Set.of());
+    return wanted.keySet().stream()
+        .filter(key -> present.containsKey(key) && !own.contains(key))
+        .anyMatch(key -> !Arrays.equals(present.get(key), wanted.get(key)));
+  }
+
+  /** Returns the name that a login gives afterwards, which Vault locks out after failures. */
+  public Optional<Secret> login(Mount mount) {
+    StoredItem item = hasOldCredentials && old.isPresent() ? old.get() : now.orElseThrow();
+    String name = item.source().name();
+    if (item.source().type().form() == RecordType.Form.APP_ROLE) {
+      return Json.text(item.fields(), "role_id").map(Secret::new);
+    }
+    return mount.isLogin() && name.startsWith("user/")
+        ? Optional.of(new Secret(name.substring("user/".length())))
+        : Optional.empty();
+  }
+
+  private Difference compare(StoredItem then, StoredItem present) throws IOException {
+    ItemPart presentPart = present.main().orElseThrow();
+    ItemComparison comparison = ItemComparison.backward(then.main().orElseThrow(), presentPart);
+    List<String> credentials = new ArrayList<>(then.credentialsLostIn(present));
+    if (credentials.isEmpty() && hasOldCredentials && isRotated(then, present)) {
+      credentials.add("key material");
+    }
+    List<String> bound = hasOldCredentials ? List.of() : boundToPresentPassword(then, present);
+    List<String> boundNames = bound.stream().map(Fields::apiName).toList();
+    Set<String> settingNames =
+        comparison.settings().stream()
+            .map(FieldChange::name)
+            .filter(name -> !boundNames.contains(name))
+            .collect(Collectors.toSet());
+    List<FieldDiff> fields =
+        FieldDiffs.between(presentPart.type().fields(), present.fields(), then.fields()).stream()
+            .filter(field -> settingNames.contains(field.name()))
+            .toList();
+    List<Note> changes = new ArrayList<>();
+    if (hasOldCredentials && ItemComparison.isSetBack(then.main().orElseThrow(), presentPart)) {
+      takeOldRecords(then, present);
+      changes.add(SideEffect.ADDS_KEY_VERSIONS.note());
+      return replace(fields, changes).marked(Difference.Mark.CREATED_AGAIN);
+    }
+    Difference result;
+    if (hasOldCredentials || presentPart.type().fields().credentials().isEmpty()) {
+      takeOldRecords(then, present);
+      changes.addAll(describeOldCredentials(then, present, credentials));
+      if (!then.id().equals(present.id())) {
+        changes.add(SideEffect.ORIGINAL_ID.note());
+      }
+      if (hasOldCredentials && !(fields.isEmpty() && changes.isEmpty()) && isStaticRole(then)) {
+        changes.add(SideEffect.ROTATES_PASSWORD.note());
+      }
+      result = replace(fields, changes);
+    } else {
+      JsonObject settings = withPresentCredentials(then, present, bound);
+      List<String> erased =
+          presentPart.type().fields().erasedPasswords(then.fields(), present.fields()).stream()
+              .map(Fields::apiName)
+              .toList();
+      if (!erased.isEmpty()) {
+        changes.add(SideEffect.REFILLS_CREDENTIALS.listing(erased));
+        credentials.removeAll(erased);
+      }
+      List<Note> problems =
+          present.source().isTransitKey()
+              ? TransitRecords.fitVersions(settings, present)
+              : List.of();
+      wanted.putAll(present.records());
+      wanted.put(then.source().key(), bytes(settings));
+      result = replace(fields, changes).failing(problems);
+      if (!bound.isEmpty()) {
+        result = result.failing(List.of(Problem.ACCOUNT_KEPT.listing(boundNames)));
+      }
+      // Without a write, nothing else would say that this is a different item.
+      if (result.state() == State.SAME && comparison.isCreatedAgain() && !credentials.isEmpty()) {
+        result = result.losing(List.of(SideEffect.RECREATED.note()));
+      }
+      result = result.losing(Reason.KEPT_CREDENTIALS.ifAny(credentials));
+    }
+    return comparison.isCreatedAgain() ? result.createdAgain() : result;
+  }
+
+  /** Returns the names, addresses and certificates that differ together with their passwords. */
+  private static List<String> boundToPresentPassword(StoredItem then, StoredItem present) {
+    Fields rules = then.source().type().fields();
+    return rules.accounts().stream()
+        .filter(account ->
+            !rules.differing(account.password(), then.fields(), present.fields()).isEmpty())
+        .flatMap(
+            account -> rules.differing(account.others(), then.fields(), present.fields()).stream())
+        .distinct()
+        .toList();
+  }
+
+  /** Returns whether credentials differ that the server replaces by itself, and diff leaves out. */
+  private static boolean isRotated(StoredItem then, StoredItem present) {
+    Fields rules = then.source().type().fields();
+    return rules.credentials().stream()
+        .filter(rules.ignored()::contains)
+        .anyMatch(field -> !Objects.equals(then.fields().get(field), present.fields().get(field)));
+  }
+
+  /** What the item has issued since stays, as far as it still belongs to it. */
+  private void takeOldRecords(StoredItem then, StoredItem present) {
+    wanted.putAll(then.records());
+    // Secret IDs that could expire or be used up are gone for a good reason.
+    wanted.keySet().removeAll(then.spentUntil(present));
+    Set<String> kept = new HashSet<>();
+    if (then.secretIdFolder().equals(present.secretIdFolder())) {
+      kept.addAll(present.secretIdKeys(_ -> true));
+    }
+    if (!hasOldCredentials) {
+      wanted.keySet().removeAll(then.ownedKeys());
+    }
+    if (then.id().equals(present.id())) {
+      present.ownedKeys().stream().filter(key -> !wanted.containsKey(key)).forEach(kept::add);
+    }
+    kept.forEach(key -> wanted.put(key, present.records().get(key)));
+  }
+
+  private static List<Note> describeOldCredentials(
+      StoredItem then, StoredItem present, List<String> credentials) {
+    List<Note> remarks = new ArrayList<>();
+    if (!credentials.isEmpty()) {
+      remarks.add(
+          holdsKey(present)
+              ? SideEffect.DESTROYS_KEY.note()
+              : SideEffect.REPLACES_CREDENTIALS.listing(credentials));
+    }
+    if (!then.secretIdFolder().equals(present.secretIdFolder()) && present.secretIdCount() > 0) {
+      remarks.add(SideEffect.INVALIDATES_SECRET_IDS.note(present.secretIdCount()));
+    }
+    return remarks;
+  }
+
+  /**
+   * Returns the old main record with the present credentials, and the fields that the server sets.
+   */
+  private static JsonObject withPresentCredentials(
+      StoredItem then, StoredItem present, List<String> bound) {
+    Fields rules = then.source().type().fields();
+    JsonObject fields = then.fields().deepCopy();
+    for (Collection<String> kept : List.of(rules.credentials(), rules.ignored(), bound)) {
+      Fields.copy(kept, present.fields().deepCopy(), fields);
+    }
+    Fields.copy(rules.erasedPasswords(then.fields(), present.fields()), then.fields(), fields);
+    return rules.unflatten(fields);
+  }
+
+  static byte[] bytes(JsonObject record) {
+    return record.toString().getBytes(UTF_8);
+  }
+
+  private static boolean isStaticRole(StoredItem item) {
+    return item.source().name().startsWith("static-role/");
+  }
+
+  private static boolean holdsKey(StoredItem item) {
+    RecordType type = item.source().type();
+    return type.isKey()
+        || type.form() == RecordType.Form.OIDC_KEY
+        || item.source().name().equals("config/ca_private_key");
+  }
+
+  private static Difference replace(List<FieldDiff> fields, List<Note> changes) {
+    return Difference.ofFields(State.LOSES_VALUE, fields).plus(State.LOSES_VALUE, changes);
+  }
+
+  /** Says what can have happened to the credentials between the snapshot and the deletion. */
+  private static Difference missing(StoredItem item) {
+    RecordType type = item.source().type();
+    List<Note> remarks = new ArrayList<>();
+    if (type.form() == RecordType.Form.UNKNOWN) {
+      remarks.add(SideEffect.UNRECOGNIZED_RECORD.note());
+    } else if (item.secretIdCount() > 0) {
+      remarks.add(SideEffect.WITH_SECRET_IDS.note(item.secretIdCount()));
+    } else if (isStaticRole(item)) {
+      remarks.add(SideEffect.ROTATES_PASSWORD.note());
+    } else if (!type.fields().credentials().isEmpty()
+        && type.form() != RecordType.Form.APP_ROLE
+        && !type.isKey()) {
+      remarks.add(SideEffect.WITH_CREDENTIALS.note());
+    }
+    Difference missing =
+        Difference.of(State.MISSING, remarks)
+            .changing(State.MISSING, FieldDiffs.ofCreated(type.fields(), item.fields()));
+    return item.source().isTransitKey()
+        ? missing.losing(List.of(Omission.NEWER_KEY_VERSIONS.note()))
+        : missing;
+  }
+}

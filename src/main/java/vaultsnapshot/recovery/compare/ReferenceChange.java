@@ -1,0 +1,83 @@
+package vaultsnapshot.recovery.compare;
+
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.recovery.snapshot.items.ItemPart;
+
+/** What writing one item does to IDs. It can contain role IDs. */
+public final class ReferenceChange {
+  public static final ReferenceChange NONE = between(Set.of(), Set.of());
+
+  /** The IDs that the item names only afterwards. */
+  final Set<String> gained;
+
+  /** The IDs that it names only now. */
+  final Set<String> dropped;
+
+  /** The IDs that exist only afterwards. */
+  final Set<String> created;
+
+  /** The IDs that exist only now. */
+  final Set<String> removed;
+
+  /** The present items that it replaces, as {@link ItemPart#id} identifies them. */
+  final Set<String> replacedItems;
+
+  /** Its {@link Dependencies} afterwards. */
+  final Set<String> needed;
+
+  private ReferenceChange(
+      Set<String> gained,
+      Set<String> dropped,
+      Set<String> created,
+      Set<String> removed,
+      Set<String> replacedItems,
+      Set<String> needed) {
+    this.gained = gained;
+    this.dropped = dropped;
+    this.created = created;
+    this.removed = removed;
+    this.replacedItems = replacedItems;
+    this.needed = needed;
+  }
+
+  /** Returns the change of an item that names these IDs now and afterwards. */
+  public static ReferenceChange between(Set<String> now, Set<String> afterwards) {
+    return new ReferenceChange(
+        minus(afterwards, now), minus(now, afterwards), Set.of(), Set.of(), Set.of(), Set.of());
+  }
+
+  /** Adds the IDs that the item itself has now and afterwards. */
+  public ReferenceChange withOwnIds(Set<String> now, Set<String> afterwards) {
+    return new ReferenceChange(
+        gained, dropped, minus(afterwards, now), minus(now, afterwards), replacedItems, needed);
+  }
+
+  public ReferenceChange replacing(Set<String> items) {
+    return new ReferenceChange(gained, dropped, created, removed, items, needed);
+  }
+
+  public ReferenceChange needing(Set<String> dependencies) {
+    Set<String> all = new HashSet<>(needed);
+    all.addAll(dependencies);
+    return new ReferenceChange(gained, dropped, created, removed, replacedItems, all);
+  }
+
+  /** Returns what is left to check if the item isn't written. */
+  public ReferenceChange withoutWrite() {
+    return NONE.needing(needed);
+  }
+
+  public boolean isEmpty() {
+    return gained.isEmpty()
+        && dropped.isEmpty()
+        && created.isEmpty()
+        && removed.isEmpty()
+        && needed.isEmpty();
+  }
+
+  private static Set<String> minus(Set<String> all, Set<String> others) {
+    return all.stream().filter(id -> !others.contains(id)).collect(Collectors.toUnmodifiableSet());
+  }
+}

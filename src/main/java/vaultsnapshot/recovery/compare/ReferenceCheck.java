@@ -1,0 +1,171 @@
+package vaultsnapshot.recovery.compare;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Checks that a run kills no reference that works now. It knows no kind of item.
+ *
+ * <ul>
+ *   <li>An old item may not replace a working reference with a dead one.
+ *   <li>An ID may not be removed while an item that stays names it.
+ *   <li>Other items may come back with dead references, which the plan names.
+ *   <li>The plan also names the {@link Dependencies} that stay missing.
+ * </ul>
+ */
+public final class ReferenceCheck {
+  private final Map<String, ReferenceChange> changes;
+  private final Function<String, Optional<IdOwner>> oldOwners;
+  private final ClusterIds cluster;
+
+  private final Set<String> created = new HashSet<>();
+  private final Set<String> removed = new HashSet<>();
+  private final Map<String, List<ReferenceChange>> byReplacedItem = new HashMap<>();
+
+  private final Map<String, List<Note>> refusals = new TreeMap<>();
+  private final Map<String, List<Note>> deadReferences = new TreeMap<>();
+  private final Map<String, List<Note>> uncheckedReferences = new TreeMap<>();
+
+  /**
+   * What the check has found, by the paths of the items. A refusal can kill further references, so
+   * check again without the refused items.
+   */
+  public record Result(
+      Map<String, List<Note>> refusals,
+      Map<String, List<Note>> deadReferences,
+      Map<String, List<Note>> uncheckedReferences) {}
+
+  private ReferenceCheck(
+      Map<String, ReferenceChange> changes,
+      Function<String, Optional<IdOwner>> oldOwners,
+      ClusterIds cluster) {
+    this.changes = changes;
+    this.oldOwners = oldOwners;
+    this.cluster = cluster;
+
+    changes.forEach((path, change) -> {
+      created.addAll(change.created);
+      removed.addAll(change.removed);
+      Stream.concat(Stream.of(path), change.replacedItems.stream())
+          .forEach(
+              item -> byReplacedItem.computeIfAbsent(item, _ -> new ArrayList<>()).add(change));
+    });
+  }
+
+  /**
+   * Checks the writes of one run together.
+   *
+   * @param changes all writes of the run, by the complete paths of their items
+   * @param api asks the cluster for IDs, in a run without a fresh snapshot
+   */
+  public static Result run(
+      Map<String, ReferenceChange> changes, IdIndexes ids, Optional<ClusterIds> api)
+      throws IOException, InterruptedException {
+    return changes.isEmpty()
+        ? new Result(Map.of(), Map.of(), Map.of())
+        : run(changes, ids.old()::ownerOf, api.isPresent() ? api.get() : ids.present());
+  }
+
+  static Result run(
+      Map<String, ReferenceChange> changes,
+      Function<String, Optional<IdOwner>> oldOwners,
+      ClusterIds cluster)
+      throws IOException, InterruptedException {
+    ReferenceCheck check = new ReferenceCheck(changes, oldOwners, cluster);
+    for (Map.Entry<String, ReferenceChange> change : check.changes.entrySet()) {
+      check.checkGainedIds(change.getKey(), change.getValue());
+      check.checkRemovedIds(change.getKey(), change.getValue());
+      check.checkDependencies(change.getKey(), change.getValue());
+    }
+    return new Result(check.refusals, check.deadReferences, check.uncheckedReferences);
+  }
+
+  private void checkGainedIds(String path, ReferenceChange change)
+      throws IOException, InterruptedException {
+    Map<FullPath, IdOwner> dead = new TreeMap<>();
+    for (String id : change.gained) {
+      // What was no ID in the older snapshot didn't work then either.
+      Optional<IdOwner> owner = oldOwners.apply(id);
+      if (owner.isEmpty() || created.contains(id)) {
+        continue;
+      }
+      FullPath target = new FullPath(owner.get().path());
+      Optional<Boolean> exists = removed.contains(id) ? Optional.of(false) : cluster.has(id, owner);
+      if (exists.isEmpty()) {
+        note(uncheckedReferences, path, Omission.UNCHECKED_REFERENCE.about(target));
+      } else if (!exists.get()) {
+        dead.put(target, owner.get());
+      }
+    }
+    if (!dead.isEmpty() && dropsWorkingId(change)) {
+      dead.forEach((target, owner) ->
+          note(refusals, path, Problem.BREAKS_REFERENCE.about(target, owner.kind())));
+      return;
+    }
+    dead.forEach((target, owner) ->
+        note(deadReferences, path, Problem.DEAD_REFERENCE.about(target, owner.kind())));
+  }
+
+  private void checkDependencies(String path, ReferenceChange change)
+      throws IOException, InterruptedException {
+    for (String id : new TreeSet<>(change.needed)) {
+      Optional<IdOwner> owner = oldOwners.apply(id);
+      if (owner.isEmpty() || created.contains(id)) {
+        continue;
+      }
+      FullPath target = new FullPath(owner.get().path());
+      Optional<Boolean> exists = cluster.has(id, owner);
+      if (exists.isEmpty()) {
+        note(uncheckedReferences, path, Omission.UNCHECKED_REFERENCE.about(target));
+      } else if (!exists.get()) {
+        note(deadReferences, path, Problem.DEPENDENCY_MISSING.about(target));
+      }
+    }
+  }
+
+  private boolean dropsWorkingId(ReferenceChange change) throws IOException, InterruptedException {
+    for (String id : change.dropped) {
+      if (cluster.has(id, oldOwners.apply(id)).orElse(true)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void checkRemovedIds(String path, ReferenceChange change) {
+    Set<FullPath> staying = new TreeSet<>();
+    for (String id : change.removed) {
+      for (ClusterIds.Referrer item : cluster.referrersOf(id)) {
+        if (!created.contains(id) && !isDroppedBy(item.id(), id) && !isDroppedBy(item.path(), id)) {
+          staying.add(new FullPath(item.path()));
+        }
+      }
+    }
+    if (!staying.isEmpty()) {
+      refusals.put(path, List.of(Problem.ID_IN_USE.about(staying)));
+    }
+  }
+
+  private boolean isDroppedBy(String item, String id) {
+    return byReplacedItem.getOrDefault(item, List.of()).stream()
+        .anyMatch(change -> change.dropped.contains(id));
+  }
+
+  private static void note(Map<String, List<Note>> notes, String path, Note note) {
+    notes.computeIfAbsent(path, _ -> new ArrayList<>()).add(note);
+  }
+}

@@ -1,0 +1,42 @@
+package vaultsnapshot.recovery.compare;
+
+import com.google.gson.JsonElement;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Writes values for {@link Difference#seeing}. The MACs of saved plans cover these texts, so they
+ * must never change, whatever becomes of the classes that they mention.
+ */
+final class StateText {
+  private StateText() {}
+
+  static String of(@Nullable Object value) {
+    return switch (value) {
+      case String text -> text;
+      case Long number -> Long.toString(number);
+      case Instant time -> DateTimeFormatter.ISO_INSTANT.format(time);
+      case JsonElement json -> json.toString();
+      case Optional<?> maybe ->
+          maybe.map(each -> "Optional[" + of(each) + "]").orElse("Optional.empty");
+      case List<?> list ->
+          list.stream().map(StateText::of).collect(Collectors.joining(", ", "[", "]"));
+      case SortedMap<?, ?> map ->
+          map.entrySet().stream()
+              .map(entry -> of(entry.getKey()) + "=" + of(entry.getValue()))
+              .collect(Collectors.joining(", ", "{", "}"));
+      case FullPath path -> "FullPath[text=" + path.text() + "]";
+      case Note note ->
+          "Note[code=%s, paths=%s, values=%s]"
+              .formatted(note.code().name(), of(note.paths()), of(note.values()));
+      case null, default -> throw new IllegalArgumentException("This type has no stable text");
+    };
+  }
+}

@@ -1,0 +1,45 @@
+package vaultsnapshot.recovery.compare;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.List;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+
+/** What the records of a transit key need beyond those of other items. */
+final class TransitRecords {
+  private static final String OLDEST_USABLE = "min_decryption_version";
+
+  private TransitRecords() {}
+
+  /**
+   * Gives a key with old settings the versions that these allow. Its main record has only those
+   * from {@code min_decryption_version} on, and the server reads no others from the archive by
+   * itself.
+   *
+   * @param key is changed
+   * @return what won't work
+   */
+  static List<Note> fitVersions(JsonObject key, StoredItem present) throws IOException {
+    long available = Json.wholeNumber(key, "min_available_version").orElse(0L);
+    long wanted = Json.wholeNumber(key, OLDEST_USABLE).orElse(1L);
+    long oldest = Math.max(wanted, available);
+    key.addProperty(OLDEST_USABLE, oldest);
+
+    RecordName source = present.source();
+    String archiveKey = source.folder() + source.name().replaceFirst("^policy/", "archive/");
+    byte[] archive = present.records().getOrDefault(archiveKey, RecordComparison.bytes(Json.of()));
+    List<JsonObject> archived = Json.objects(StoredJson.parse(archiveKey, archive), "keys");
+    JsonObject versions = Json.objectOrEmpty(key, "keys");
+    for (long version = oldest; version - available < archived.size(); version++) {
+      versions
+          .asMap()
+          .putIfAbsent(Long.toString(version), archived.get((int) (version - available)));
+    }
+    return oldest == wanted ? List.of() : List.of(Problem.KEY_TRIMMED.note(oldest));
+  }
+}

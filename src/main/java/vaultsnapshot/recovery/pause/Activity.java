@@ -1,0 +1,116 @@
+package vaultsnapshot.recovery.pause;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.snapshot.Engine;
+
+/**
+ * What the cluster has done between the snapshot of a pause and the last look at it. The restore
+ * takes all of that back. Users have chosen the paths in it.
+ *
+ * @param unknownWrites the writes that only the Raft index shows. They can be expiries
+ * @param writes what may have written, each with its engine or login method
+ * @param requests the requests that were still running
+ * @param revoking the engines whose leases have expired. Vault revokes those again
+ */
+public record Activity(
+    long unknownWrites, List<String> writes, List<String> requests, List<String> revoking) {
+  static final Activity NONE = new Activity(0, List.of(), List.of(), List.of());
+
+  private static final Pattern ROUTE = Pattern.compile("(?s)route[.]([^.]+)[.](.+)");
+  private static final Set<String> WRITING = Set.of("create", "update", "patch", "delete");
+
+  /** The types of engines that never issue a lease. */
+  private static final Set<String> WITHOUT_LEASES =
+      Set.of("system", "cubbyhole", "identity", "kv", "generic", "transit", "totp");
+
+  public boolean isQuiet() {
+    return unknownWrites == 0 && writes.isEmpty() && requests.isEmpty();
+  }
+
+  /**
+   * Reads the counters. They also show requests that write nothing, such as a failed login.
+   *
+   * @param counts those of all but this command
+   * @param rotations the static roles that were due
+   */
+  static Activity ofCounters(
+      Map<String, Long> counts,
+      List<Engine> engines,
+      List<String> rotations,
+      List<String> requests) {
+    Map<String, Long> written = new TreeMap<>();
+    Set<String> issuing = new TreeSet<>();
+    Set<String> revoking = new TreeSet<>();
+    counts.forEach((name, count) -> {
+      Matcher route = ROUTE.matcher(name);
+      if (route.matches()) {
+        List<Engine> owners = engines.stream().filter(each -> has(each, route.group(2))).toList();
+        String path = owners.isEmpty() ? route.group(2) : paths(owners);
+        boolean hasLeases = owners.isEmpty() || owners.stream().anyMatch(Activity::hasLeases);
+        String operation = route.group(1);
+        if (WRITING.contains(operation)) {
+          written.merge(path, count, Long::sum);
+        } else if (hasLeases && operation.equals("read")) {
+          issuing.add(path);
+        } else if (hasLeases && operation.equals("revoke")) {
+          revoking.add(path);
+        }
+      }
+    });
+    List<String> writes = new ArrayList<>();
+    written.forEach((path, count) -> writes.add(describe(path, count, "request")));
+    // A read issues dynamic credentials, and these counters don't name its engine.
+    String issuers = issuing.isEmpty() ? "sys/leases/" : String.join(" or ", issuing);
+    addIfCounted(writes, issuers, counts.getOrDefault("expire.register", 0L), "new lease");
+    addIfCounted(writes, "auth/token/", counts.getOrDefault("token.create", 0L), "new token");
+    addIfCounted(
+        writes, "auth/token/", counts.getOrDefault("expire.lazy-revoke", 0L), "revocation");
+    List<Engine> databases =
+        engines.stream().filter(each -> each.mount().type().equals("database")).toList();
+    addIfCounted(
+        writes, paths(databases), counts.getOrDefault("database.UpdateUser", 0L), "changed user");
+    writes.addAll(describe(rotations));
+    return new Activity(0, writes, requests, List.copyOf(revoking));
+  }
+
+  /** Is for a cluster whose counters can't be used. */
+  static Activity ofIndex(long writes, List<String> rotations, List<String> requests) {
+    return new Activity(writes, writes == 0 ? List.of() : describe(rotations), requests, List.of());
+  }
+
+  /** A metric has dashes for the slashes of a path, so several engines can share one. */
+  private static boolean has(Engine engine, String metric) {
+    return engine.fullPath().replace('/', '-').replace(' ', '_').equals(metric);
+  }
+
+  private static boolean hasLeases(Engine engine) {
+    return !engine.mount().isLogin() && !WITHOUT_LEASES.contains(engine.mount().rootType());
+  }
+
+  private static String paths(List<Engine> engines) {
+    return engines.stream().map(Engine::fullPath).collect(Collectors.joining(" or "));
+  }
+
+  private static void addIfCounted(List<String> writes, String path, long count, String noun) {
+    if (count > 0) {
+      writes.add(describe(path, count, noun));
+    }
+  }
+
+  private static String describe(String path, long count, String noun) {
+    return "%s (%s)".formatted(path, Amounts.count(count, noun));
+  }
+
+  private static List<String> describe(List<String> rotations) {
+    return rotations.stream().map(path -> path + " (rotation)").toList();
+  }
+}

@@ -1,0 +1,110 @@
+package vaultsnapshot.recovery.pause;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.edit.RecordChange;
+import vaultsnapshot.recovery.snapshot.items.IdentityChange;
+import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ItemTable;
+import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.RecordReader;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
+
+/**
+ * An item that Vault's API must show after a pause.
+ *
+ * @param owner the path of the {@link MergedItem}, or the complete path of a whole engine
+ * @param apiPath with its namespace. Reading it changes nothing, and issues no credentials
+ * @param wasMissing whether the cluster's snapshot didn't have its record before the pause
+ */
+public record ExpectedItem(String owner, String apiPath, boolean wasMissing) {
+
+  /** Returns the items that have an API. Of a whole engine, it returns one of each kind. */
+  static List<ExpectedItem> allOf(PauseContent content, OpenSnapshot older, Engines present)
+      throws IOException {
+    List<ExpectedItem> expected = new ArrayList<>();
+    RecordNames names = new RecordNames(present.snapshot());
+    for (MergedItem item : content.items()) {
+      for (RecordChange record : item.records()) {
+        RecordName name = names.of(record.key());
+        // The API shows defaults for some settings without a record, but never for a named item.
+        boolean wasMissing = record.before().isEmpty() && name.type().hasManyItems();
+        record
+            .after()
+            .flatMap(stored -> apiPath(name, stored))
+            .ifPresent(path -> expected.add(new ExpectedItem(item.path(), path, wasMissing)));
+      }
+      for (IdentityChange change : item.identities()) {
+        change
+            .after()
+            .map(identity -> item.engine().fullPath() + identity.idPath())
+            .map(path -> new ExpectedItem(item.path(), path, change.before().isEmpty()))
+            .ifPresent(expected::add);
+      }
+    }
+    Engines oldEngines = new Engines(older);
+    for (Engine engine : content.engines()) {
+      for (String path : oneOfEachKind(oldEngines, engine, content.leftOut())) {
+        expected.add(new ExpectedItem(engine.fullPath(), path, false));
+      }
+    }
+    return expected;
+  }
+
+  /** An engine can have millions of items, but all of one kind are at the same place. */
+  private static List<String> oneOfEachKind(Engines older, Engine engine, Set<String> leftOut)
+      throws IOException {
+    String folder = older.folderOf(engine);
+    String kind = ItemTable.kindOf(engine.mount());
+    Set<RecordType> seen = new HashSet<>();
+    List<String> paths = new ArrayList<>();
+    older
+        .snapshot()
+        .scan(
+            List.of(folder),
+            (key, content) -> {
+              String rest = key.substring(folder.length());
+              RecordType row = ItemTable.find(kind, rest);
+              if (!leftOut.contains(key) && seen.add(row) && hasApi(row)) {
+                RecordName name =
+                    new RecordName(row, engine.namespacePrefix(), engine.fullPath(), folder, rest);
+                apiPath(name, content.read()).ifPresent(paths::add);
+              }
+            });
+    return paths;
+  }
+
+  private static Optional<String> apiPath(RecordName name, byte[] stored) {
+    if (!hasApi(name.type())) {
+      return Optional.empty();
+    }
+    ItemPart item = RecordReader.read(name, stored, Instant.EPOCH).getFirst();
+    String path =
+        name.type().form() == RecordType.Form.KV_METADATA
+            ? name.enginePath() + "metadata/" + item.path().substring(name.enginePath().length())
+            : item.path();
+    // A record in another form than its row says counts as unknown.
+    return hasApi(item.type()) ? Optional.of(path) : Optional.empty();
+  }
+
+  /**
+   * Settings always answer, so they prove nothing. A revoked certificate is read from another
+   * record. Reading the path of an unknown record could issue credentials. And an outage of another
+   * system says nothing about a record.
+   */
+  private static boolean hasApi(RecordType row) {
+    return row.form().isEntry()
+        && row.form() != RecordType.Form.UNKNOWN
+        && !row.isOnlyByName()
+        && row.isReadLocally();
+  }
+}

@@ -1,0 +1,81 @@
+package vaultsnapshot.recovery.pause;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.snapshot.Lease;
+import vaultsnapshot.recovery.snapshot.Leases;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+
+/** When the tokens and leases of a fresh snapshot run out, unless clients renew them. */
+public final class Expiries {
+  /** The ends are kept as whole seconds of this time, so that memory has a limit. */
+  private static final Duration HORIZON = Duration.ofHours(2);
+
+  /** The rest of an end's second, and the revocation itself. */
+  private static final Duration REVOCATION_TIME = Duration.ofSeconds(2);
+
+  private final Instant takenAt;
+  private final NavigableSet<Instant> ends = new TreeSet<>();
+  private final NavigableMap<Instant, Map<String, Long>> renewableByRole = new TreeMap<>();
+  private boolean isComplete = true;
+
+  Expiries(Instant takenAt) {
+    this.takenAt = takenAt;
+  }
+
+  static Expiries of(OpenSnapshot snapshot) throws IOException {
+    Expiries expiries = new Expiries(snapshot.takenAt());
+    try {
+      Leases.forEach(snapshot, expiries::add);
+    } catch (ExplainedException unreadable) {
+      // The pause copies leases as they are, so this needn't stop it.
+      expiries.isComplete = false;
+    }
+    return expiries;
+  }
+
+  void add(Lease lease) {
+    // Vault can't revoke a lease that is long over, and only tries again from time to time.
+    if (lease.endsBy(takenAt.plus(HORIZON)) && !lease.endsBy(takenAt.minus(REVOCATION_TIME))) {
+      Instant second = lease.end().orElseThrow().truncatedTo(ChronoUnit.SECONDS);
+      ends.add(second);
+      if (lease.isRenewable() && !lease.endsBy(takenAt)) {
+        renewableByRole
+            .computeIfAbsent(second, _ -> new TreeMap<>())
+            .merge(lease.role(), 1L, Long::sum);
+      }
+    }
+  }
+
+  /** Returns whether all leases could be read. */
+  public boolean isComplete() {
+    return isComplete;
+  }
+
+  /** Counts those that would have run out if a pause had begun with the snapshot, by role. */
+  public Map<String, Long> renewableWithin(Duration pause) {
+    Map<String, Long> sum = new TreeMap<>();
+    renewableByRole
+        .headMap(takenAt.plus(pause))
+        .values()
+        .forEach(roles -> roles.forEach((role, count) -> sum.merge(role, count, Long::sum)));
+    return sum;
+  }
+
+  boolean hasAny(Instant from, Instant to) {
+    return !ends.subSet(from.minus(REVOCATION_TIME), to).isEmpty();
+  }
+
+  Stream<BusyTime> busyTimes() {
+    return ends.stream().map(end -> new BusyTime(end, end.plus(REVOCATION_TIME)));
+  }
+}

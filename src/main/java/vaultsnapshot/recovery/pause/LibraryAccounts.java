@@ -1,0 +1,93 @@
+package vaultsnapshot.recovery.pause;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.edit.RecordChange;
+import vaultsnapshot.recovery.snapshot.items.StalePasswords;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+
+/**
+ * The accounts that a pause returns to LDAP libraries. Removing an account from its library deletes
+ * its check-out record, and without that record every check-out fails.
+ */
+public record LibraryAccounts(PauseContent pause, Engines cluster) {
+  private static final Pattern MANAGERS = Pattern.compile("(library|static-role)/.+");
+
+  /** Returns the missing check-out records, held for {@link LibraryCheckIn}. */
+  List<RecordChange> missingCheckOuts() throws IOException {
+    Map<String, RecordChange> holds = new HashMap<>();
+    for (MergedItem library : libraries()) {
+      for (String account : accountsAfter(library)) {
+        String key = cluster.folderOf(library.engine()) + StalePasswords.CHECK_OUTS + account;
+        holds.put(
+            key,
+            new RecordChange(
+                library.path(),
+                library.engine().uuid(),
+                key,
+                Optional.empty(),
+                Optional.of(StalePasswords.heldCheckOut())));
+      }
+    }
+    holds.keySet().removeAll(cluster.snapshot().getAll(holds.keySet()).keySet());
+    return List.copyOf(holds.values());
+  }
+
+  /**
+   * Maps the path of a library to another library or static role that would manage one of its
+   * accounts too. The API refuses that, because each would break the other.
+   */
+  public Map<String, FullPath> conflicts() throws IOException {
+    Map<String, FullPath> conflicts = new HashMap<>();
+    for (MergedItem library : libraries()) {
+      List<String> own = accountsAfter(library);
+      managersAfter(library.engine())
+          .forEach((name, accounts) -> {
+            if (!name.equals(library.name()) && !Collections.disjoint(own, accounts)) {
+              conflicts.put(library.path(), library.engine().path().resolve(name));
+            }
+          });
+    }
+    return conflicts;
+  }
+
+  private List<MergedItem> libraries() {
+    return pause.items().stream().filter(MergedItem::isLibrary).toList();
+  }
+
+  private Map<String, List<String>> managersAfter(Engine engine) throws IOException {
+    Map<String, List<String>> managers = new TreeMap<>();
+    cluster
+        .home(engine)
+        .entries(engine.mount(), MANAGERS)
+        .forEach((name, stored) -> managers.put(name, accountsOf(stored)));
+    for (MergedItem item : pause.items()) {
+      if (item.engine().uuid().equals(engine.uuid()) && MANAGERS.matcher(item.name()).matches()) {
+        managers.put(item.name(), accountsAfter(item));
+      }
+    }
+    return managers;
+  }
+
+  private static List<String> accountsAfter(MergedItem item) throws IOException {
+    Optional<byte[]> stored = item.records().stream().findFirst().flatMap(RecordChange::after);
+    return stored.isEmpty() ? List.of() : accountsOf(StoredJson.parse(item.path(), stored.get()));
+  }
+
+  private static List<String> accountsOf(JsonObject manager) {
+    return Json.text(Json.objectOrEmpty(manager, "static_account"), "username")
+        .map(List::of)
+        .orElseGet(() -> Json.texts(manager, "service_account_names"));
+  }
+}

@@ -1,0 +1,47 @@
+package vaultsnapshot.recovery.pause;
+
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.http.VaultException;
+
+/** Checks in the held accounts of a recovered LDAP library, which gives them working passwords. */
+public final class LibraryCheckIn {
+  private LibraryCheckIn() {}
+
+  /**
+   * Returns the accounts that are checked out without a borrower, as only a recovery leaves them.
+   */
+  private static List<String> heldAccounts(DataApi api, String engine, String library)
+      throws VaultException, InterruptedException {
+    JsonObject status = api.read(engine + "library/" + library + "/status").orElse(Json.of());
+    JsonObject held = Json.of("available", false);
+    return status.keySet().stream().filter(account -> held.equals(status.get(account))).toList();
+  }
+
+  /** Returns what failed, with the command that repairs it. */
+  public static Optional<String> run(DataApi api, String engine, String library)
+      throws InterruptedException {
+    String path = engine + "library/manage/" + library + "/check-in";
+    List<String> accounts = List.of("ACCOUNTS");
+    try {
+      accounts = heldAccounts(api, engine, library);
+      if (!accounts.isEmpty()) {
+        api.write(path, Json.of("service_account_names", accounts));
+      }
+      return Optional.empty();
+    } catch (VaultException failure) {
+      return Optional.of(
+          "The LDAP library %slibrary/%s was recovered, but rotating its passwords failed: %s. Its accounts can't be checked out until you fix that error and check them in: vault write %s service_account_names=%s"
+              .formatted(
+                  engine,
+                  library,
+                  failure.getMessage(),
+                  api.arguments(path),
+                  Printable.shellWord(String.join(",", accounts))));
+    }
+  }
+}

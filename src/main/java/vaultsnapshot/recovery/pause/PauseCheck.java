@@ -1,0 +1,133 @@
+package vaultsnapshot.recovery.pause;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.cluster.Standbys;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityChange;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+
+/**
+ * What works after the restore of a pause.
+ *
+ * @param problems what doesn't work yet and what to do about it, by the path of each mount and
+ *     item. The list of one that works is empty
+ * @param unread the items that couldn't be read back. That is no failure
+ * @param standbys the nodes that need the user's attention
+ */
+public record PauseCheck(
+    Map<String, List<String>> problems, List<String> unread, List<Standbys.Problem> standbys) {
+  /**
+   * Unlocks users, rotates static roles and announces mounts. Then it asks for each item, mount and
+   * node.
+   */
+  public static PauseCheck after(VaultSession before, PausePlan plan, ItemReadBack readBack)
+      throws IOException, InterruptedException {
+    VaultSession cluster = before.at(before.vault().findActiveNode(plan.target().addresses()));
+    Map<String, List<String>> problems = new LinkedHashMap<>();
+    Set<Standbys.Expected> expected = new LinkedHashSet<>();
+    for (MergedItem policy : plan.items().stream().filter(MergedItem::isPolicy).toList()) {
+      announcePolicy(cluster.data(policy.engine().namespace()), policy).ifPresent(expected::add);
+    }
+    // Users are unlocked before mounts are announced. A new mount can make a standby of OpenBao
+    // load everything again,
+    // and then it keeps the lockouts that it finds.
+    for (MergedItem item : plan.items()) {
+      problems.put(item.path(), item.activate(cluster.data(item.engine().namespace())));
+      expected.add(Standbys.Expected.of(item.engine()));
+    }
+    // A standby must first learn that the old path is free.
+    for (Engine engine : plan.merge().movedAside()) {
+      List<String> found = RestoredMount.announce(cluster.data(engine.namespace()), engine.mount());
+      if (!found.isEmpty()) {
+        problems.put(engine.fullPath(), found);
+      }
+      expected.add(Standbys.Expected.of(engine));
+    }
+    for (Engine engine : plan.mounts()) {
+      problems.put(
+          engine.fullPath(),
+          RestoredMount.activate(cluster.data(engine.namespace()), engine.mount()));
+      expected.add(Standbys.Expected.of(engine));
+    }
+
+    ItemReadBack.Result read = readBack.finish(cluster);
+    for (ExpectedItem item : plan.expected()) {
+      String owner = item.owner();
+      Optional.ofNullable(read.problems().get(item))
+          // An earlier problem, such as a missing plugin, is the more likely cause.
+          .filter(_ -> problems.getOrDefault(owner, List.of()).isEmpty())
+          .ifPresent(problem -> problems.put(owner, List.of(problem)));
+    }
+    if (plan.hasReadingStandbys()) {
+      expected.addAll(announceIdentities(cluster, plan.items()));
+    }
+    return new PauseCheck(
+        problems,
+        read.unread(),
+        new Standbys(cluster, plan.target(), Polling.REAL_TIME).check(List.copyOf(expected)));
+  }
+
+  /** The standbys of OpenBao read an entity or group again only when it is written. */
+  private static List<Standbys.Expected> announceIdentities(
+      VaultSession cluster, List<MergedItem> items) throws IOException, InterruptedException {
+    List<Standbys.Expected> expected = new ArrayList<>();
+    for (boolean entities : List.of(true, false)) {
+      for (MergedItem item : items) {
+        for (IdentityChange change : item.identities()) {
+          Optional<Identity> identity =
+              change.after().filter(after -> after.isEntity() == entities);
+          if (identity.isPresent()) {
+            String path = item.engine().mount().path() + identity.get().idPath();
+            JsonObject unchanged = entities ? Json.of() : Json.of("type", identity.get().type());
+            announce(() -> cluster.data(item.engine().namespace()).write(path, unchanged));
+            expected.add(new Standbys.Expected(item.engine().namespace(), path, "id", change.id()));
+          }
+        }
+      }
+    }
+    return expected;
+  }
+
+  /**
+   * The standbys of OpenBao enforce the previous text of a policy until it is written through the
+   * API. That write also puts the policy into the audit log.
+   */
+  private static Optional<Standbys.Expected> announcePolicy(DataApi api, MergedItem item)
+      throws IOException, InterruptedException {
+    String path = item.name().replaceFirst("^policy/", "sys/policies/acl/");
+    Optional<String> text =
+        Json.text(StoredJson.parse(path, item.records().getFirst().after().orElseThrow()), "Raw");
+    announce(() -> {
+      JsonObject live = api.read(path).orElse(Json.of());
+      if (Json.text(live, "policy").equals(text)) {
+        Json.wholeNumber(live, "version").ifPresent(version -> live.addProperty("cas", version));
+        live.keySet().removeAll(Set.of("name", "version", "modified"));
+        api.write(path, live);
+      }
+    });
+    return text.map(wanted -> new Standbys.Expected(api.namespace(), path, "policy", wanted));
+  }
+
+  private static void announce(Step write) throws IOException, InterruptedException {
+    try {
+      write.run();
+    } catch (VaultException failure) {
+      // The check of the standbys names those that have missed the change.
+    }
+  }
+}

@@ -1,0 +1,116 @@
+package vaultsnapshot.recovery.pause;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.access.SecretId;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.edit.RecordChange;
+import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
+import vaultsnapshot.recovery.snapshot.items.IdentityChange;
+
+/**
+ * What comes back while the clients are paused.
+ *
+ * @param engines the engines and login methods that come back as a whole
+ * @param leftOut the keys of those of their records that don't come back
+ * @param movedAside the new paths of the present engines that give way to these, by their UUIDs
+ * @param items the single items
+ * @param alongside changes of further records. An item's own change of the same record wins
+ */
+public record PauseContent(
+    List<Engine> engines,
+    Set<String> leftOut,
+    Map<String, String> movedAside,
+    List<MergedItem> items,
+    List<RecordChange> alongside) {
+
+  public static final PauseContent NOTHING =
+      new PauseContent(List.of(), Set.of(), Map.of(), List.of(), List.of());
+
+  public static PauseContent of(MergedItem item, List<RecordChange> alongside) {
+    return new PauseContent(List.of(), Set.of(), Map.of(), List.of(item), alongside);
+  }
+
+  /** Returns all that several parts contain. */
+  public static PauseContent join(List<PauseContent> parts) {
+    Map<String, String> movedAside = new HashMap<>();
+    parts.forEach(part -> movedAside.putAll(part.movedAside));
+    return new PauseContent(
+        parts.stream().flatMap(part -> part.engines.stream()).toList(),
+        parts.stream().flatMap(part -> part.leftOut.stream()).collect(Collectors.toSet()),
+        movedAside,
+        parts.stream().flatMap(part -> part.items.stream()).toList(),
+        parts.stream().flatMap(part -> part.alongside.stream()).toList());
+  }
+
+  /** Returns the secrets engines and auth methods that get records. */
+  public List<String> mountPaths() {
+    return Stream.concat(engines.stream(), items.stream().map(MergedItem::engine))
+        .filter(engine -> engine.mount().hasUserData())
+        .map(Engine::fullPath)
+        .distinct()
+        .toList();
+  }
+
+  public boolean isEmpty() {
+    return engines.isEmpty() && items.isEmpty();
+  }
+
+  /** Returns what the merged snapshot gets. */
+  SnapshotMerge.Changes changes(Engines cluster) throws IOException {
+    List<RecordChange> all = new ArrayList<>(records());
+    all.addAll(new LibraryAccounts(this, cluster).missingCheckOuts());
+    return new SnapshotMerge.Changes(engines, leftOut, movedAside, all, identities());
+  }
+
+  List<RecordChange> records() {
+    return Stream.concat(
+            alongside.stream(), items.stream().flatMap(item -> item.records().stream()))
+        .toList();
+  }
+
+  public List<IdentityChange> identities() {
+    return items.stream().flatMap(item -> item.identities().stream()).toList();
+  }
+
+  /** Leaves out the cluster's data. */
+  @Override
+  public String toString() {
+    return "content of a pause";
+  }
+
+  /** Returns the secret IDs that it brings back from an older snapshot. */
+  public List<SecretId> secretIdsFrom(Engines older) throws IOException {
+    Set<String> written =
+        records().stream()
+            .filter(record -> record.after().isPresent())
+            .map(RecordChange::key)
+            .collect(Collectors.toSet());
+    Set<String> whole = appRoleFolders(older, engines.stream());
+    return SecretId.in(
+        older.snapshot(),
+        List.copyOf(
+            appRoleFolders(
+                older, Stream.concat(engines.stream(), items.stream().map(MergedItem::engine)))),
+        key ->
+            written.contains(key)
+                || (whole.stream().anyMatch(key::startsWith) && !leftOut.contains(key)),
+        Instant.now());
+  }
+
+  private static Set<String> appRoleFolders(Engines older, Stream<Engine> engines) {
+    return engines
+        .filter(engine -> engine.mount().type().equals("approle"))
+        .flatMap(engine -> older.byUuid(engine.uuid()).stream())
+        .map(older::folderOf)
+        .collect(Collectors.toSet());
+  }
+}

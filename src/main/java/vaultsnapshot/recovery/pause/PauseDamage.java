@@ -1,0 +1,57 @@
+package vaultsnapshot.recovery.pause;
+
+import java.util.List;
+import java.util.function.Predicate;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.restore.RestoreDamage;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
+import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
+
+/** Refuses a pause that would make the cluster load a damaged record that can seal it. */
+public final class PauseDamage {
+  private PauseDamage() {}
+
+  /** A pause restores the cluster's own data, so the active node loads all of it again. */
+  static void requireSafe(PresentCluster cluster) throws ExplainedException {
+    List<DamagedRecord> dangerous = KnownDamage.behind(cluster.snapshot()).dangerous();
+    if (dangerous.isEmpty()) {
+      return;
+    }
+    String wayOut =
+        dangerous.stream().allMatch(DamagedRecord::isLease)
+            ? "To remove these leases, stop your clients, take a new snapshot, and restore it with 'vault-snapshot restore %s'"
+                .formatted(RestoreDamage.FLAG)
+            : "To repair the cluster, restore an older snapshot that passes 'vault-snapshot verify --decrypt'";
+    throw new ExplainedException(
+        "This plan needs a pause, which could leave the cluster sealed, because the running cluster has damaged records:\n%s\nNothing was changed. A restart or a leader change is just as dangerous. %s (%s)."
+            .formatted(DamagedRecord.list(dangerous), wayOut, KnownDamage.MANUAL));
+  }
+
+  /**
+   * Refuses if a mount that is recovered as a whole has damaged records in the snapshot.
+   *
+   * @param isWanted gets the path of an item, and returns false if the mount is to return without
+   *     it
+   */
+  public static void requireIntactMounts(
+      Engines older, PauseContent content, Predicate<String> isWanted)
+      throws DamagedArchiveException {
+    List<String> folders = content.engines().stream().map(older::folderOf).toList();
+    List<DamagedRecord> written =
+        KnownDamage.behind(older.snapshot()).records().stream()
+            .filter(record -> folders.stream().anyMatch(record.key()::startsWith))
+            .filter(record ->
+                record.risk() != DamagedRecord.Risk.OWN_ITEM || isWanted.test(record.path()))
+            .toList();
+    if (written.isEmpty()) {
+      return;
+    }
+    boolean areItems =
+        written.stream().allMatch(record -> record.risk() == DamagedRecord.Risk.OWN_ITEM);
+    throw DamagedArchiveException.ofRecords(
+        "the pause would write records that can't be decrypted:\n%s\nNothing was changed. Use an older snapshot, or leave out %s with --exclude."
+            .formatted(DamagedRecord.list(written), areItems ? "these items" : "their mounts"));
+  }
+}

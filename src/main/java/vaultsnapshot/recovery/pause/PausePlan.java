@@ -1,0 +1,121 @@
+package vaultsnapshot.recovery.pause;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
+import vaultsnapshot.recovery.cluster.Link;
+import vaultsnapshot.recovery.cluster.RunningRequests;
+import vaultsnapshot.recovery.cluster.SealableNamespace;
+import vaultsnapshot.recovery.cluster.Standbys;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.restore.Incoming;
+import vaultsnapshot.recovery.restore.TargetCheck;
+import vaultsnapshot.recovery.restore.TargetWarning;
+import vaultsnapshot.recovery.restore.UploadCheck;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.edit.AuditDevices;
+import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
+import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
+
+/**
+ * What {@code recover} will do while the clients are paused. Computing it changes no data.
+ *
+ * @param mounts the engines and login methods that come back as a whole
+ * @param items the single items
+ * @param expected what the API must show afterwards
+ * @param seesRequests whether the active node shows its running requests
+ * @param auditDevices those that the active node must open again
+ * @param silentStandbys the nodes that can't be asked now
+ */
+public record PausePlan(
+    PresentCluster cluster,
+    List<Engine> mounts,
+    List<MergedItem> items,
+    List<ExpectedItem> expected,
+    SnapshotMerge merge,
+    boolean seesRequests,
+    List<String> auditDevices,
+    List<Standbys.Problem> silentStandbys,
+    List<SealableNamespace> sealable,
+    List<TargetWarning> warnings,
+    PauseSchedule schedule) {
+  /** Checks that the data fits into the cluster. */
+  public static PausePlan of(PresentCluster cluster, OpenSnapshot older, PauseContent content)
+      throws IOException, InterruptedException {
+    return of(cluster, older, content, Polling.REAL_TIME);
+  }
+
+  static PausePlan of(
+      PresentCluster cluster, OpenSnapshot older, PauseContent content, Polling time)
+      throws IOException, InterruptedException {
+    PauseDamage.requireSafe(cluster);
+    List<Engine> mounts = content.engines();
+    SnapshotMerge merge =
+        new SnapshotMerge(cluster.snapshot(), older, content.changes(cluster.engines()));
+    List<Mount> added = mounts.stream().map(Engine::mount).toList();
+    VaultSession active = ActiveNodeRoute.forPause(cluster.session(), cluster.target());
+    List<TargetWarning> warnings =
+        new ArrayList<>(
+            TargetCheck.runAll(
+                active,
+                cluster.target(),
+                new Incoming.MadeForTarget(
+                    ServerVersion.of(older),
+                    MountTableSize.with(cluster.snapshot(), added),
+                    cluster.snapshot())));
+    Link link =
+        Link.measure(cluster.session(), cluster.sizeBytes() + merge.addedBytes(), time.clock());
+    PauseSchedule schedule = PauseSchedule.of(cluster, active, link, time);
+    UploadCheck.run(active, link, schedule.countingTime()).ifPresent(warnings::add);
+    return new PausePlan(
+        cluster,
+        mounts,
+        content.items(),
+        ExpectedItem.allOf(content, older, cluster.engines()),
+        merge,
+        new RunningRequests(active, time).areVisible(),
+        AuditDevices.describe(cluster.snapshot()),
+        new Standbys(cluster.session(), cluster.target(), time).findSilent(),
+        SealableNamespace.findAll(cluster.session(), cluster.target()),
+        warnings,
+        schedule);
+  }
+
+  /** Returns the same plan, whose last attempt goes on although the cluster has written. */
+  public PausePlan allowingLostWrites() {
+    return new PausePlan(
+        cluster,
+        mounts,
+        items,
+        expected,
+        merge,
+        seesRequests,
+        auditDevices,
+        silentStandbys,
+        sealable,
+        warnings,
+        schedule.allowingLostWrites());
+  }
+
+  public TargetCluster target() {
+    return cluster.target();
+  }
+
+  /** The standbys of OpenBao answer reads themselves, and a restore doesn't clear their memory. */
+  public boolean hasReadingStandbys() {
+    return target().openBao() && !target().standbys().isEmpty();
+  }
+
+  /** Returns the items that the standbys of OpenBao use only after a restart. */
+  public List<String> cachedItems() {
+    return hasReadingStandbys()
+        ? items.stream().filter(MergedItem::isCachedByStandbys).map(MergedItem::path).toList()
+        : List.of();
+  }
+}

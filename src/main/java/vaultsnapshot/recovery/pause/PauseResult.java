@@ -1,0 +1,35 @@
+package vaultsnapshot.recovery.pause;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.cluster.PauseState;
+import vaultsnapshot.recovery.restore.Effect;
+
+/**
+ * What {@link PausedRestore} has done.
+ *
+ * @param failure the first failure. Those of the cleaning up never replace it
+ * @param length the time from the first request of the pause to its last one
+ * @param activity what the cluster did in the last attempt. After a success, it has writes only if
+ *     the user allowed their loss
+ */
+public record PauseResult(
+    Effect effect,
+    Optional<Exception> failure,
+    PauseState pause,
+    Duration length,
+    Activity activity) {
+  public boolean hasLostWrites() {
+    return !activity.isQuiet();
+  }
+
+  /** Throws the failure, if there is one. */
+  public void requireSuccess() throws IOException, InterruptedException {
+    if (failure.isPresent()) {
+      Task.await(CompletableFuture.failedFuture(failure.get()));
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package vaultsnapshot.recovery.pause;
+
+import com.google.gson.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.cluster.MountCheck;
+import vaultsnapshot.recovery.cluster.PluginCatalog;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.edit.Plugin;
+import vaultsnapshot.recovery.snapshot.items.StalePasswords;
+
+/** Makes sure that an engine or login method works after the restore that brings it back. */
+public final class RestoredMount {
+  /** Where engines list the roles whose passwords they rotate. */
+  private static final Map<String, String> STATIC_ROLES =
+      Map.of("database", "static-roles", "ldap", "static-role", "openldap", "static-role");
+
+  private RestoredMount() {}
+
+  /**
+   * Says if the cluster no longer has a mount's plugin, because it might not start with that mount.
+   */
+  public static Optional<Note> findMissingPlugin(PluginCatalog plugins, Mount mount) {
+    if (!plugins.isKnown()) {
+      return Optional.of(Problem.PLUGINS_UNREADABLE.note());
+    }
+    if (mount.isBuiltIn() || plugins.has(Plugin.of(mount))) {
+      return Optional.empty();
+    }
+    return Optional.of(Problem.PLUGIN_MISSING.note(Plugin.of(mount).title()));
+  }
+
+  /** Returns what doesn't work yet, and what to do about it. */
+  public static List<String> activate(DataApi api, Mount mount) throws InterruptedException {
+    List<String> problems = new ArrayList<>(announce(api, mount));
+    try {
+      if (problems.isEmpty() && mount.type().equals("database")) {
+        problems.addAll(connect(api, mount.path()));
+      }
+      // Their passwords may have been rotated between the snapshot and the disabling.
+      if (StalePasswords.hasStaticRoles(mount)) {
+        for (String role :
+            listRecursively(api, mount.path() + STATIC_ROLES.get(mount.type()) + "/")) {
+          rotate(api, mount.path(), role).ifPresent(problems::add);
+        }
+      }
+      if (StalePasswords.hasLibraries(mount)) {
+        for (String library : listRecursively(api, mount.path() + StalePasswords.LIBRARIES)) {
+          LibraryCheckIn.run(api, mount.path(), library).ifPresent(problems::add);
+        }
+      }
+    } catch (VaultException failure) {
+      problems.add(unchecked(mount, failure));
+    }
+    return problems;
+  }
+
+  /** Names can be nested, as in {@code team/app}. */
+  private static List<String> listRecursively(DataApi api, String prefix)
+      throws VaultException, InterruptedException {
+    List<String> names = new ArrayList<>();
+    for (String name : api.list(prefix)) {
+      if (name.endsWith("/")) {
+        listRecursively(api, prefix + name).forEach(rest -> names.add(name + rest));
+      } else {
+        names.add(name);
+      }
+    }
+    return names;
+  }
+
+  /** Makes a mount known to the standbys, and asks whether it answers. */
+  static List<String> announce(DataApi api, Mount mount) throws InterruptedException {
+    try {
+      // Standbys of OpenBao notice a mount only when its entry is written.
+      JsonObject unchanged = Json.of("description", mount.description().get("description"));
+      api.write("sys/mounts/" + mount.path() + "tune", unchanged);
+      Optional<String> error = MountCheck.findError(api, mount.path());
+      if (error.isPresent()) {
+        return List.of(
+            "%s doesn't respond, although it is mounted: %s. Check that each node has the plugin %s, and read the active node's log."
+                .formatted(mount.path(), error.get(), Plugin.of(mount).title()));
+      }
+      return List.of();
+    } catch (VaultException failure) {
+      return List.of(unchecked(mount, failure));
+    }
+  }
+
+  private static String unchecked(Mount mount, VaultException failure) {
+    return "%s couldn't be checked: %s. Send the mount a request to confirm that it works. If you run OpenBao, restart the standby nodes before that test."
+        .formatted(mount.path(), failure.getMessage());
+  }
+
+  /** Gives a static role a password that the other system accepts. */
+  public static Optional<String> rotate(DataApi api, String engine, String role)
+      throws InterruptedException {
+    String path = engine + "rotate-role/" + role;
+    try {
+      api.write(path, Json.of());
+      return Optional.empty();
+    } catch (VaultException failure) {
+      return Optional.of(
+          "The static role %s in the mount %s may return an old password, because it couldn't be rotated: %s. Once Vault can connect to the database or directory server, run: vault write -force %s"
+              .formatted(role, engine, failure.getMessage(), api.arguments(path)));
+    }
+  }
+
+  /** An issuer's revocation list was deleted with it. */
+  public static Optional<String> buildRevocationLists(DataApi api, String engine)
+      throws InterruptedException {
+    try {
+      api.read(engine + "crl/rotate");
+      return Optional.empty();
+    } catch (VaultException failure) {
+      return Optional.of(
+          "The CRLs of %s couldn't be built. Fix the following error, then read the mount's crl/rotate endpoint to rebuild them: %s"
+              .formatted(engine, failure.getMessage()));
+    }
+  }
+
+  private static List<String> connect(DataApi api, String engine)
+      throws VaultException, InterruptedException {
+    List<String> problems = new ArrayList<>();
+    for (String name : api.list(engine + "config")) {
+      connect(api, engine, name).ifPresent(problems::add);
+    }
+    return problems;
+  }
+
+  /** Only the database knows whether the password in the snapshot is still valid. */
+  static Optional<String> connect(DataApi api, String engine, String name)
+      throws InterruptedException {
+    try {
+      api.write(engine + "reset/" + name, new JsonObject());
+      return Optional.empty();
+    } catch (VaultException failure) {
+      String path = engine + "config/" + name;
+      return Optional.of(
+          "%s can't connect to its database: %s. If the database password has changed since the snapshot, give Vault the current password: vault write %s password=-"
+              .formatted(path, failure.getMessage(), api.arguments(path)));
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** Pauses the clients, and restores a fresh snapshot to which the lost data was added. */
+@NullMarked
+package vaultsnapshot.recovery.pause;
+
+import org.jspecify.annotations.NullMarked;

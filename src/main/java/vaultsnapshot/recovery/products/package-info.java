@@ -1,5 +1,0 @@
-/** How Vault and OpenBao differ in what they store and allow. */
-@NullMarked
-package vaultsnapshot.recovery.products;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,75 @@
+package vaultsnapshot.recovery.recover.api;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.compare.ClusterIds;
+import vaultsnapshot.recovery.compare.IdOwner;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.LiveEngines;
+
+/** Asks the API for IDs, so that a run without a pause needs no snapshot of the cluster. */
+public final class ApiIds implements ClusterIds {
+  private final DataApi api;
+  private final LiveEngines engines;
+  private final Map<String, Optional<Boolean>> answers = new HashMap<>();
+
+  public ApiIds(DataApi api, LiveEngines engines) {
+    this.api = api;
+    this.engines = engines;
+  }
+
+  @Override
+  public Optional<Boolean> has(String id, Optional<IdOwner> owner)
+      throws IOException, InterruptedException {
+    if (owner.isPresent() && !answers.containsKey(id)) {
+      answers.put(id, Task.unlessRefused(() -> ask(id, owner.get())).orElse(Optional.empty()));
+    }
+    return answers.getOrDefault(id, Optional.empty());
+  }
+
+  private Optional<Boolean> ask(String id, IdOwner owner) throws IOException, InterruptedException {
+    Engine engine = owner.engine();
+    if (!engine.mount().hasUserData()) {
+      // The paths of MFA methods begin at the namespace.
+      String folder = owner.path().startsWith(engine.fullPath()) ? engine.mount().path() : "";
+      DataApi home = api.in(engine.namespace());
+      String path = folder + owner.apiPath();
+      // OpenBao reports a missing external key with status 400.
+      if (path.startsWith("sys/external-keys/") && home.answerTo(path).status() == 400) {
+        return Optional.of(false);
+      }
+      return Optional.of(home.read(path).isPresent());
+    }
+    Optional<LiveEngine> live = engines.find(engine);
+    if (live.isEmpty()) {
+      return engines.seesLoginMethods(engine.namespace()) ? Optional.of(false) : Optional.empty();
+    }
+    return Optional.of(
+        switch (owner.kind()) {
+          case LOGIN_METHOD -> true;
+          case ROLE -> {
+            JsonObject role = live.get().read(owner.apiPath()).orElse(Json.of());
+            yield id.equals(engine.accessor() + "/" + Json.text(role, "role_id").orElse(""));
+          }
+          case IDENTITY, OTHER -> {
+            // A missing issuer or key is an error, not an empty answer.
+            String[] kindAndId = owner.apiPath().split("/", 2);
+            yield live.get().api().list(live.get().path() + kindAndId[0] + "s").contains(id);
+          }
+        });
+  }
+
+  /** The API removes no ID, so nothing asks this. */
+  @Override
+  public List<Referrer> referrersOf(String id) {
+    return List.of();
+  }
+}

@@ -1,0 +1,55 @@
+package vaultsnapshot.recovery.recover.api;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.write.api.Item;
+
+/** The items of one engine in a snapshot. There can be too many to keep them in memory. */
+public interface ApiItems {
+  /** Reads those that {@link OnlineEngine#wants}. It must ask that for each item that it finds. */
+  void read(Receiver<Item> receiver) throws IOException, InterruptedException;
+
+  /** Returns whether an item can need earlier ones, so that they are written one at a time. */
+  default boolean areOrdered() {
+    return false;
+  }
+
+  /** Returns whether writing an item makes requests fail that run at the same time. */
+  default boolean disturbsOthers(Item item) {
+    return false;
+  }
+
+  /** Returns the engine's own settings. They are written first, because they limit new items. */
+  default List<Item> settings() throws IOException, InterruptedException {
+    return List.of();
+  }
+
+  /** Fails if those settings would make the writes destroy more than the plan shows. */
+  default void requirePlannedSettings() throws IOException, InterruptedException {}
+
+  /** Says what can't be recovered if the engine itself is gone. */
+  default Optional<Notice> lostWithEngine() {
+    return Optional.empty();
+  }
+
+  /** Returns the names that {@link #read} skipped, because the snapshot marks them as deleted. */
+  default Set<String> deleted() {
+    return Set.of();
+  }
+
+  /**
+   * Explains why {@link #read} found nothing at these names, where it knows more than that.
+   *
+   * @throws ExplainedException if the user has probably meant another path
+   */
+  default Map<String, Note> explainAbsence(List<String> names) throws IOException {
+    return Map.of();
+  }
+}

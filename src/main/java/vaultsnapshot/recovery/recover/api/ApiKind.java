@@ -1,0 +1,80 @@
+package vaultsnapshot.recovery.recover.api;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.items.Autopilot;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.write.api.Item;
+
+/**
+ * The engines whose items the API can write, with the paths of these items below the engine. All
+ * other items come back as their records. A new kind gets a line here, and a class that implements
+ * {@link ApiItems}.
+ */
+public enum ApiKind {
+  KV(""),
+  TRANSIT("keys/"),
+  PKI("issuer/", "key/", "roles/", "config/issuers", "config/urls", "config/crl", "config/cluster"),
+  IDENTITY("entity/", "group/", "entity-alias/"),
+  SYSTEM("policies/", "workflows/", "quotas/", "mounts/", "auth/", Autopilot.NAME);
+
+  /** Folders, which are empty or end with a slash, and single items. */
+  @SuppressWarnings("ImmutableEnumChecker") // List.of makes an immutable list.
+  private final List<String> paths;
+
+  ApiKind(String... paths) {
+    this.paths = List.of(paths);
+  }
+
+  public static Optional<ApiKind> of(Mount mount) {
+    if (mount.isLogin()) {
+      return Optional.empty();
+    }
+    return switch (mount.rootType()) {
+      case "kv", "generic" -> Optional.of(KV);
+      case "transit" -> Optional.of(TRANSIT);
+      case "pki" -> Optional.of(PKI);
+      case "identity" -> Optional.of(IDENTITY);
+      case "system" -> Optional.of(SYSTEM);
+      default -> Optional.empty();
+    };
+  }
+
+  /** Returns whether the API can write the item with this path below the engine. */
+  public boolean owns(String name) {
+    return paths.stream()
+        .anyMatch(path ->
+            (path.isEmpty() || path.endsWith("/")) ? name.startsWith(path) : name.equals(path));
+  }
+
+  /** Like {@link #owns}, but a folder with such items counts too, with or without its slash. */
+  public boolean reaches(String name) {
+    String folder = (name.isEmpty() || name.endsWith("/")) ? name : name + "/";
+    return owns(name) || paths.stream().anyMatch(path -> path.startsWith(folder));
+  }
+
+  ApiItems itemsOf(OnlineEngine engine) throws IOException, InterruptedException {
+    return switch (this) {
+      case KV -> new KvItems(engine);
+      case TRANSIT -> new TransitKeys(engine);
+      case PKI -> PkiItems.of(engine);
+      case IDENTITY -> _ -> offerIdentities(engine);
+      case SYSTEM -> new SystemItems(engine);
+    };
+  }
+
+  /** They name each other, so none is an {@link Item} that could be compared alone. */
+  private static void offerIdentities(OnlineEngine source) throws IOException {
+    if (source.isCopy()) {
+      throw new InvalidInputException("--to doesn't work for entities and groups");
+    }
+    for (Identity identity :
+        IdentityStore.read(source.older.snapshot(), source.older.folderOf(source.engine)).all()) {
+      identity.itemPaths().forEach(source::wants);
+    }
+  }
+}

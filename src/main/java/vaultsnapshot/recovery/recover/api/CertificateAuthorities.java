@@ -1,0 +1,421 @@
+package vaultsnapshot.recovery.recover.api;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+import vaultsnapshot.recovery.write.api.Item;
+import vaultsnapshot.recovery.write.api.JsonItem;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.Products;
+
+/**
+ * The CA certificates of a PKI engine, with their keys. The API gives an imported CA a new ID, so
+ * its certificate identifies it.
+ */
+final class CertificateAuthorities {
+  static final String CA_MISSING =
+      "The CA that this item refers to is missing from the cluster. Recover that CA first (MOUNT/issuer/NAME).";
+  static final String DEFAULTS = "config/issuers";
+
+  private final Map<String, JsonObject> records;
+  private final LiveEngine live;
+  private final Products products;
+  private final Predicate<String> isSelected;
+  private final FullPath oldPath;
+  private final PkiKeys keys;
+
+  /** The snapshot's issuers by their IDs. */
+  private final Map<String, StoredIssuer> issuers = new TreeMap<>();
+
+  /** Whether the CA that issued by default comes back as such. */
+  private final boolean hasNoDefault;
+
+  /** The live engine's issuers by their certificates. */
+  private final Map<String, JsonObject> liveIssuers = new ConcurrentHashMap<>();
+
+  /** The old IDs of the issuers whose write has begun, but hasn't reached its end. */
+  private final Set<String> unfinished = new HashSet<>();
+
+  /** The live default before each issuer's import, by that issuer's old ID. */
+  private final Map<String, String> defaultsBeforeImport = new HashMap<>();
+
+  /** The parameters are those of {@link PkiItems}. */
+  CertificateAuthorities(
+      Map<String, JsonObject> records,
+      LiveEngine live,
+      Products products,
+      Predicate<String> isSelected,
+      FullPath oldPath)
+      throws IOException, InterruptedException {
+    this.records = records;
+    this.live = live;
+    this.products = products;
+    this.isSelected = isSelected;
+    this.oldPath = oldPath;
+    this.keys = new PkiKeys(live);
+    for (Map.Entry<String, JsonObject> issuer :
+        PkiItems.inFolder(records, "config/issuer/").entrySet()) {
+      String path = oldPath.text() + "issuer/" + issuer.getKey();
+      issuers.put(issuer.getKey(), StoredJson.read(path, issuer.getValue(), StoredIssuer.class));
+    }
+    if (issuers.isEmpty() && records.containsKey("config/ca_bundle")) {
+      throw new ExplainedException(
+          "The CA of %s uses the storage format from before Vault 1.11, so it can only be recovered together with its entire mount. Recover the mount with --whole, which needs brief downtime."
+              .formatted(oldPath.text()));
+    }
+    hasNoDefault = !live.exists() || text(liveDefaults(), "default").isEmpty();
+  }
+
+  /** Reads the live CAs, and returns all items in the order in which they can be written. */
+  List<Item> read() throws IOException, InterruptedException {
+    readLiveIssuers();
+    List<Item> items = new ArrayList<>();
+    Map<String, JsonObject> pending = PkiItems.inFolder(records, "config/key/");
+    // A chain can only name CAs that exist, and those have shorter chains.
+    List<StoredIssuer> ordered = new ArrayList<>(issuers.values());
+    ordered.sort(Comparator.comparingInt(issuer -> issuer.manualChain().size()));
+    for (StoredIssuer issuer : ordered) {
+      issuer.keyId().ifPresent(pending::remove);
+      items.add(
+          new Item(
+                  nameOf(issuer),
+                  _ -> compare(issuer),
+                  () -> Difference.MISSING.marked(Difference.Mark.NEW_ID))
+              .losing(() -> issuer.lost(recordOf(issuer), products.toOpenBao()))
+              .losing(() -> PkiKeys.lostFields(keyOf(issuer).orElse(Json.of()))));
+    }
+    StoredIssuer defaultIssuer = issuers.get(text(oldDefaults(), "default"));
+    if (defaultIssuer != null) {
+      items.add(
+          new Item(
+              DEFAULTS,
+              _ ->
+                  new LiveComparison(
+                      compareDefault(defaultIssuer), () -> makeDefault(defaultIssuer)),
+              () -> whenMissing(defaultIssuer.id())));
+    }
+    pending.forEach((id, key) -> items.add(keys.pending(id, key)));
+    return items;
+  }
+
+  /**
+   * Stops the whole run if an item needs an external key that the mount has lost. Writing the other
+   * items to a new mount would keep the original mount from being recovered.
+   */
+  void requireImportable(String name) throws IOException, InterruptedException {
+    for (Map.Entry<String, JsonObject> key : PkiItems.inFolder(records, "config/key/").entrySet()) {
+      if (PkiKeys.isExternal(key.getValue())
+          && needsKey(name, key.getKey(), key.getValue())
+          && !keys.exists(key.getKey())) {
+        throw new ExplainedException(
+            "%s needs an external key that is missing from the mount, and the API can't import external keys. To recover it at its original path in the snapshot's cluster, add --exact, which needs brief downtime. Otherwise, skip it with --exclude."
+                .formatted(Printable.line(oldPath.text() + name)));
+      }
+    }
+  }
+
+  private boolean needsKey(String name, String keyId, JsonObject key) {
+    for (StoredIssuer issuer : issuers.values()) {
+      if (nameOf(issuer).equals(name) && issuer.keyId().equals(Optional.of(keyId))) {
+        return text(liveIssuers.getOrDefault(issuer.certificate(), Json.of()), "key_id").isEmpty();
+      }
+    }
+    return name.equals(PkiKeys.pathOf(keyId, key));
+  }
+
+  private void readLiveIssuers() throws IOException, InterruptedException {
+    // A missing engine is enabled between the plan and the writing.
+    Task<List<String>> ids = () -> live.api().list(live.path() + "issuers");
+    liveIssuers.clear();
+    for (String id : live.exists() ? ids.run() : Task.unlessRefused(ids).orElse(List.of())) {
+      readLiveIssuer(id);
+    }
+  }
+
+  private void readLiveIssuer(String id) throws IOException, InterruptedException {
+    live.read("issuer/" + id)
+        .ifPresent(issuer -> liveIssuers.put(text(issuer, "certificate").strip(), issuer));
+  }
+
+  private static String text(JsonObject json, String field) {
+    return Json.text(json, field).orElse("");
+  }
+
+  private static String nameOf(StoredIssuer issuer) {
+    return "issuer/" + issuer.name().orElse(issuer.id());
+  }
+
+  private JsonObject recordOf(StoredIssuer issuer) {
+    return records.getOrDefault("config/issuer/" + issuer.id(), Json.of());
+  }
+
+  private Optional<JsonObject> keyOf(StoredIssuer issuer) {
+    return issuer.keyId().map(id -> records.get("config/key/" + id));
+  }
+
+  private JsonObject oldDefaults() {
+    return records.getOrDefault(DEFAULTS, Json.of());
+  }
+
+  private JsonObject liveDefaults() throws IOException, InterruptedException {
+    return live.read(DEFAULTS).orElse(Json.of());
+  }
+
+  private Optional<String> liveId(String oldId) {
+    return Optional.ofNullable(issuers.get(oldId))
+        .map(issuer -> liveIssuers.get(issuer.certificate()))
+        .flatMap(found -> Json.text(found, "issuer_id"));
+  }
+
+  /** Returns how a role names its CA now, or nothing if it names a missing CA by its ID. */
+  Optional<String> liveReference(String reference) {
+    return issuers.containsKey(reference) ? liveId(reference) : Optional.of(reference);
+  }
+
+  /** Returns the difference of a missing item that names a CA. */
+  Difference whenMissing(String reference) {
+    StoredIssuer byId = issuers.get(reference);
+    if (byId == null || !staysMissing(byId)) {
+      return Difference.MISSING;
+    }
+    return Difference.because(Problem.ISSUER_MISSING.about(oldPath.resolve(nameOf(byId))));
+  }
+
+  /**
+   * Vault accepts a role whatever its CA's name means today. A new default beside the old one is no
+   * loss, because such roles are meant to follow it.
+   */
+  List<Note> lostCa(String reference) {
+    StoredIssuer old =
+        issuers.get(reference.equals("default") ? text(oldDefaults(), "default") : reference);
+    for (StoredIssuer named : issuers.values()) {
+      if (named.name().equals(Optional.of(reference))) {
+        if (hasNamesake(named)) {
+          return List.of(Omission.ISSUER_REPLACED.note(reference));
+        }
+        old = named;
+      }
+    }
+    if (old == null || !staysMissing(old)) {
+      return List.of();
+    }
+    return List.of(Omission.ISSUER_NOT_RECOVERED.about(oldPath.resolve(nameOf(old))));
+  }
+
+  private boolean staysMissing(StoredIssuer issuer) {
+    return liveId(issuer.id()).isEmpty()
+        && (!isSelected.test(nameOf(issuer)) || hasNamesake(issuer));
+  }
+
+  private boolean hasNamesake(StoredIssuer issuer) {
+    return issuer.name().isPresent()
+        && liveIssuers.entrySet().stream()
+            .anyMatch(other ->
+                Json.text(other.getValue(), "issuer_name").equals(issuer.name())
+                    && !other.getKey().equals(issuer.certificate()));
+  }
+
+  private Difference compareDefault(StoredIssuer issuer) throws IOException, InterruptedException {
+    JsonObject present = liveDefaults();
+    if (text(present, "default").isEmpty()) {
+      return whenMissing(issuer.id());
+    }
+    if (staysMissing(issuer)) {
+      return Difference.SAME.losing(
+          List.of(Omission.ISSUER_NOT_RECOVERED.about(oldPath.resolve(nameOf(issuer)))));
+    }
+    if (!liveId(issuer.id()).equals(Optional.of(text(present, "default")))) {
+      return Difference.of(State.DIFFERENT, List.of(SideEffect.SETS_DEFAULT_ISSUER.note()))
+          .seeing(text(present, "default"));
+    }
+    return new JsonItem(wantedDefaults(issuer), Fields.ofApi())
+        .differenceTo(present, State.DIFFERENT);
+  }
+
+  private JsonObject wantedDefaults(StoredIssuer issuer) throws ExplainedException {
+    JsonObject config = oldDefaults().deepCopy();
+    config.addProperty(
+        "default", liveId(issuer.id()).orElseThrow(() -> new ExplainedException(CA_MISSING)));
+    return config;
+  }
+
+  private void makeDefault(StoredIssuer issuer) throws IOException, InterruptedException {
+    live.write(DEFAULTS, wantedDefaults(issuer));
+  }
+
+  private LiveComparison compare(StoredIssuer issuer) throws IOException, InterruptedException {
+    // A standby of OpenBao can have answered before it got the last write.
+    Optional<String> id = liveId(issuer.id());
+    if (id.isPresent()) {
+      readLiveIssuer(id.get());
+    } else if (unfinished.contains(issuer.id())) {
+      // The response with its new ID can have been lost.
+      readLiveIssuers();
+    }
+    return new LiveComparison(differenceOf(issuer), () -> write(issuer));
+  }
+
+  /** The same certificate without its key can't issue certificates, so the key is missing. */
+  private Difference differenceOf(StoredIssuer issuer) throws IOException, InterruptedException {
+    if (hasNamesake(issuer)) {
+      return Difference.because(Problem.ISSUER_NAME_IN_USE.note());
+    }
+    JsonObject present = liveIssuers.get(issuer.certificate());
+    if (present == null) {
+      return Difference.MISSING.losing(lostId(issuer)).marked(Difference.Mark.NEW_ID);
+    }
+    Optional<JsonObject> key = keyOf(issuer);
+    if (key.isPresent() && text(present, "key_id").isEmpty()) {
+      return Difference.MISSING.marked(Difference.Mark.NEW_ID);
+    }
+    boolean isRevoked = Json.flag(present, "revoked").orElse(false);
+    if (isRevoked && !issuer.revoked().orElse(false)) {
+      return Difference.because(Problem.ISSUER_REVOKED.note());
+    }
+    List<FieldDiff> changes = new ArrayList<>();
+    if (!liveChain(issuer).equals(Optional.of(Json.texts(present, "manual_chain")))) {
+      changes.add(new FieldDiff.Sensitive("manual_chain", FieldDiff.Edit.CHANGE));
+    }
+    if (key.isPresent()) {
+      changes.addAll(keys.compareName(text(present, "key_id"), key.get()).fields());
+    }
+    if (!isRevoked && issuer.revoked().orElse(false)) {
+      changes.add(new FieldDiff.Value("revoked", "false", "true"));
+    }
+    if (unfinished.contains(issuer.id())
+        && becomesDefault(issuer)
+        && compareDefault(issuer).state() != State.SAME) {
+      changes.add(new FieldDiff.Value("default", "false", "true"));
+    }
+    if (unfinished.contains(issuer.id()) && hasDisplacedDefault(issuer)) {
+      changes.add(new FieldDiff.Value("default", "true", "false"));
+    }
+    return issuer
+        .asApiItem(recordOf(issuer), products.toOpenBao())
+        .differenceTo(present, State.DIFFERENT)
+        .changing(State.DIFFERENT, changes);
+  }
+
+  /** Returns nothing if a CA of the chain is missing. */
+  private Optional<List<String>> liveChain(StoredIssuer issuer) {
+    List<String> chain = issuer.manualChain().stream().flatMap(id -> liveId(id).stream()).toList();
+    return chain.size() == issuer.manualChain().size() ? Optional.of(chain) : Optional.empty();
+  }
+
+  /** The live roles that name the old ID can't issue certificates. */
+  private List<Note> lostId(StoredIssuer issuer) {
+    List<FullPath> roles =
+        PkiItems.inFolder(records, "role/").entrySet().stream()
+            .filter(role -> text(role.getValue(), "issuer").equals(issuer.id()))
+            .map(role -> oldPath.resolve("roles/" + role.getKey()))
+            .toList();
+    return roles.isEmpty() || !live.exists() ? List.of() : List.of(Omission.ISSUER_ID.about(roles));
+  }
+
+  private void write(StoredIssuer issuer) throws IOException, InterruptedException {
+    JsonObject key = keyOf(issuer).orElse(Json.of());
+    JsonObject bundle =
+        Json.of("pem_bundle", text(key, "private_key") + "\n" + issuer.certificate());
+    defaultsBeforeImport.put(issuer.id(), text(liveDefaults(), "default"));
+    unfinished.add(issuer.id());
+    JsonObject imported = live.api().write(live.path() + "issuers/import/bundle", bundle, bundle);
+    // Vault doesn't return the ID of an issuer that only lacked its key.
+    String id =
+        Json.texts(imported, "imported_issuers").stream()
+            .findFirst()
+            .or(() -> liveId(issuer.id()))
+            .orElseThrow(() ->
+                new ExplainedException(
+                    "Vault accepted the request to import the CA certificate, but reported no new issuer. Check the mount's issuers, then run the command again."));
+    readLiveIssuer(id);
+    if (hasDisplacedDefault(issuer)) {
+      restoreDefault(issuer);
+    }
+    // The API replaces all settings of an issuer.
+    JsonObject settings = issuer.settings(recordOf(issuer), products.toOpenBao());
+    settings.asMap().putAll(Json.of("manual_chain", liveChain(issuer)).asMap());
+    JsonObject written = live.write("issuer/" + id, settings);
+    liveIssuers.put(issuer.certificate(), written);
+    String keyId = text(written, "key_id");
+    if (issuer.revoked().orElse(false)) {
+      live.write("issuer/" + id + "/revoke", Json.of());
+    }
+    if (becomesDefault(issuer)) {
+      makeDefault(issuer);
+    }
+    unfinished.remove(issuer.id());
+    if (!key.isEmpty() && keys.compareName(keyId, key).state() != State.SAME) {
+      keys.rename(keyId, PkiKeys.nameOf(key));
+    }
+    if (liveChain(issuer).isEmpty()) {
+      throw new ExplainedException(
+          "The issuer was recovered without its manual_chain, because a CA in that chain is missing. Recover the missing CA, then recover this issuer again with --overwrite.");
+    }
+  }
+
+  /** With default_follows_latest_issuer, Vault makes each imported CA the default. */
+  private boolean hasDisplacedDefault(StoredIssuer issuer)
+      throws IOException, InterruptedException {
+    String before = defaultsBeforeImport.getOrDefault(issuer.id(), "");
+    if (before.isEmpty() || text(oldDefaults(), "default").equals(issuer.id())) {
+      return false;
+    }
+    String current = text(liveDefaults(), "default");
+    return !current.equals(before) && liveId(issuer.id()).equals(Optional.of(current));
+  }
+
+  private void restoreDefault(StoredIssuer imported) throws IOException, InterruptedException {
+    String before = defaultsBeforeImport.getOrDefault(imported.id(), "");
+    try {
+      live.write(DEFAULTS, Json.of("default", before));
+    } catch (VaultException failure) {
+      throw new ExplainedException(
+          "Vault made the imported CA the default issuer, and that couldn't be reverted: %s To revert it, run: vault write %s default=%s"
+              .formatted(
+                  Failures.sentence(failure),
+                  live.api().arguments(live.path() + DEFAULTS),
+                  Printable.shellWord(before)),
+          failure);
+    }
+  }
+
+  private boolean becomesDefault(StoredIssuer issuer) throws IOException, InterruptedException {
+    return hasNoDefault
+        && text(oldDefaults(), "default").equals(issuer.id())
+        && !hasForeignDefault();
+  }
+
+  /** Vault makes the first imported CA the default. Any other was created since the plan. */
+  private boolean hasForeignDefault() throws IOException, InterruptedException {
+    String present = text(liveDefaults(), "default");
+    return !present.isEmpty()
+        && issuers.keySet().stream().map(this::liveId).noneMatch(Optional.of(present)::equals);
+  }
+}

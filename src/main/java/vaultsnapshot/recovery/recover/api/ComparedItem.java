@@ -1,0 +1,72 @@
+package vaultsnapshot.recovery.recover.api;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.apply.StepWriter;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/** An item that is written only if it still differs from the snapshot as it did in the plan. */
+final class ComparedItem implements Probe {
+  private final Difference planned;
+  private final Task<LiveComparison> compare;
+  private final boolean isInNewEngine;
+  private Optional<Difference> expected;
+  private Difference last = Difference.MISSING;
+
+  /**
+   * @param isInNewEngine whether this run enables its engine. The plan saw nothing there, so the
+   *     item must be missing
+   */
+  ComparedItem(Difference planned, Task<LiveComparison> compare, boolean isInNewEngine) {
+    this.planned = planned;
+    this.compare = compare;
+    this.isInNewEngine = isInNewEngine;
+    this.expected = Optional.of(planned).filter(_ -> !isInNewEngine);
+  }
+
+  @Override
+  public Reading read() throws IOException, InterruptedException {
+    LiveComparison now = compare.run();
+    last = now.difference();
+    if (last.state() == Difference.State.SAME) {
+      return DONE;
+    }
+    if (expected.map(last::isAsIn).orElse(last.state() == Difference.State.MISSING)) {
+      expected = Optional.of(last);
+      return new Pending(now.write());
+    }
+    String fields = last.fields().stream().map(FieldDiff::name).collect(Collectors.joining(", "));
+    return fields.isEmpty()
+        ? CHANGED
+        : new Changed("It differs in %s.".formatted(Printable.line(fields)));
+  }
+
+  void write(FullPath path, StepWriter writer) throws IOException, InterruptedException {
+    if (writer.attempt(path, this)) {
+      // An item with a new ID now looks as if somebody had created it again.
+      List<Note> notes =
+          new ArrayList<>(
+              last.marks().contains(Difference.Mark.CREATED_AGAIN) ? List.of() : last.lost());
+      notes.removeAll(planned.lost());
+      notes.addAll(last.remarks());
+      writer.omitted(path, notes);
+    } else if (planned.state() == Difference.State.MISSING
+        && last.state() != Difference.State.MISSING) {
+      writer.ifPartlyWritten(path, Problem.RETRY_WITH_OVERWRITE.note());
+    } else if (isInNewEngine && !last.fields().isEmpty()) {
+      // To a second run, the defaults of the new engine look like somebody's settings.
+      writer.ifUnfinished(path, Problem.RETRY_WITH_OVERWRITE.note());
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package vaultsnapshot.recovery.recover.api;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.write.api.HeldVersion;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+
+/** Finds out without any key whether Vault itself still has the wanted version of a secret. */
+public final class KvAdvice {
+  private KvAdvice() {}
+
+  /**
+   * Returns the version that was current at {@code time}, if the request is for a single secret.
+   */
+  public static Optional<HeldVersion> find(RecoveryRequest request, Instant time)
+      throws IOException, InterruptedException {
+    List<WantedPath> paths = request.selection().paths();
+    WantedPath wanted = paths.getFirst();
+    if (request.may(RecoveryRequest.Permission.WHOLE)
+        || request.overwrite()
+        || paths.size() > 1
+        || !request.selection().excluded().isEmpty()
+        || wanted.isFolder()
+        || wanted.isCopy()) {
+      return Optional.empty();
+    }
+    String path = request.show(wanted.path());
+    Optional<LiveEngine> engine = LiveEngine.find(request.api(), path);
+    if (engine.isEmpty() || !engine.get().isVersioned() || !path.startsWith(engine.get().path())) {
+      return Optional.empty();
+    }
+    String name = path.substring(engine.get().path().length());
+    return HeldVersion.find(engine.get(), name, time, request.version());
+  }
+}

@@ -1,0 +1,222 @@
+package vaultsnapshot.recovery.recover.api;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.merge.SecretState;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.recover.model.Findings;
+import vaultsnapshot.recovery.snapshot.Content;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
+import vaultsnapshot.recovery.snapshot.kv.KvSecret;
+import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.write.api.Item;
+import vaultsnapshot.recovery.write.api.JsonItem;
+import vaultsnapshot.recovery.write.api.LiveSecret;
+import vaultsnapshot.recovery.write.api.SecretLimits;
+
+/** The secrets of a KV engine. */
+public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
+  private static final String SETTINGS = "config";
+
+  private final OnlineEngine source;
+  private final KvSecrets secrets;
+  private final JsonObject oldSettings;
+
+  /** The settings that the live engine has when it gets the secrets. */
+  private final JsonObject engineConfig;
+
+  private final Set<String> deleted = new TreeSet<>();
+  private final Map<String, Note> unreadable = new HashMap<>();
+
+  /** The settings of the secrets that have nothing else, by their names. */
+  private final Map<String, JsonObject> withoutVersions = new HashMap<>();
+
+  private boolean hasSecretNamedLikeSettings;
+
+  public KvItems(OnlineEngine source) throws IOException, InterruptedException {
+    this.source = source;
+    this.secrets = new KvSecrets(source.home());
+    this.oldSettings = secrets.engineSettings(source.engine.mount());
+    requireNoApiPath();
+    boolean getsOldSettings =
+        !source.live.exists()
+            || (source.request.overwrites(source.engine.fullPath() + SETTINGS)
+                && source.selects(SETTINGS)
+                && source.targetOf(SETTINGS).equals(SETTINGS)
+                && !oldSettings.isEmpty()
+                && !source.live.readConfig().isEmpty());
+    this.engineConfig = getsOldSettings ? oldSettings : source.live.readConfig();
+  }
+
+  private void requireNoApiPath() throws ExplainedException {
+    String target = source.targetOf(source.typedNames().getFirst());
+    if (source.isCopy() && source.live.isVersioned() && target.matches("(data|metadata)/.+")) {
+      String meant = source.live.fullPath() + target.substring(target.indexOf('/') + 1);
+      throw new ExplainedException(
+          "--to takes a KV path without data/ or metadata/. Use %s."
+              .formatted(Printable.shellWord(source.request.show(meant))));
+    }
+  }
+
+  @Override
+  public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
+    Mount mount = source.engine.mount();
+    secrets.read(
+        mount,
+        source.typedNames(),
+        this,
+        (path, secret) -> receiver.accept(item(path.substring(mount.path().length()), secret)));
+    for (Map.Entry<String, JsonObject> secret : withoutVersions.entrySet()) {
+      receiver.accept(
+          new Item(
+              secret.getKey(),
+              target ->
+                  new LiveSecret(source.live, target, engineConfig)
+                      .compareWithoutValue(secret.getValue())));
+    }
+  }
+
+  @Override
+  public boolean wants(String name) {
+    hasSecretNamedLikeSettings |= name.equals(SETTINGS);
+    return source.wants(name);
+  }
+
+  /** People delete secrets on purpose too, so a deleted one comes back only by its name. */
+  @Override
+  public Optional<Long> version(KvMetadata secret, Instant takenAt) {
+    String name = secret.name();
+    if (!wants(name)) {
+      return Optional.empty();
+    }
+    if (secret.currentVersion() == 0 && source.request.version().isEmpty()) {
+      withoutVersions.put(name, secret.settings());
+      return Optional.empty();
+    }
+    if (!source.isNamed(name) && secret.isDeleted(takenAt)) {
+      deleted.add(name);
+      return Optional.empty();
+    }
+    Optional<Long> version = source.request.version();
+    Optional<String> reason = KvSecrets.whyUnreadable(source.show(name), secret, version);
+    if (reason.isPresent()) {
+      unreadable.put(name, Problem.ERROR.note(reason.get()));
+      return Optional.empty();
+    }
+    return Optional.of(secret.numberOf(version));
+  }
+
+  private Item item(String name, Content<KvSecret> secret) {
+    boolean isNamed = source.isNamed(name);
+    return new Item(
+        name,
+        target -> {
+          KvSecret wanted = secret.read();
+          LiveSecret live = new LiveSecret(source.live, target, engineConfig);
+          LiveComparison comparison =
+              live.compare(wanted, isNamed, isNamed && !source.request.overwrite());
+          if (comparison.difference().has(SideEffect.KEEPS_VERSION) && needsOverwrite(name)) {
+            comparison =
+                comparison.with(
+                    Difference.because(Problem.NEEDS_OVERWRITE.note())
+                        .changing(State.FINAL, comparison.difference().fields()));
+          }
+          boolean isAtOldPlace =
+              !source.isCopy() && source.live.uuid().equals(source.engine.uuid());
+          return isAtOldPlace
+                  && live.isCreatedAfter(wanted)
+                  && !comparison.difference().has(SideEffect.HAS_NO_VERSION)
+                  && comparison.difference().state() != State.SAME
+              ? comparison.with(comparison.difference().createdAgain())
+              : comparison;
+        },
+        () ->
+            Difference.of(
+                State.MISSING,
+                new SecretLimits(Json.of(), secret.read().settings(), engineConfig)
+                    .deletion().stream().toList()));
+  }
+
+  /** A saved diff also lists intended changes, so its lines don't replace a readable value. */
+  private boolean needsOverwrite(String name) {
+    String path = source.engine.fullPath() + name;
+    return !source.request.overwrites(path)
+        && source.request.selection().names(path)
+        && !source.request.typed().names(path);
+  }
+
+  @Override
+  public List<Item> settings() throws IOException, InterruptedException {
+    if (!source.live.isVersioned() || oldSettings.isEmpty()) {
+      return List.of();
+    }
+
+    Item item = new JsonItem(oldSettings, SecretState.FIELDS).asSettings(SETTINGS, source.live);
+    if (!hasSecretNamedLikeSettings) {
+      return List.of(item);
+    }
+    // A token that may only use that secret is enough for its path.
+    if (source.live.exists() && source.isNamed(SETTINGS) && source.live.readConfig().isEmpty()) {
+      return List.of();
+    }
+    return List.of(new Item(SETTINGS, item.comparer(), item.inNewEngine(), Findings.TWIN));
+  }
+
+  @Override
+  public void requirePlannedSettings() throws IOException, InterruptedException {
+    if (source.live.exists()) {
+      SecretLimits.requireAsPlanned(source.live, engineConfig);
+    }
+  }
+
+  @Override
+  public Optional<Notice> lostWithEngine() {
+    return Optional.of(Notice.WITHOUT_KV_HISTORY).filter(_ -> source.live.isVersioned());
+  }
+
+  @Override
+  public Set<String> deleted() {
+    return deleted;
+  }
+
+  @Override
+  public Map<String, Note> explainAbsence(List<String> names) throws IOException {
+    Map<String, Note> reasons = new HashMap<>();
+    List<String> unexplained = new ArrayList<>();
+    for (String name : names) {
+      boolean isFolder = name.isEmpty() || name.endsWith("/");
+      long count = isFolder ? deleted.stream().filter(each -> each.startsWith(name)).count() : 0;
+      if (count > 0) {
+        reasons.put(name, Problem.ONLY_DELETED_SECRETS.note(count));
+      } else if (unreadable.containsKey(name)) {
+        reasons.put(name, unreadable.get(name));
+      } else {
+        reasons.put(name, Problem.NOT_IN_SNAPSHOT.note());
+        unexplained.add(source.engine.mount().path() + name);
+      }
+    }
+    if (!unexplained.isEmpty()) {
+      secrets.requireAbsent(source.engine.mount(), unexplained);
+    }
+    return reasons;
+  }
+}

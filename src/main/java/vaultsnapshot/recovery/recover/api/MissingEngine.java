@@ -1,0 +1,137 @@
+package vaultsnapshot.recovery.recover.api;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.apply.Phase;
+import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.apply.StepWriter;
+import vaultsnapshot.recovery.apply.WriteStep;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.edit.Plugin;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+
+/** A secrets engine of a snapshot that the live cluster no longer has. */
+final class MissingEngine {
+  private static final Duration UPGRADE_LIMIT = Duration.ofSeconds(30);
+
+  private final LiveEngine live;
+  private final Mount stored;
+  private final String shownPath;
+  private Optional<FullPath> listedAt = Optional.empty();
+  private boolean isRequested;
+  private boolean isEnabled;
+
+  /**
+   * @param live where to enable it again, with the description from the snapshot
+   * @param shownPath that path as the user types it
+   */
+  MissingEngine(LiveEngine live, Mount stored, String shownPath) {
+    this.live = live;
+    this.stored = stored;
+    this.shownPath = shownPath;
+  }
+
+  LiveEngine live() {
+    return live;
+  }
+
+  /** Returns the command that enables it. */
+  String command() {
+    List<String> words = new ArrayList<>(List.of("vault secrets enable"));
+    if (!live.path().equals(shownPath)) {
+      words.add("-namespace=" + Printable.shellWord(live.api().namespace()));
+    }
+    words.add("-path=" + Printable.shellWord(mountPath()));
+    Json.text(options(), "version")
+        .ifPresent(number -> words.add("-version=" + Printable.shellWord(number)));
+    Json.wholeNumber(stored.settings(), "max_lease_ttl")
+        .ifPresent(seconds -> words.add("-max-lease-ttl=" + seconds + "s"));
+    flags().forEach(flag -> words.add("-" + flag.replace('_', '-')));
+    words.add(stored.type());
+    return String.join(" ", words);
+  }
+
+  private String mountPath() {
+    return live.path().replaceFirst("/$", "");
+  }
+
+  private JsonObject options() {
+    return Json.objectOrEmpty(stored.description(), "options");
+  }
+
+  private Stream<String> flags() {
+    return Stream.of("local", "seal_wrap", "external_entropy_access")
+        .filter(name -> Json.flag(stored.description(), name).orElse(false));
+  }
+
+  WriteStep step(PlannedChange change) {
+    listedAt = Optional.of(change.path());
+    return new WriteStep(
+        Phase.DATA,
+        live.api().namespace(),
+        List.of(change),
+        writer -> isEnabled = writer.attempt(this::read));
+  }
+
+  /** Gives up a step with its items if it couldn't be enabled. Another engine may have its path. */
+  boolean blocks(StepWriter writer) {
+    return !isEnabled && writer.isBlockedBy(listedAt.orElseThrow());
+  }
+
+  private Probe.Reading read() throws IOException, InterruptedException {
+    if (!isMounted()) {
+      return new Probe.Pending(this::enable);
+    }
+    if (!isRequested) {
+      return Probe.CHANGED;
+    }
+    // A new KV v2 engine refuses all requests for a moment.
+    if (live.isVersioned()
+        && !Polling.REAL_TIME.until(UPGRADE_LIMIT, () -> live.read("config").isPresent())) {
+      // This request fails with Vault's reason.
+      live.read("config");
+    }
+    return Probe.DONE;
+  }
+
+  /** A token can be allowed to enable a mount that it may not use. */
+  private boolean isMounted() throws IOException, InterruptedException {
+    return LiveEngine.find(live.api(), live.path()).isPresent()
+        || live.api().readIfAllowed("sys/mounts").has(live.path());
+  }
+
+  /** Enables it with its stored type, options and settings. */
+  private void enable() throws IOException, InterruptedException {
+    JsonObject body =
+        Json.of(
+            "type", stored.type(),
+            "description", Json.text(stored.description(), "description").orElse(""),
+            "options", options(),
+            "config", stored.settings());
+    flags().forEach(flag -> body.addProperty(flag, true));
+    if (!Plugin.of(stored).version().isEmpty()) {
+      body.addProperty("plugin_version", Plugin.of(stored).version());
+    }
+    try {
+      live.api().write("sys/mounts/" + mountPath(), body);
+      isRequested = true;
+    } catch (VaultException failure) {
+      // After a clear refusal, an engine at this path is somebody else's.
+      isRequested = failure.canRetry();
+      throw failure;
+    }
+    // A standby of OpenBao learns of it a moment later.
+    Polling.REAL_TIME.until(UPGRADE_LIMIT, this::isMounted);
+  }
+}

@@ -1,0 +1,148 @@
+package vaultsnapshot.recovery.recover.api;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.compare.ApiLimits;
+import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.write.api.Item;
+import vaultsnapshot.recovery.write.api.JsonItem;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.PkiForms;
+import vaultsnapshot.recovery.write.api.Products;
+
+/** The items of a PKI engine, in the order in which they need each other: CAs, keys, roles. */
+public final class PkiItems implements ApiItems {
+  private static final Pattern RECORDS =
+      Pattern.compile("config/(issuer/.+|key/.+|issuers|ca_bundle|cluster|crl)|urls|role/.+");
+
+  private final Map<String, JsonObject> records;
+  private final LiveEngine live;
+  private final Predicate<String> wants;
+  private final CertificateAuthorities authorities;
+  private final PkiRoles roles;
+
+  /**
+   * @param records those of the snapshot that match {@link #RECORDS}
+   * @param wants is {@link OnlineEngine#wants}
+   * @param selects is {@link OnlineEngine#selects}
+   * @param oldPath the engine's path in the snapshot
+   */
+  PkiItems(
+      Map<String, JsonObject> records,
+      LiveEngine live,
+      Products products,
+      Predicate<String> wants,
+      Predicate<String> selects,
+      FullPath oldPath)
+      throws IOException, InterruptedException {
+    this.records = records;
+    this.live = live;
+    this.wants = wants;
+    this.authorities = new CertificateAuthorities(records, live, products, selects, oldPath);
+    this.roles = new PkiRoles(live, products, authorities);
+  }
+
+  public static PkiItems of(OnlineEngine source) throws IOException, InterruptedException {
+    String typed = source.typedNames().getFirst();
+    if (typed.matches("(?s)(issuer|key)/.*") && !source.targetOf(typed).equals(typed)) {
+      throw new ExplainedException(
+          "--to can copy an issuer or key to another mount, but can't rename it. Keep the same issuer/NAME or key/NAME at the end of the path.");
+    }
+    return new PkiItems(
+        source.home().entries(source.engine.mount(), RECORDS),
+        source.live,
+        source.products(),
+        name -> source.wants(name) && !isImplied(name, source),
+        source::selects,
+        source.engine.path());
+  }
+
+  /** In a new engine, importing the default CA sets the default too. */
+  private static boolean isImplied(String name, OnlineEngine source) {
+    return name.equals(CertificateAuthorities.DEFAULTS)
+        && !source.live.exists()
+        && !source.isNamed(name);
+  }
+
+  /** Returns the records in a folder, by the rest of their names. */
+  static Map<String, JsonObject> inFolder(Map<String, JsonObject> records, String folder) {
+    Map<String, JsonObject> found = new TreeMap<>();
+    records.forEach((name, record) -> {
+      if (name.startsWith(folder)) {
+        found.put(name.substring(folder.length()), record);
+      }
+    });
+    return found;
+  }
+
+  @Override
+  public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
+    List<Item> items = new ArrayList<>(authorities.read());
+    inFolder(records, "role/").forEach((name, stored) -> items.add(roles.item(name, stored)));
+    for (Item item : items) {
+      if (wants.test(item.name())) {
+        authorities.requireImportable(item.name());
+        receiver.accept(item);
+      }
+    }
+  }
+
+  @Override
+  public boolean areOrdered() {
+    return true;
+  }
+
+  @Override
+  public List<Item> settings() {
+    List<Item> items = new ArrayList<>();
+    for (Map.Entry<String, String> names : new TreeMap<>(PkiForms.SETTINGS).entrySet()) {
+      JsonObject wanted = PkiForms.settingsOf(records.getOrDefault(names.getValue(), Json.of()));
+      Item item = PkiForms.settingsItem(live, names.getKey(), wanted);
+      items.add(
+          names.getKey().equals(ApiLimits.PKI_ADDRESSES) ? keepingAddresses(item, wanted) : item);
+    }
+    return items;
+  }
+
+  /** Leaves the addresses that the API can't unset, and says so. */
+  private Item keepingAddresses(Item item, JsonObject wanted) {
+    return new Item(
+        item.name(),
+        target -> {
+          JsonObject present = live.read(target).orElse(Json.of());
+          JsonObject possible = wanted.deepCopy();
+          List<Note> problems = new ArrayList<>();
+          for (String field : ApiLimits.toUnset(wanted, present)) {
+            possible.add(field, present.get(field));
+            problems.add(Problem.NEEDS_EXACT.note(field));
+          }
+          LiveComparison comparison =
+              new JsonItem(possible, Fields.ofApi())
+                  .asSettings(item.name(), live)
+                  .comparer()
+                  .compare(target);
+          return comparison.with(comparison.difference().failing(problems));
+        },
+        item.inNewEngine());
+  }
+
+  @Override
+  public Optional<Notice> lostWithEngine() {
+    return Optional.of(Notice.WITHOUT_PKI_HISTORY);
+  }
+}

@@ -1,0 +1,129 @@
+package vaultsnapshot.recovery.recover.api;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.products.StoredFields;
+import vaultsnapshot.recovery.write.api.Item;
+import vaultsnapshot.recovery.write.api.JsonItem;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+
+/** The private keys of a PKI engine. The API gives an imported key a new ID. */
+final class PkiKeys {
+  /** The fields of a key that are written, and then those that the server computes. */
+  private static final Set<String> KNOWN =
+      Set.of(
+          "name",
+          "private_key",
+          "id",
+          "private_key_type",
+          "public_key",
+          "external_key_ref",
+          "external_key_type");
+
+  private final LiveEngine live;
+
+  /** The old IDs of the keys that this run has imported. Another key can have the same name. */
+  private final Set<String> imported = ConcurrentHashMap.newKeySet();
+
+  /** The same for imports that have begun. Only their response identifies the key. */
+  private final Set<String> sent = ConcurrentHashMap.newKeySet();
+
+  PkiKeys(LiveEngine live) {
+    this.live = live;
+  }
+
+  static String nameOf(JsonObject key) {
+    return Json.text(key, "name").orElse("");
+  }
+
+  static String pathOf(String id, JsonObject key) {
+    return "key/" + (nameOf(key).isEmpty() ? id : nameOf(key));
+  }
+
+  /** Returns whether OpenBao stores only a reference to a private key in a KMS or HSM. */
+  static boolean isExternal(JsonObject key) {
+    return Fields.isSet(key.get("external_key_ref"));
+  }
+
+  boolean exists(String id) throws IOException, InterruptedException {
+    return live.exists() && live.api().list(live.path() + "keys").contains(id);
+  }
+
+  static List<Note> lostFields(JsonObject key) {
+    return Omission.UNSUPPORTED_FIELDS.ifAny(StoredFields.otherThan(KNOWN, key));
+  }
+
+  /** Returns a key without a certificate. It waits until another CA has signed its request. */
+  Item pending(String id, JsonObject key) {
+    Difference missing =
+        Difference.of(State.MISSING, List.of(SideEffect.IMPORTS_KEY.note()))
+            .marked(Difference.Mark.NEW_ID);
+    return new Item(
+            pathOf(id, key),
+            _ -> {
+              if (imported.contains(id)) {
+                return LiveComparison.of(Difference.SAME);
+              }
+              if (sent.contains(id)) {
+                throw new ExplainedException(
+                    "Vault's API doesn't show whether it has imported the key.");
+              }
+              if (!live.api().list(live.path() + "keys").contains(id)) {
+                return new LiveComparison(missing, () -> importKey(id, key));
+              }
+              return new LiveComparison(compareName(id, key), () -> rename(id, nameOf(key)));
+            })
+        .losing(() -> lostFields(key));
+  }
+
+  /** Compares the only setting of a key, if the token may read it. */
+  Difference compareName(String liveId, JsonObject key) throws IOException, InterruptedException {
+    Optional<JsonObject> present =
+        Task.unlessRefused(() -> live.read("key/" + liveId)).orElse(Optional.empty());
+    if (present.isEmpty()) {
+      return Difference.SAME;
+    }
+    return new JsonItem(Json.of("key_name", nameOf(key)), Fields.ofApi())
+        .differenceTo(Json.of("key_name", Json.text(present.get(), "key_name")), State.DIFFERENT);
+  }
+
+  private void importKey(String id, JsonObject key) throws IOException, InterruptedException {
+    // If Vault already has the key, it answers with its ID.
+    JsonObject body = Json.of("pem_bundle", Json.text(key, "private_key"));
+    sent.add(id);
+    JsonObject answer = live.api().write(live.path() + "keys/import", body, body);
+    if (!nameOf(key).isEmpty()) {
+      rename(Json.text(answer, "key_id").orElse(""), nameOf(key));
+    }
+    imported.add(id);
+  }
+
+  /** Vault would accept a name twice, and then use any of the two keys. */
+  void rename(String liveId, String name) throws IOException, InterruptedException {
+    for (String other : live.api().list(live.path() + "keys")) {
+      JsonObject key = live.read("key/" + other).orElse(Json.of());
+      if (!name.isEmpty()
+          && !other.equals(liveId)
+          && Json.text(key, "key_name").equals(Optional.of(name))) {
+        throw new ExplainedException(
+            "The key was recovered, but couldn't be given its original name, because another key now has that name. Use the recovered key's ID, %s, or give it a new name."
+                .formatted(liveId));
+      }
+    }
+    live.write("key/" + liveId, Json.of("key_name", name));
+  }
+}

@@ -1,0 +1,68 @@
+package vaultsnapshot.recovery.recover.api;
+
+import static vaultsnapshot.recovery.write.api.PkiForms.ISSUER;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.Optional;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.snapshot.products.ProductOptions;
+import vaultsnapshot.recovery.write.api.Item;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.PkiForms;
+import vaultsnapshot.recovery.write.api.Products;
+
+/** The roles of a PKI engine. Each names its CA by a name, by an ID, or as the default. */
+final class PkiRoles {
+
+  private final LiveEngine live;
+  private final Products products;
+  private final CertificateAuthorities authorities;
+
+  PkiRoles(LiveEngine live, Products products, CertificateAuthorities authorities) {
+    this.live = live;
+    this.products = products;
+    this.authorities = authorities;
+  }
+
+  Item item(String name, JsonObject stored) {
+    JsonObject role = PkiForms.roleOf(stored);
+    String reference = Json.text(role, ISSUER).orElse("");
+    return new Item(
+            "roles/" + name,
+            target -> compare(target, role),
+            () -> authorities.whenMissing(reference))
+        .losing(() -> products.lostOptions(ProductOptions.PKI_ROLE, stored))
+        .losing(() -> authorities.lostCa(reference));
+  }
+
+  private LiveComparison compare(String target, JsonObject role)
+      throws IOException, InterruptedException {
+    String reference = Json.text(role, ISSUER).orElse("");
+    Optional<String> liveReference = authorities.liveReference(reference);
+    JsonObject wanted = role.deepCopy();
+    if (wanted.has(ISSUER)) {
+      wanted.addProperty(ISSUER, liveReference.orElse(reference + " (missing)"));
+    }
+    // The API replaces all fields of a role.
+    Step write =
+        () -> {
+          if (liveReference.isEmpty()) {
+            throw new ExplainedException(CertificateAuthorities.CA_MISSING);
+          }
+          live.write(target, wanted);
+        };
+    Optional<JsonObject> present = live.read(target);
+    if (present.isEmpty()) {
+      return new LiveComparison(authorities.whenMissing(reference), write);
+    }
+    if (liveReference.isEmpty() && authorities.whenMissing(reference).state() == State.FINAL) {
+      return LiveComparison.of(authorities.whenMissing(reference));
+    }
+    return new LiveComparison(PkiForms.differenceOfRole(present.get(), wanted), write);
+  }
+}

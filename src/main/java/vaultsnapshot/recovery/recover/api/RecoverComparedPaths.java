@@ -1,0 +1,83 @@
+package vaultsnapshot.recovery.recover.api;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.plan.ComparedPaths;
+import vaultsnapshot.recovery.recover.model.Findings;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.LiveEngines;
+
+/**
+ * Knows where {@code recover} has looked. Only saved plans ask, so it reads the cluster on demand.
+ */
+final class RecoverComparedPaths implements ComparedPaths {
+  private final Engines older;
+  private final LiveEngines liveEngines;
+  private final Findings findings;
+  private final Set<String> destinations = new HashSet<>();
+  private final Map<String, Task<LiveComparison>> unrequestedSettings = new HashMap<>();
+
+  /** The current paths of the snapshot's mounts, by UUID. */
+  private final Map<String, Optional<String>> places = new HashMap<>();
+
+  RecoverComparedPaths(Engines older, LiveEngines liveEngines, Findings findings) {
+    this.older = older;
+    this.liveEngines = liveEngines;
+    this.findings = findings;
+  }
+
+  /** Adds an existing mount in which items were compared through the API. */
+  void addDestination(LiveEngine mount) {
+    destinations.add(mount.fullPath());
+  }
+
+  /** Adds settings that a plan lists only for as long as their mount is missing. */
+  void addUnrequested(String path, Task<LiveComparison> compare) {
+    unrequestedSettings.put(path, compare);
+  }
+
+  @Override
+  public boolean hasCompared(FullPath path) throws IOException, InterruptedException {
+    Task<LiveComparison> unrequested = unrequestedSettings.get(path.text());
+    if (unrequested != null) {
+      return Task.unlessRefused(unrequested)
+          .filter(now -> now.difference().state() == Difference.State.SAME)
+          .isPresent();
+    }
+    Optional<Engine> tuned =
+        older.all().stream()
+            .filter(old -> path.text().endsWith("/tune") && old.tuningPath().equals(path))
+            .findFirst();
+    if (tuned.isPresent()) {
+      return !findings.isInPause(tuned.get().fullPath())
+          && liveEngines.findOrSuccessor(tuned.get()).isPresent();
+    }
+    Optional<Engine> owner = older.owning(path.text());
+    if (findings.isInPause(path.text())
+        || owner.filter(old -> !old.mount().hasUserData()).isPresent()) {
+      return true;
+    }
+    // Writes through the API are listed under the path that their mount has now.
+    Optional<String> place = owner.isEmpty() ? Optional.empty() : placeOf(owner.get());
+    return place.isPresent()
+        ? place.get().equals(owner.get().fullPath()) && !findings.isInPause(place.get())
+        : path.withFolders().stream().map(FullPath::text).anyMatch(destinations::contains);
+  }
+
+  private Optional<String> placeOf(Engine engine) throws IOException, InterruptedException {
+    if (!places.containsKey(engine.uuid())) {
+      places.put(engine.uuid(), liveEngines.find(engine).map(LiveEngine::fullPath));
+    }
+    return places.getOrDefault(engine.uuid(), Optional.empty());
+  }
+}

@@ -1,0 +1,170 @@
+package vaultsnapshot.recovery.recover.api;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import com.google.gson.annotations.SerializedName;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.products.StoredFields;
+import vaultsnapshot.recovery.write.api.JsonItem;
+
+/**
+ * A CA certificate as a PKI engine stores it.
+ *
+ * @param manualChain the IDs of the CAs whose certificates it hands out with its own
+ * @param usage what it may do, as bits
+ * @param notAfter what happens if a certificate would live longer than the CA
+ * @param signature how it signs its revocation lists
+ */
+record StoredIssuer(
+    String id,
+    Optional<String> name,
+    String certificate,
+    @SerializedName("key_id") Optional<String> keyId,
+    @SerializedName("manual_chain") List<String> manualChain,
+    Optional<Long> usage,
+    @SerializedName("not_after_behavior") Optional<Long> notAfter,
+    @SerializedName("revocation_signature_algorithm") Optional<Long> signature,
+    Optional<Boolean> revoked) {
+  /** The fields that are written, and then those that the server computes. */
+  private static final Set<String> KNOWN =
+      Set.of(
+          "name",
+          "certificate",
+          "key_id",
+          "manual_chain",
+          "usage",
+          "not_after_behavior",
+          "revocation_signature_algorithm",
+          "revoked",
+          "aia_uris",
+          "id",
+          "ca_chain",
+          "serial_number",
+          "revocation_time",
+          "revocation_time_utc",
+          "last_modified",
+          "version");
+
+  private static final List<String> URLS =
+      List.of(
+          "issuing_certificates",
+          "crl_distribution_points",
+          "delta_crl_distribution_points",
+          "ocsp_servers");
+  private static final Map<Integer, String> USAGES =
+      Map.of(1, "read-only", 2, "issuing-certificates", 4, "crl-signing", 8, "ocsp-signing");
+  private static final Map<Long, String> NOT_AFTER =
+      Map.of(0L, "err", 1L, "truncate", 2L, "permit", 3L, "always_enforce_err");
+
+  /** The server chooses for 0, and Ed25519 has only one way. */
+  private static final Map<Long, String> SIGNATURES =
+      Map.of(
+          4L,
+          "SHA256WithRSA",
+          5L,
+          "SHA384WithRSA",
+          6L,
+          "SHA512WithRSA",
+          10L,
+          "ECDSAWithSHA256",
+          11L,
+          "ECDSAWithSHA384",
+          12L,
+          "ECDSAWithSHA512",
+          13L,
+          "SHA256WithRSAPSS",
+          14L,
+          "SHA384WithRSAPSS",
+          15L,
+          "SHA512WithRSAPSS");
+
+  private static final long ED25519 = 16;
+
+  StoredIssuer {
+    name = name.filter(text -> !text.isEmpty());
+    certificate = certificate.strip();
+  }
+
+  /**
+   * Returns the settings in the form of the API, without the chain.
+   *
+   * @param entry the whole stored entry
+   */
+  JsonObject settings(JsonObject entry, boolean forOpenBao) {
+    JsonObject urls = Json.objectOrEmpty(entry, "aia_uris");
+    JsonObject settings =
+        Json.of(
+            "issuer_name", name,
+            "usage", usage.map(StoredIssuer::describeUsage),
+            "leaf_not_after_behavior", notAfterBehavior(forOpenBao),
+            "revocation_signature_algorithm", signature.map(SIGNATURES::get),
+            "enable_aia_url_templating", Json.flag(urls, "enable_templating"));
+    URLS.stream()
+        .filter(list -> urls.get(list) instanceof JsonArray)
+        .forEach(list -> settings.add(list, urls.get(list)));
+    return settings;
+  }
+
+  /** Returns the settings for a comparison with the API's answer. */
+  JsonItem asApiItem(JsonObject entry, boolean forOpenBao) {
+    JsonObject settings = settings(entry, forOpenBao);
+    Fields fields =
+        Fields.ofApi()
+            .ignores("issuer_id key_id certificate ca_chain manual_chain")
+            .ignores("revoked revocation_time revocation_time_rfc3339");
+    // The server chooses what the snapshot leaves to it, or what this product lacks.
+    Stream.of("usage", "leaf_not_after_behavior", "revocation_signature_algorithm")
+        .filter(name -> !settings.has(name))
+        .forEach(fields::ignores);
+    return new JsonItem(settings, fields).omitting(List.of("enable_aia_url_templating"));
+  }
+
+  /** Names the fields and values that {@link #settings} can't express. */
+  List<Note> lost(JsonObject entry, boolean forOpenBao) {
+    List<String> lost = new ArrayList<>(StoredFields.otherThan(KNOWN, entry));
+    Set<String> knownUrls = new HashSet<>(URLS);
+    knownUrls.add("enable_templating");
+    lost.addAll(StoredFields.otherThan(knownUrls, Json.objectOrEmpty(entry, "aia_uris")));
+
+    if (signature
+        .filter(number -> number != 0 && number != ED25519 && !SIGNATURES.containsKey(number))
+        .isPresent()) {
+      lost.add("revocation_signature_algorithm");
+    }
+    if (usage.orElse(0L) >= 2L * Collections.max(USAGES.keySet())) {
+      lost.add("usage");
+    }
+    List<Note> notes = new ArrayList<>(Omission.UNSUPPORTED_FIELDS.ifAny(lost));
+    if (notAfter.isPresent() && notAfterBehavior(forOpenBao).isEmpty()) {
+      notes.add(Omission.UNSUPPORTED_RESTRICTION.note("leaf_not_after_behavior"));
+    }
+    return notes;
+  }
+
+  private Optional<String> notAfterBehavior(boolean forOpenBao) {
+    return notAfter
+        .map(NOT_AFTER::get)
+        .filter(behavior -> !forOpenBao || !behavior.equals("always_enforce_err"));
+  }
+
+  /** Like Vault, lists the usages in alphabetical order. Each CA can be read. */
+  private static String describeUsage(long usage) {
+    return USAGES.entrySet().stream()
+        .filter(one -> ((usage | 1) & one.getKey()) != 0)
+        .map(Map.Entry::getValue)
+        .sorted()
+        .collect(Collectors.joining(","));
+  }
+}

@@ -1,0 +1,49 @@
+package vaultsnapshot.recovery.recover.api;
+
+import java.io.IOException;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
+
+/**
+ * Finds the items of a folder that the API's way doesn't reach. Comparing them would take a
+ * snapshot of the cluster and an administrator's token, which a folder of CAs or keys doesn't need.
+ */
+final class UncomparedItems {
+  private UncomparedItems() {}
+
+  /**
+   * Returns the complete paths of settings, and the folders of other items. It decrypts nothing.
+   *
+   * @param isWanted gets the complete path of each item
+   */
+  static Set<String> find(Engines older, Engine engine, ApiKind kind, Predicate<String> isWanted)
+      throws IOException {
+    RecordNames names = new RecordNames(older.snapshot());
+    Set<String> paths = new TreeSet<>();
+    older
+        .snapshot()
+        .scan(
+            older.storesOf(engine),
+            (key, _) -> {
+              RecordName name = names.of(key);
+              RecordType.Form form = name.type().form();
+              if ((!form.isEntry() && !form.hasDefaults()) || name.type().isOnlyByName()) {
+                return;
+              }
+              String path = name.path();
+              if (path.startsWith(engine.fullPath())
+                  && !kind.owns(path.substring(engine.fullPath().length()))
+                  && isWanted.test(path)) {
+                boolean isAlone = form.hasDefaults() || form == RecordType.Form.UNKNOWN;
+                paths.add(isAlone ? path : path.substring(0, path.lastIndexOf('/') + 1));
+              }
+            });
+    return paths;
+  }
+}

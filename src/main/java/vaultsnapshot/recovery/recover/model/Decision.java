@@ -1,0 +1,101 @@
+package vaultsnapshot.recovery.recover.model;
+
+import java.util.List;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/** What happens to an item. */
+public record Decision(Action action, Difference difference) {
+  public enum Action {
+    ADD,
+    REPLACE,
+    /** It differs, but the user hasn't asked to replace it. */
+    KEEP,
+    /** Nothing is written, but the difference names what stays different. */
+    NONE,
+    /** It is the same, but Vault will delete it. */
+    EXPIRES,
+    /** It can't be written. The remark says why. */
+    REFUSE
+  }
+
+  /**
+   * Decides for all kinds of items. A named item shows that the user wants it back, but not that
+   * Vault may lose a value.
+   */
+  public static Decision of(Difference difference, boolean isNamed, boolean overwrite) {
+    if (difference.state() == Difference.State.LOSES_VALUE && isNamed && !overwrite) {
+      Difference refusal =
+          Difference.because(Problem.NEEDS_OVERWRITE.note())
+              .changing(Difference.State.FINAL, difference.fields());
+      return new Decision(
+          Action.REFUSE,
+          difference.marks().contains(Difference.Mark.CREATED_AGAIN)
+              ? refusal.createdAgain()
+              : refusal);
+    }
+    boolean mayReplace = isNamed || overwrite;
+    Action action =
+        switch (difference.state()) {
+          case MISSING -> Action.ADD;
+          case DIFFERENT, LOSES_VALUE -> mayReplace ? Action.REPLACE : Action.KEEP;
+          case SAME -> withoutWrite(difference, mayReplace);
+          case FINAL -> Action.REFUSE;
+        };
+    return new Decision(action, difference);
+  }
+
+  private static Action withoutWrite(Difference difference, boolean mayReplace) {
+    if (!mayReplace && !difference.problems().isEmpty()) {
+      return Action.KEEP;
+    }
+    return difference.remarks().isEmpty() ? Action.NONE : Action.EXPIRES;
+  }
+
+  public static Decision refusal(List<Note> reasons) {
+    return new Decision(Action.REFUSE, Difference.of(Difference.State.FINAL, reasons));
+  }
+
+  public boolean writes() {
+    return action == Action.ADD || action == Action.REPLACE;
+  }
+
+  /** Returns whether the user expects the old item afterwards. */
+  public boolean promisesItem() {
+    return action != Action.KEEP && action != Action.REFUSE;
+  }
+
+  /** Returns how the item will still differ afterwards. Some of these can have no reason. */
+  public List<Skip> skipsAt(FullPath path) {
+    Skip repair = new Skip(path, Skip.Category.NEEDS_REPAIR, difference.problems());
+    return switch (action) {
+      case ADD, REPLACE -> difference.problems().isEmpty() ? List.of() : List.of(repair);
+      case NONE, EXPIRES ->
+          List.of(
+              repair,
+              new Skip(
+                  path, Skip.Category.OMITTED, difference.losing(difference.remarks()).lost()));
+      case KEEP ->
+          List.of(
+              new Skip(
+                  path,
+                  Skip.Category.KEPT,
+                  Stream.of(
+                          List.of(Omission.DIFFERS.note()),
+                          difference.remarks(),
+                          difference.problems())
+                      .flatMap(List::stream)
+                      .filter(note -> !note.is(SideEffect.KEEPS_VERSION))
+                      .toList(),
+                  difference.fields()));
+      case REFUSE ->
+          List.of(new Skip(path, Skip.Category.FAILED, difference.remarks(), difference.fields()));
+    };
+  }
+}

@@ -1,0 +1,80 @@
+package vaultsnapshot.recovery.recover.pause;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.pause.MergedItem;
+import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.edit.RecordChange;
+import vaultsnapshot.recovery.write.api.Policies;
+
+/**
+ * Puts ACL policies into a pause that happens anyway. Otherwise, a role could return while its
+ * policy is still too wide.
+ */
+public record PoliciesInPause(Engines older, Engines fresh) {
+
+  /** Returns what the pause writes for each of these paths that is a policy. */
+  public Map<FullPath, PauseContent> inPause(Set<FullPath> paths) throws IOException {
+    Map<FullPath, PauseContent> contents = new HashMap<>();
+    for (String namespace : fresh.snapshot().readableNamespaces()) {
+      if (older.namespace(namespace).isEmpty()
+          || paths.stream().noneMatch(path -> Policies.isPolicy(namespace, path))) {
+        continue;
+      }
+      Engine system = fresh.system(namespace);
+      String folder = fresh.folderOf(system);
+      Map<String, byte[]> current = new HashMap<>();
+      fresh
+          .snapshot()
+          .scan(List.of(folder + "policy/"), (key, content) -> current.put(key, content.read()));
+      for (Map.Entry<String, JsonObject> policy :
+          older.namespace(namespace).orElseThrow().policies().entrySet()) {
+        FullPath path = Policies.pathOf(namespace, policy.getKey());
+        if (paths.contains(path)) {
+          String name = "policy/" + policy.getKey();
+          Optional<byte[]> before = Optional.ofNullable(current.get(folder + name));
+          RecordChange record =
+              new RecordChange(
+                  path.text(),
+                  system.uuid(),
+                  folder + name,
+                  before,
+                  Optional.of(withVersion(policy.getValue(), before)));
+          contents.put(
+              path,
+              PauseContent.of(
+                  new MergedItem(
+                      path.text(),
+                      system,
+                      name,
+                      Optional.empty(),
+                      false,
+                      List.of(record),
+                      List.of()),
+                  List.of()));
+        }
+      }
+    }
+    return contents;
+  }
+
+  /** OpenBao's check-and-set counter must not go backwards. */
+  private static byte[] withVersion(JsonObject wanted, Optional<byte[]> current) {
+    current
+        .flatMap(bytes -> Json.object(new String(bytes, UTF_8)))
+        .map(now -> now.get("DataVersion"))
+        .ifPresent(version -> wanted.add("DataVersion", version));
+    return wanted.toString().getBytes(UTF_8);
+  }
+}

@@ -1,0 +1,337 @@
+package vaultsnapshot.recovery.recover.pause;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.compare.ApiLimits;
+import vaultsnapshot.recovery.compare.Dependencies;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.RecordComparison;
+import vaultsnapshot.recovery.compare.ReferenceChange;
+import vaultsnapshot.recovery.merge.CaRecords;
+import vaultsnapshot.recovery.merge.Successors;
+import vaultsnapshot.recovery.pause.MergedItem;
+import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.recover.model.Findings;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.Selection;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.edit.RecordChange;
+import vaultsnapshot.recovery.snapshot.items.ItemTable;
+import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+
+/**
+ * Compares the items at some paths as their stored records. It reads each snapshot once, however
+ * many paths and engines there are. Entities and groups share their records, so they have a planner
+ * of their own.
+ */
+final class RecordPlanner {
+
+  private final PausePlanner pause;
+  private final RecoveryRequest request;
+  private final Findings findings;
+  private final Map<WantedPath, Engine> paths;
+  private final Selection selection;
+
+  /** Those of the older snapshot. With them, items of moved engines keep their paths. */
+  private final RecordNames names;
+
+  /** The engines to search, by their folders. */
+  private final Map<String, Engine> engines = new HashMap<>();
+
+  private final Map<String, StoredItem> old = new LinkedHashMap<>();
+  private final Map<String, StoredItem> now = new LinkedHashMap<>();
+
+  /** What the cluster has at the keys of the old records. */
+  private final Map<String, byte[]> presentRecords = new HashMap<>();
+
+  private final CaRecords cas = new CaRecords(old, now);
+
+  /**
+   * @param paths each with its engine
+   */
+  RecordPlanner(PausePlanner pause, Map<WantedPath, Engine> paths) throws IOException {
+    this.pause = pause;
+    this.request = pause.request;
+    this.findings = pause.findings;
+    this.paths = paths;
+    this.selection = request.selection().with(paths.keySet());
+    this.names = new RecordNames(pause.older.snapshot());
+    Set<String> folders = new HashSet<>();
+    paths.values().forEach(engine -> folders.addAll(pause.older.storesOf(engine)));
+    for (Engine engine : pause.older.all()) {
+      if (folders.contains(pause.older.folderOf(engine))) {
+        engines.put(pause.older.folderOf(engine), engine);
+      }
+    }
+  }
+
+  /** Plans all items. The cluster is only read if the snapshot has any. */
+  void planAll() throws IOException, InterruptedException {
+    // Settings exist also without a record.
+    Set<String> settings = new HashSet<>();
+    paths.forEach((path, engine) -> {
+      if (ItemTable.namesSettings(
+          engine.mount(), path.path().substring(engine.fullPath().length()))) {
+        settings.add(path.path());
+      }
+    });
+    List<StoredItem> wanted = readOld();
+    for (WantedPath folder : selection.paths()) {
+      if (folder.isFolder()
+          && findings.isFound(folder)
+          && wanted.stream()
+              .noneMatch(item -> item.path().startsWith(folder.path()) && canGoBack(item))) {
+        findings.refuse(folder.path(), Problem.NO_SINGLE_ITEMS.note());
+      }
+    }
+    // A salt is refused whatever the cluster has.
+    List<StoredItem> compared = new ArrayList<>();
+    for (StoredItem item : wanted) {
+      if (!canGoBack(item) && selection.names(item.path())) {
+        refuseFixed(item);
+      } else {
+        compared.add(item);
+      }
+    }
+    if (compared.stream().anyMatch(this::canGoBack) || !settings.isEmpty()) {
+      readPresent();
+      plan(compared);
+    }
+    for (String path : settings) {
+      findings.markFound(selection, path);
+      if (!findings.isInPause(path)) {
+        findings.add(path, Difference.SAME, true, ReferenceChange.NONE);
+      }
+    }
+  }
+
+  /**
+   * Plans only the items that Vault's API can't bring back exactly, and leaves the others to it.
+   */
+  void planWhereApiIsNotExact() throws IOException, InterruptedException {
+    List<StoredItem> wanted = readOld();
+    readPresent();
+    // The roles and settings of a PKI engine name its CAs, so they take the same way.
+    Set<Engine> withCas = new HashSet<>();
+    for (StoredItem item : wanted) {
+      if (CaRecords.materialOf(item).isPresent() && !now.containsKey(item.id())) {
+        withCas.add(engineOf(item));
+      }
+    }
+    plan(
+        wanted.stream()
+            .filter(item -> !hasApi(item) || withCas.contains(engineOf(item)) || needsRecords(item))
+            .toList());
+  }
+
+  private boolean hasApi(StoredItem item) {
+    return pause.isWritableByApi.test(engineOf(item), item.source());
+  }
+
+  private boolean needsRecords(StoredItem item) {
+    StoredItem present = now.get(item.id());
+    if (present == null || present.main().isEmpty()) {
+      return false;
+    }
+    return (item.source().isTransitKey() && !item.isSameItemAs(present))
+        ? request.oldCredentials().contains(item.path())
+        : ApiLimits.needsPause(item.source(), item.fields(), present.fields());
+  }
+
+  /** Returns the wanted items of the older snapshot that nothing has compared yet. */
+  private List<StoredItem> readOld() throws IOException {
+    old.putAll(
+        StoredItem.find(
+            pause.older.snapshot(),
+            names,
+            engines.keySet(),
+            (path, name) -> isWanted(path, name) || CaRecords.isNeeded(name)));
+    old.values().removeIf(item -> item.main().isEmpty());
+    List<StoredItem> wanted = new ArrayList<>();
+    for (StoredItem item : old.values()) {
+      if (isWanted(item.path(), item.source())) {
+        findings.markFound(selection, item.path());
+        if (!findings.isInPause(item.path())) {
+          wanted.add(item);
+        }
+      }
+    }
+    return wanted;
+  }
+
+  private boolean isWanted(String path, RecordName name) {
+    return findings.wants(selection, path)
+        && (!name.type().isOnlyByName() || selection.names(path));
+  }
+
+  private void readPresent() throws IOException, InterruptedException {
+    OpenSnapshot present = pause.present().snapshot();
+    Set<String> keys = new HashSet<>();
+    old.values().forEach(item -> keys.addAll(item.records().keySet()));
+    presentRecords.putAll(present.getAll(keys));
+    now.putAll(
+        StoredItem.find(
+            present,
+            names,
+            engines.keySet(),
+            (path, name) ->
+                keys.contains(name.key())
+                    || selection.contains(path)
+                    || name.type().form().isStoredById()
+                    || CaRecords.isNeeded(name)));
+  }
+
+  private void plan(List<StoredItem> wanted) throws IOException, InterruptedException {
+    Set<String> broughtAlong = new HashSet<>();
+    Map<String, StoredItem> items = new LinkedHashMap<>();
+    for (StoredItem item : wanted) {
+      items.put(item.id(), item);
+      for (StoredItem needed : cas.neededBy(item)) {
+        if (!selection.excludes(needed.path()) && !findings.isInPause(needed.path())) {
+          items.put(needed.id(), needed);
+          broughtAlong.add(needed.id());
+        }
+      }
+    }
+    Successors successors = new Successors(old, now);
+    for (StoredItem item : items.values()) {
+      if (canGoBack(item)) {
+        plan(item, successors, broughtAlong.contains(item.id()));
+      } else if (item.records().keySet().stream()
+          .anyMatch(key -> !Arrays.equals(item.records().get(key), presentRecords.get(key)))) {
+        // In a folder, salts and the like count only if they differ, as in 'diff'.
+        refuseFixed(item);
+      }
+    }
+    for (StoredItem item : now.values()) {
+      boolean wasUnset =
+          item.main().isPresent() && item.isSettings() && !old.containsKey(item.id());
+      if (wasUnset
+          && (!hasApi(item) || ApiLimits.needsPause(item.source(), Json.of(), item.fields()))
+          && isWanted(item.path(), item.source())
+          && !findings.isInPause(item.path())) {
+        planDefaults(item);
+      }
+    }
+  }
+
+  private boolean canGoBack(StoredItem item) {
+    return names.canGoBack(item.source());
+  }
+
+  private void refuseFixed(StoredItem item) {
+    refuse(item.path(), Reason.FIXED_RECORD.note());
+  }
+
+  private Engine engineOf(StoredItem item) {
+    return Objects.requireNonNull(engines.get(item.source().folder()));
+  }
+
+  /** Plans settings that had their defaults in the older snapshot. */
+  private void planDefaults(StoredItem present) throws IOException, InterruptedException {
+    findings.markFound(selection, present.path());
+    RecordComparison comparison =
+        new RecordComparison(Optional.empty(), Optional.of(present), false);
+    decide(present, comparison, comparison.difference(), List.of());
+  }
+
+  private void plan(StoredItem item, Successors successors, boolean isBroughtAlong)
+      throws IOException, InterruptedException {
+    Optional<StoredItem> present = successors.inPlaceOf(item);
+    Optional<StoredItem> namesake = successors.namesakeOf(item);
+    // Another key can have encrypted or signed something, so it never loses its name.
+    boolean givesWay =
+        namesake.equals(present)
+            && namesake
+                .filter(other ->
+                    !item.source().type().isKey() || CaRecords.haveSameMaterial(item, other))
+                .isPresent();
+    if (namesake.isPresent() && !givesWay) {
+      refuse(item.path(), Problem.NAME_IN_USE.note());
+      return;
+    }
+    if (present.isPresent() && CaRecords.isRevokedSince(item, present.get())) {
+      refuse(item.path(), Problem.ISSUER_REVOKED.note());
+      return;
+    }
+    RecordComparison comparison =
+        new RecordComparison(
+            Optional.of(item), present, request.oldCredentials().contains(item.path()));
+    Difference difference = comparison.difference();
+    if (item.source().type().form() == RecordType.Form.UNKNOWN
+        && difference.state() == State.LOSES_VALUE
+        && (request.overwrite() || selection.names(item.path()))
+        && !request.typed().names(item.path())) {
+      difference = Difference.because(Reason.UNKNOWN_RECORD.note());
+    }
+    if (isBroughtAlong && item.isSettings()) {
+      difference = Difference.MISSING;
+    }
+    decide(item, comparison, difference, cas.chainsWith(item, item.path(), engineOf(item).uuid()));
+  }
+
+  /**
+   * @param alongside changes of other items' records, unless those come back themselves
+   */
+  private void decide(
+      StoredItem item,
+      RecordComparison comparison,
+      Difference planned,
+      List<RecordChange> alongside)
+      throws IOException, InterruptedException {
+    String path = item.path();
+    Engine engine = engineOf(item);
+    Optional<Engine> live = pause.presentEngines().byUuid(engine.uuid());
+    if (live.isEmpty() || !live.get().namespace().equals(engine.namespace())) {
+      refuse(
+          path,
+          live.isPresent()
+              ? Problem.MOUNT_IN_OTHER_NAMESPACE.note()
+              : Problem.MOUNT_REPLACED.about(engine.path()));
+      return;
+    }
+    if (comparison.takesFromOthers(presentRecords)) {
+      refuse(path, Problem.ROLE_ID_TAKEN.note());
+      return;
+    }
+    Difference difference = planned;
+    if (difference.state() != State.SAME && !live.get().fullPath().equals(engine.fullPath())) {
+      difference =
+          difference.plus(
+              difference.state(), List.of(SideEffect.IN_MOVED_MOUNT.about(live.get().path())));
+    }
+    MergedItem merged = MergedItem.of(path, live.get(), item, comparison);
+    ReferenceChange references = comparison.references(engine);
+    if (difference.state() == State.MISSING) {
+      references =
+          references.needing(Dependencies.deletedWith(item.source(), pause.older.snapshot()));
+    }
+    findings.add(path, difference, selection.names(path), references);
+    findings.putInPause(path, PauseContent.of(merged, alongside), hasApi(item));
+  }
+
+  private void refuse(String path, Note reason) {
+    findings.refuse(path, reason);
+    findings.putInPause(path, PauseContent.NOTHING, false);
+  }
+}

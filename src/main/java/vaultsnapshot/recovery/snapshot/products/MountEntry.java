@@ -1,0 +1,35 @@
+package vaultsnapshot.recovery.snapshot.products;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import vaultsnapshot.recovery.snapshot.Content;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+
+/**
+ * An entry of a secrets engine or login method, or of {@code sys/}.
+ *
+ * @param mountPath the mount's path with its namespace, such as {@code team/transit/}
+ * @param folder the beginning of the keys of all its entries
+ * @param name the rest of this entry's key, such as {@code policy/payments}
+ */
+public record MountEntry(
+    Mount mount, String mountPath, String folder, String name, Content<byte[]> content) {
+  public JsonObject json() throws IOException {
+    return StoredJson.parse(key(), content.read());
+  }
+
+  public String key() {
+    return folder + name;
+  }
+
+  /** Returns whether the mount has this type, and the entry's name begins with the prefix. */
+  public boolean is(String type, String prefix) {
+    return name.startsWith(prefix) && mount.rootType().equals(type);
+  }
+
+  /** Returns the entry's path in the API, whose folders often have other names. */
+  public String pathIn(String apiFolder) {
+    return mountPath + apiFolder + name.substring(name.indexOf('/') + 1);
+  }
+}

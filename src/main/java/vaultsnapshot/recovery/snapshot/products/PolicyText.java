@@ -1,0 +1,76 @@
+package vaultsnapshot.recovery.snapshot.products;
+
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.text.Json;
+
+/**
+ * Finds the words of the policy language in which Vault and OpenBao differ.
+ *
+ * @param rules a policy in HCL or JSON, without comments
+ */
+public record PolicyText(String rules) {
+  private static final String STRING = "\"(?:\\\\.|[^\"\\\\])*+\"";
+  private static final Pattern STRING_OR_COMMENT =
+      Pattern.compile("(" + STRING + ")|#.*|//.*|(?s:/\\*.*?\\*/)");
+
+  /** A server refuses all requests of a token if it doesn't know a word in one of its policies. */
+  private static final Pattern VAULTS_WORDS = words("subscribe|recover", "subscribe_event_types");
+
+  private static final Pattern OPENBAOS_WORDS =
+      words("scan", "pagination_limit|expiration|list_scan_response_keys_filter_path");
+
+  /** Each cluster's default policy has these, which let an entity read itself. */
+  private static final Pattern OWN_ENTITY =
+      Pattern.compile("\"identity/entity/(id|name)/\\{\\{identity\\.entity\\.\\1}}\"");
+
+  private static final Pattern IDENTITY_TEMPLATE = Pattern.compile("\\{\\{\\s*identity\\.");
+
+  public static PolicyText of(JsonObject stored) {
+    return new PolicyText(
+        STRING_OR_COMMENT.matcher(Json.text(stored, "Raw").orElse("")).replaceAll("$1"));
+  }
+
+  private static Pattern words(String capabilities, String settings) {
+    return Pattern.compile(
+        "\"(%s)\"\\s*[,\\]]|\\b(%s)\"?\\s*[=:]".formatted(capabilities, settings));
+  }
+
+  /** Returns the words that this product doesn't know. */
+  public List<String> unknownTo(boolean openBao) {
+    return (openBao ? VAULTS_WORDS : OPENBAOS_WORDS)
+        .matcher(rules)
+        .results()
+        .map(word -> word.group().replaceAll("\\W", ""))
+        .toList();
+  }
+
+  boolean has(String block) {
+    return Pattern.compile(start(block)).matcher(rules).find();
+  }
+
+  boolean hasTemplate() {
+    return IDENTITY_TEMPLATE.matcher(OWN_ENTITY.matcher(rules).replaceAll("")).find();
+  }
+
+  /** Vault compares each value in a list that a client sends. OpenBao compares only whole lists. */
+  boolean deniesValues() {
+    return listsValues("denied_parameters");
+  }
+
+  boolean allowsValues() {
+    return listsValues("allowed_parameters");
+  }
+
+  /** An empty list means all values, in both products. */
+  private boolean listsValues(String block) {
+    return Pattern.compile(start(block) + "(?:" + STRING + "|[^}\"\\[]|\\[\\s*])*+\\[")
+        .matcher(rules)
+        .find();
+  }
+
+  private static String start(String block) {
+    return "(?<![\\w/-])(?<!path \")" + block + "\"?\\s*[=:]?\\s*\\[?\\s*\\{";
+  }
+}

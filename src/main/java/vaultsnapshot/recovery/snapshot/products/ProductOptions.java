@@ -1,0 +1,257 @@
+package vaultsnapshot.recovery.snapshot.products;
+
+import com.google.gson.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+
+/**
+ * The options that only Vault or only OpenBao has, and what happens to them in the other product.
+ * {@code ProductOptionsIT} compares this table with both servers.
+ */
+public final class ProductOptions {
+  private static final Place APPROLE = new Place("approle", "role/", "role/");
+  private static final Place CERT = new Place("cert", "cert/", "certs/");
+  private static final Place CERT_CONFIG = new Place("cert", "config", "config");
+  private static final Place JWT = new Place("jwt", "role/", "role/");
+  private static final Place JWT_CONFIG = new Place("jwt", "config", "config");
+  private static final Place KUBERNETES = new Place("kubernetes", "role/", "role/");
+  private static final Place KUBERNETES_CONFIG = new Place("kubernetes", "config", "config");
+  private static final Place USERPASS = new Place("userpass", "user/", "users/");
+  private static final Place DATABASE = new Place("database", "config/", "config/");
+  private static final Place OIDC_CLIENT =
+      new Place("identity", "oidc_provider/client/", "oidc/client/");
+  private static final Place ACME = new Place("pki", "config/acme", "config/acme");
+  private static final Place CRL = new Place("pki", "config/crl", "config/crl");
+  private static final Place TIDY = new Place("pki", "config/auto-tidy", "config/auto-tidy");
+  private static final Place ISSUER = new Place("pki", "config/issuer/", "issuer/");
+  private static final Place SSH = new Place("ssh", "roles/", "roles/");
+  private static final Place CORS = new Place("system", "config/cors", "config/cors");
+  private static final Place QUOTAS = new Place("system", "quotas/config", "quotas/config");
+  public static final Place PKI_ROLE = new Place("pki", "role/", "roles/");
+  public static final Place TRANSIT = new Place("transit", "policy/", "keys/");
+  public static final Place POLICY = new Place("system", "policy/", "policies/acl/");
+
+  /** The settings of KV v2, which aren't stored as JSON. */
+  public static final Place KV = new Place("kv", "", "config");
+
+  /** The settings of any engine or login method, in the mount table. */
+  public static final Place MOUNT = new Place("", "", "tune");
+
+  private static final long ACME_MAX_TTL = Duration.ofDays(90).toNanos();
+
+  public static final List<Option> OF_VAULT =
+      List.of(
+          widens(CERT, "allowed_organizations", isSet("AllowedOrganizations")),
+          widens(CERT, "ocsp_this_update_max_age", isSet("OcspThisUpdateMaxAge")),
+          widens(ACME, "challenge_excluded_ip_ranges"),
+          widens(ACME, "challenge_permitted_ip_ranges"),
+          widens(
+              ACME,
+              "max_ttl",
+              json -> number(json, "max_ttl") > 0 && number(json, "max_ttl") < ACME_MAX_TTL),
+          breaks(ACME, "max_ttl", json -> number(json, "max_ttl") > ACME_MAX_TTL),
+          widens(PKI_ROLE, "serial_number_source", isSet("serial_number_source", "json-csr")),
+          breaks(APPROLE, "alias_metadata"),
+          breaks(CERT, "alias_metadata"),
+          breaks(JWT, "alias_metadata"),
+          breaks(KUBERNETES, "alias_metadata"),
+          breaks(USERPASS, "alias_metadata"),
+          breaks(CERT_CONFIG, "enable_metadata_on_failures"),
+          breaks(JWT_CONFIG, "jwks_pairs"),
+          breaks(JWT_CONFIG, "unsupported_critical_cert_extensions"),
+          breaks(KUBERNETES_CONFIG, "use_annotations_as_alias_metadata"),
+          breaks(QUOTAS, "absolute_rate_limit_exempt_paths"),
+          breaks(MOUNT, "trim_request_trailing_slashes"),
+          // The servers' descriptions of their API don't show the following ones.
+          widens(
+              ISSUER,
+              "leaf_not_after_behavior=always_enforce_err",
+              json -> number(json, "not_after_behavior") == 3),
+          widens(
+              POLICY,
+              "denied_parameters checks on the individual values in a list",
+              policy(PolicyText::deniesValues)),
+          widens(POLICY, "Vault's wildcard matching for LIST requests", listsMoreIn(true)),
+          breaks(
+              POLICY,
+              "allowed_parameters checks on the individual values in a list",
+              policy(PolicyText::allowsValues)),
+          breaks(POLICY, "ignoring control_group", policy(text -> text.has("control_group"))),
+          breaks(PKI_ROLE, "'*' in identity template values", ProductOptions::hasPkiTemplate),
+          breaks(SSH, "',' and '*' in identity template values", ProductOptions::hasSshTemplate),
+          breaks(
+              DATABASE,
+              "tls_ca, tls_certificate and private_key of PostgreSQL",
+              ProductOptions::hasPostgresTls));
+
+  public static final List<Option> OF_OPENBAO =
+      List.of(
+          widens(APPROLE, "token_strictly_bind_ip"),
+          widens(CERT, "token_strictly_bind_ip"),
+          widens(JWT, "token_strictly_bind_ip"),
+          widens(KUBERNETES, "token_strictly_bind_ip"),
+          widens(USERPASS, "token_strictly_bind_ip"),
+          widens(
+              OIDC_CLIENT,
+              "authorization_code=false",
+              json -> Json.flag(json, "authorization_code").equals(Optional.of(false))),
+          widens(PKI_ROLE, "allowed_ip_sans_cidr"),
+          widens(PKI_ROLE, "not_after_bound", isSet("not_after_bound", "permit")),
+          widens(PKI_ROLE, "not_before_bound", isSet("not_before_bound", "permit")),
+          off(
+              PKI_ROLE,
+              "allow_globs_in_identity_templates",
+              "allow_globs_in_identity_templates",
+              ProductOptions::hasPkiTemplate),
+          off(
+              SSH,
+              "allow_commas_in_identity_templates",
+              "allow_commas_in_identity_templates",
+              ProductOptions::hasSshTemplate),
+          off(
+              SSH,
+              "allow_wildcards_in_identity_templates",
+              "allow_wildcards_in_identity_templates",
+              ProductOptions::hasSshTemplate),
+          off(
+              POLICY,
+              "allow_slashes_in_identity_templates",
+              "AllowSlashesInIdentityTemplates",
+              policy(PolicyText::hasTemplate)),
+          off(
+              POLICY,
+              "allow_wildcards_in_identity_templates",
+              "AllowWildcardsInIdentityTemplates",
+              policy(PolicyText::hasTemplate)),
+          widens(POLICY, "expiration", isSet("Expiration")),
+          breaks(POLICY, "cas_required", isSet("CASRequired")),
+          breaks(JWT, "callback_mode", isSet("callback_mode", "client")),
+          breaks(JWT, "oauth2_metadata"),
+          breaks(JWT, "token_policies_template_claims"),
+          breaks(JWT_CONFIG, "override_allowed_server_names"),
+          breaks(OIDC_CLIENT, "client_credentials"),
+          breaks(PKI_ROLE, "not_before"),
+          breaks(CRL, "allow_expired_cert_revocation"),
+          breaks(TIDY, "revoked_safety_buffer"),
+          breaks(TIDY, "tidy_invalid_certs"),
+          breaks(KV, "metadata_cas_required"),
+          breaks(CORS, "allow_credentials"),
+          // The servers' descriptions of their API don't show the following ones.
+          widens(POLICY, "control_group", policy(text -> text.has("control_group"))),
+          widens(
+              POLICY,
+              "OpenBao's stricter allowed_parameters check for list values",
+              policy(PolicyText::allowsValues)),
+          widens(POLICY, "OpenBao's wildcard matching for LIST requests", listsMoreIn(false)),
+          widens(TRANSIT, "soft-delete", isSet("soft_deleted")));
+
+  private ProductOptions() {}
+
+  /**
+   * Where options are stored.
+   *
+   * @param type the mount's
+   * @param key the entry's key below the mount, or its folder
+   * @param path the same in the API
+   */
+  public record Place(String type, String key, String path) {
+    boolean contains(MountEntry entry) {
+      // The login method oidc is another name of jwt.
+      boolean hasType = entry.mount().rootType().replaceFirst("^oidc$", "jwt").equals(type);
+      // Kubernetes is a login method and an engine.
+      return hasType
+          && (entry.mount().isLogin() || !type.equals("kubernetes"))
+          && (key.endsWith("/") ? entry.name().startsWith(key) : entry.name().equals(key));
+    }
+  }
+
+  /**
+   * An option that only one of the products has.
+   *
+   * @param widensAccess whether somebody may do more without it. Otherwise, something stops working
+   * @param isUsed decides by the stored entry
+   */
+  public record Option(
+      Place place, String name, boolean widensAccess, Predicate<JsonObject> isUsed) {}
+
+  /** Returns the options of this entry that the target doesn't have. */
+  public static List<Option> lostIn(boolean openBao, Place place, JsonObject stored) {
+    return of(!openBao).stream()
+        .filter(option -> option.place().equals(place) && option.isUsed().test(stored))
+        .toList();
+  }
+
+  /** Returns where the entry is, if it can have options that the target lacks. */
+  public static Optional<Place> placeOf(boolean toOpenBao, MountEntry entry) {
+    return of(!toOpenBao).stream()
+        .map(Option::place)
+        .filter(place -> place.contains(entry))
+        .findFirst();
+  }
+
+  private static List<Option> of(boolean openBao) {
+    return openBao ? OF_OPENBAO : OF_VAULT;
+  }
+
+  private static Option widens(Place place, String name) {
+    return widens(place, name, isSet(name));
+  }
+
+  private static Option widens(Place place, String name, Predicate<JsonObject> isUsed) {
+    return new Option(place, name, true, isUsed);
+  }
+
+  private static Option breaks(Place place, String name) {
+    return breaks(place, name, isSet(name));
+  }
+
+  private static Option breaks(Place place, String name, Predicate<JsonObject> isUsed) {
+    return new Option(place, name, false, isUsed);
+  }
+
+  /** Returns an option that restricts while it is off. */
+  private static Option off(Place place, String name, String field, Predicate<JsonObject> matters) {
+    return widens(place, name + "=false", matters.and(isSet(field).negate()));
+  }
+
+  /**
+   * @param neutral the values with which the option does what the other product always does
+   */
+  private static Predicate<JsonObject> isSet(String field, String... neutral) {
+    return json ->
+        Fields.isSet(json.get(field))
+            && Json.text(json, field).filter(List.of(neutral)::contains).isEmpty();
+  }
+
+  private static long number(JsonObject json, String field) {
+    return Json.wholeNumber(json, field).orElse(0L);
+  }
+
+  private static Predicate<JsonObject> policy(Predicate<PolicyText> test) {
+    return json -> test.test(PolicyText.of(json));
+  }
+
+  private static Predicate<JsonObject> listsMoreIn(boolean openBao) {
+    return policy(text -> ListingRules.allowMoreIn(openBao, text));
+  }
+
+  private static boolean hasPkiTemplate(JsonObject role) {
+    return isSet("allowed_domains_template").or(isSet("allowed_uri_sans_template")).test(role);
+  }
+
+  private static boolean hasSshTemplate(JsonObject role) {
+    return isSet("allowed_users_template").or(isSet("allowed_domains_template")).test(role);
+  }
+
+  private static boolean hasPostgresTls(JsonObject connection) {
+    return Json.text(connection, "plugin_name").equals(Optional.of("postgresql-database-plugin"))
+        && isSet("tls_ca")
+            .or(isSet("tls_certificate"))
+            .or(isSet("private_key"))
+            .test(Json.objectOrEmpty(connection, "connection_details"));
+  }
+}

@@ -1,0 +1,167 @@
+package vaultsnapshot.recovery.undo;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.merge.SecretState;
+import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.FieldDiffs;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.Quotas;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.write.Repairs;
+import vaultsnapshot.recovery.write.api.SecretLimits;
+
+/** Describes the writes that the API always makes exactly: KV secrets, settings and quotas. */
+final class ApiRoute {
+  private final Engines fresh;
+
+  /** The settings that KV engines have when they get their secrets, by their UUIDs. */
+  private final Map<String, JsonObject> engineSettings = new HashMap<>();
+
+  ApiRoute(Engines fresh, List<Wanted> all) {
+    this.fresh = fresh;
+    for (Wanted write : all) {
+      if (write instanceof Wanted.Settings settings
+          && settings.type().form() == RecordType.Form.KV_SETTINGS) {
+        engineSettings.put(settings.engine().uuid(), settings.wanted());
+      }
+    }
+  }
+
+  PlannedWrite plan(Wanted.KvSecret secret) throws IOException {
+    Optional<SecretState> now = secret.expected();
+    Optional<SecretState> readable = now.filter(state -> state.hash().isPresent());
+    SecretLimits limits =
+        new SecretLimits(
+            now.map(SecretState::settings).orElse(Json.of()),
+            secret.settings(),
+            settingsOf(secret.engine()));
+    List<FieldDiff> fields = new ArrayList<>();
+    List<Note> remarks = new ArrayList<>();
+    if (secret.getsOldValue() && readable.isPresent()) {
+      fields.addAll(
+          FieldDiffs.ofSecret(
+              readable.get().entryHashes(), secret.old().entryHashes(), Integer::equals));
+      if (readable.get().hasEnd() && !secret.old().hasEnd()) {
+        remarks.add(SideEffect.REPLACES_EXPIRING_VERSION.note());
+      }
+      if (readable.get().version() == 0 || limits.keepsOneVersion()) {
+        remarks.add(SideEffect.LOSES_VALUE.note());
+      }
+    }
+    if (now.isPresent()) {
+      fields.addAll(
+          FieldDiffs.between(SecretState.FIELDS, now.get().settings(), secret.settings()));
+      limits.destruction(now.get().versionCount()).ifPresent(remarks::add);
+      if (secret.getsOldValue() && !remarks.contains(SideEffect.LOSES_VALUE.note())) {
+        remarks.addAll(
+            limits.eviction(
+                now.get().version(),
+                now.get().versionCount(),
+                version -> now.get().destroyed().contains(Long.toString(version))));
+      }
+    } else if (!secret.getsOldValue()) {
+      remarks.add(SideEffect.METADATA_ONLY.note());
+    }
+    if (secret.isFromDestroyedVersion()) {
+      remarks.add(SideEffect.FROM_DESTROYED_VERSION.note(secret.old().version()));
+    }
+    if (readable.isEmpty()
+        && fields.isEmpty()
+        && now.filter(bare -> bare.version() == 0).isPresent()) {
+      remarks.add(SideEffect.HAS_NO_VERSION.note());
+    }
+    limits.deletion().filter(_ -> secret.getsOldValue()).ifPresent(remarks::add);
+    State state =
+        now.isEmpty() || (secret.getsOldValue() && readable.isEmpty())
+            ? State.MISSING
+            : State.DIFFERENT;
+    Difference difference =
+        state == State.MISSING && remarks.isEmpty()
+            ? Difference.MISSING
+            : Difference.of(state, remarks);
+    return PlannedWrite.simple(
+        secret,
+        now.map(current ->
+                difference
+                    .changing(state, fields)
+                    .seeing(List.of(current.hash(), current.settings())))
+            .orElse(difference));
+  }
+
+  Map<String, JsonObject> engineSettings() {
+    return engineSettings;
+  }
+
+  private JsonObject settingsOf(Engine engine) throws IOException {
+    if (!engineSettings.containsKey(engine.uuid())) {
+      engineSettings.put(
+          engine.uuid(), new KvSecrets(fresh.home(engine)).engineSettings(engine.mount()));
+    }
+    return engineSettings.getOrDefault(engine.uuid(), Json.of());
+  }
+
+  static PlannedWrite plan(Wanted.Settings settings) {
+    return PlannedWrite.simple(
+        settings, between(settings.type().fields(), settings.expected(), settings.wanted()));
+  }
+
+  static PlannedWrite plan(Wanted.Quota quota) {
+    Fields rules = quota.wanted().source().type().fields();
+    JsonObject old = withOnePath(quota.wanted());
+    Difference difference =
+        quota
+            .expected()
+            .map(now -> between(rules, withOnePath(now), old))
+            .orElse(Difference.MISSING);
+    return PlannedWrite.simple(
+        quota,
+        difference.state() == State.SAME
+            ? Difference.of(State.DIFFERENT, List.of(SideEffect.REATTACHES_QUOTA.note()))
+            : difference);
+  }
+
+  static PlannedWrite plan(Wanted.FollowUp followUp) {
+    return PlannedWrite.simple(
+        followUp,
+        switch (followUp) {
+          case Wanted.Repair repair -> Repairs.describe(repair);
+          case Wanted.KeptVersions kept ->
+              Difference.of(
+                      State.DIFFERENT,
+                      List.of(SideEffect.UNDELETES_VERSIONS.listing(kept.ends().keySet())))
+                  .seeing(kept.ends());
+        });
+  }
+
+  /** Leaves out what a server stores in several ways. */
+  private static JsonObject withOnePath(StoredItem quota) {
+    JsonObject fields = quota.fields().deepCopy();
+    fields.addProperty("mount_path", Quotas.enginePathOf(fields));
+    fields.remove("namespace_path");
+    fields.asMap().remove("group_by", new JsonPrimitive("ip"));
+    return fields;
+  }
+
+  private static Difference between(Fields rules, JsonObject now, JsonObject wanted) {
+    return Difference.ofFields(State.DIFFERENT, FieldDiffs.between(rules, now, wanted))
+        .seeing(
+            rules.differing(now, wanted).stream().map(field -> rules.valueOf(now, field)).toList());
+  }
+}

@@ -1,0 +1,141 @@
+package vaultsnapshot.recovery.undo;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.recovery.compare.ApiLimits;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.RecordComparison;
+import vaultsnapshot.recovery.merge.CaRecords;
+import vaultsnapshot.recovery.merge.ThreeStates;
+import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.pause.MergedItem;
+import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+import vaultsnapshot.recovery.write.api.ApiForms;
+import vaultsnapshot.recovery.write.api.Policies;
+
+/**
+ * Plans roles, users, keys, CAs and policies. The API writes those that it can write exactly, and
+ * the pause all others.
+ */
+final class ItemRoute {
+  private final Engines fresh;
+  private final CaRecords cas;
+
+  /** The paths of the keys that have given way earlier, by the folders of their engines. */
+  private final Map<String, Set<String>> replacedKeys = new HashMap<>();
+
+  ItemRoute(Engines fresh, ThreeStates states) {
+    this.fresh = fresh;
+    this.cas = new CaRecords(states.from.items(), states.now.items());
+  }
+
+  /**
+   * @param policiesInPause whether ACL policies go into a pause that happens anyway
+   */
+  PlannedWrite plan(Wanted.Item wanted, boolean policiesInPause) throws IOException {
+    StoredItem item = wanted.inEitherState();
+    String path = wanted.item().path().text();
+    RecordComparison records =
+        new RecordComparison(wanted.wanted(), wanted.expected(), wanted.oldCredentials());
+    if (displacesKey(wanted)) {
+      String name = freeName(wanted.expected().orElseThrow());
+      records.keepPresentAs(
+          name, new FullPath(path.substring(0, path.lastIndexOf('/') + 1) + name));
+    }
+    Difference difference = records.difference();
+    if (difference.state() != Difference.State.MISSING) {
+      // The merge reports the credentials that stay, and knows which of them the incident changed.
+      difference = difference.withoutLosses();
+    }
+    if (item.source().type().form() == RecordType.Form.APP_ROLE
+        && records.takesFromOthers(fresh.snapshot().getAll(item.records().keySet()))) {
+      difference = difference.failing(List.of(Problem.ROLE_ID_TAKEN.note()));
+    }
+
+    // Its write would fail, and block the other access changes. A missing policy grants nothing.
+    if (wanted.expected().isEmpty()
+        && Policies.isPolicy(wanted.namespace(), wanted.item().path())
+        && !isValidPolicy(wanted)) {
+      difference =
+          difference.failing(
+              List.of(
+                  Problem.ERROR.note(
+                      "This policy has expired, so it can't be recovered. To read it, run 'vault-snapshot open'.")));
+    }
+    return new PlannedWrite(
+        wanted,
+        difference,
+        isExactThroughApi(wanted) && !(policiesInPause && isValidPolicy(wanted))
+            ? PauseContent.NOTHING
+            : inPause(wanted, path, records),
+        records.references(wanted.engine()));
+  }
+
+  /** An expired policy is left to the API, whose write explains that. */
+  private static boolean isValidPolicy(Wanted.Item wanted) {
+    return Policies.isPolicy(wanted.namespace(), wanted.item().path())
+        && !wanted.inEitherState().main().orElseThrow().isExpiredAt(Instant.now());
+  }
+
+  private static boolean isExactThroughApi(Wanted.Item wanted) {
+    StoredItem item = wanted.inEitherState();
+    if (!ApiForms.hasFormFor(wanted.engine().mount(), item.source())) {
+      return false;
+    }
+    if (wanted.expected().isEmpty()) {
+      return true;
+    }
+    JsonObject now = wanted.expected().get().fields();
+    JsonObject old = wanted.wanted().map(StoredItem::fields).orElseGet(JsonObject::new);
+    return !(item.source().isTransitKey() && wanted.oldCredentials())
+        && !ApiLimits.needsPause(item.source(), old, now);
+  }
+
+  private PauseContent inPause(Wanted.Item wanted, String path, RecordComparison records)
+      throws IOException {
+    Engine engine = wanted.engine();
+
+    MergedItem merged = MergedItem.of(path, engine, wanted.inEitherState(), records);
+    return PauseContent.of(merged, cas.chainsWith(wanted.inEitherState(), path, engine.uuid()));
+  }
+
+  /** A key can have encrypted or signed something, so it is kept, unless it is the same key. */
+  private static boolean displacesKey(Wanted.Item wanted) {
+
+    return wanted.inEitherState().source().type().isKey()
+        && wanted.oldCredentials()
+        && wanted.expected().isPresent()
+        && !CaRecords.haveSameMaterial(wanted.inEitherState(), wanted.expected().get());
+  }
+
+  private String freeName(StoredItem present) throws IOException {
+    String folder = present.source().folder();
+    if (!replacedKeys.containsKey(folder)) {
+      Collection<StoredItem> keys =
+          StoredItem.find(
+                  fresh.snapshot(),
+                  new RecordNames(fresh.snapshot()),
+                  List.of(folder),
+                  (path, name) -> name.type().isKey() && path.contains(ReplacedName.END))
+              .values();
+      replacedKeys.put(folder, keys.stream().map(StoredItem::path).collect(Collectors.toSet()));
+    }
+    Set<String> taken = replacedKeys.getOrDefault(folder, Set.of());
+    String free = ReplacedName.of(present.path(), path -> !taken.contains(path));
+    return free.substring(free.lastIndexOf('/') + 1);
+  }
+}

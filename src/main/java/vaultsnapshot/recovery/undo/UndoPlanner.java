@@ -1,0 +1,337 @@
+package vaultsnapshot.recovery.undo;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.access.AccessChange;
+import vaultsnapshot.recovery.access.AccessChanges;
+import vaultsnapshot.recovery.access.PolicyHolders;
+import vaultsnapshot.recovery.apply.WritePlan;
+import vaultsnapshot.recovery.apply.WriteStep;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.IdIndexes;
+import vaultsnapshot.recovery.compare.ReferenceChange;
+import vaultsnapshot.recovery.compare.ReferenceCheck;
+import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.merge.ItemRef;
+import vaultsnapshot.recovery.merge.Merge;
+import vaultsnapshot.recovery.merge.ThreeStates;
+import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.pause.PresentCluster;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.items.IdentityChange;
+import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.write.IdentityRecords;
+import vaultsnapshot.recovery.write.IdentityRemarks;
+import vaultsnapshot.recovery.write.LiveRights;
+import vaultsnapshot.recovery.write.Obstacles;
+import vaultsnapshot.recovery.write.OwnToken;
+import vaultsnapshot.recovery.write.roles.RoleWrites;
+
+/** Makes the plan of an undo, in the steps that {@link #plan} lists. Each returns a value. */
+public final class UndoPlanner {
+  private final Merger merger;
+  private final Engines older;
+  private final PresentCluster cluster;
+  private final ThreeStates states;
+  private final Choice choice;
+  private final boolean exact;
+
+  /** Returns what is left to do with a choice. */
+  @FunctionalInterface
+  public interface Merger {
+    Merge merge(Choice choice) throws IOException, InterruptedException;
+  }
+
+  /**
+   * @param older the snapshot before the accident
+   * @param cluster with the snapshot that is "now" in the three states
+   * @param exact whether roles are written in a pause even if the API could write them
+   */
+  public UndoPlanner(
+      Engines older,
+      PresentCluster cluster,
+      ThreeStates states,
+      Choice choice,
+      boolean exact,
+      Merger merger) {
+    this.older = older;
+    this.cluster = cluster;
+    this.states = states;
+    this.choice = choice;
+    this.exact = exact;
+    this.merger = merger;
+  }
+
+  /**
+   * Merges and checks the changes, and writes nothing.
+   *
+   * @param added the items that the incident has created, and that stay
+   */
+  public WritePlan plan(List<FullPath> added) throws IOException, InterruptedException {
+    return planWithout(Map.of(), added, new IdIndexes(older, cluster::engines));
+  }
+
+  /** Other writes can depend on a refused one, so each refusal starts a new merge. */
+  private WritePlan planWithout(Map<String, Skip> refused, List<FullPath> added, IdIndexes ids)
+      throws IOException, InterruptedException {
+    Merge merge = merger.merge(choice.refusing(refused.keySet()));
+    ApiRoute api = new ApiRoute(cluster.engines(), merge.wanted());
+    List<PlannedWrite> writes = route(merge.wanted(), ids, api);
+    ReferenceCheck.Result references = checkReferences(writes, ids);
+    Map<String, Skip> refusals = findRefusals(writes, references);
+    if (!refusals.isEmpty()) {
+      refusals.putAll(refused);
+      return planWithout(refusals, added, ids);
+    }
+    RoleWrites roles = replacePause(writes);
+    if (roles.isEmpty()
+        && writes.stream().anyMatch(write -> !write.inPause().isEmpty())
+        && cluster.takesAccessInPause(older.snapshot())) {
+      moveAccessIntoPause(writes);
+    }
+    PauseContent pause =
+        !roles.isEmpty()
+            ? PauseContent.NOTHING
+            : PauseContent.join(writes.stream().map(PlannedWrite::inPause).toList());
+    List<Skip> skipped = new ArrayList<>(refused.values());
+    merge.leftovers().forEach(leftover -> skipped.add(leftover.asSkip()));
+    added.forEach(path -> skipped.add(new Skip(path, Skip.Category.ADDED, Omission.ADDED.note())));
+    if (!writes.isEmpty()) {
+      skipped.addAll(findObstacles(writes, pause));
+    }
+    for (PlannedWrite write : writes) {
+      List<Note> dead = references.deadReferences().get(write.wanted().item().id());
+      if (dead != null) {
+        skipped.add(new Skip(write.path(), Skip.Category.NEEDS_REPAIR, dead));
+      }
+    }
+    Task<DataApi> activeNode = cluster.activeNode();
+    return new WritePlan(
+            steps(writes, pause, roles, api, activeNode),
+            pause,
+            skipped,
+            Notice.ofWholeMounts(pause.engines()),
+            0,
+            () -> activeNode.run().ping())
+        .fittedTo(new LiveRights(cluster.session().data(""), older));
+  }
+
+  private RoleWrites replacePause(List<PlannedWrite> writes)
+      throws IOException, InterruptedException {
+    if (exact) {
+      return RoleWrites.NONE;
+    }
+    Map<FullPath, Difference> others = new HashMap<>();
+    writes.stream()
+        .filter(write -> write.inPause().isEmpty() && !(write.wanted() instanceof Wanted.KvSecret))
+        .forEach(write -> others.put(write.path(), write.difference()));
+    return RoleWrites.insteadOf(
+        pauseParts(writes), cluster, older, path -> Optional.ofNullable(others.get(path)));
+  }
+
+  private void moveAccessIntoPause(List<PlannedWrite> writes) throws IOException {
+    ItemRoute items = new ItemRoute(cluster.engines(), states);
+    IdentityRecords records =
+        new IdentityRecords(
+            older,
+            cluster.engines(),
+            writes.stream()
+                .filter(write -> write.inPause().isEmpty())
+                .map(PlannedWrite::wanted)
+                .toList(),
+            true);
+    for (int i = 0; i < writes.size(); i++) {
+      PlannedWrite write = writes.get(i);
+      if (write.inPause().isEmpty() && write.wanted() instanceof Wanted.Item item) {
+        writes.set(i, items.plan(item, true));
+      } else if (write.inPause().isEmpty()
+          && write.wanted() instanceof Wanted.EntityOrGroup identity) {
+        writes.set(
+            i,
+            new PlannedWrite(
+                identity, write.difference(), records.inPause(identity), write.references()));
+      }
+    }
+  }
+
+  private static Map<FullPath, PauseContent> pauseParts(List<PlannedWrite> writes) {
+    return writes.stream()
+        .filter(write -> !write.inPause().isEmpty())
+        .collect(
+            Collectors.toMap(
+                PlannedWrite::path,
+                PlannedWrite::inPause,
+                (one, other) -> PauseContent.join(List.of(one, other))));
+  }
+
+  private List<WriteStep> steps(
+      List<PlannedWrite> writes,
+      PauseContent pause,
+      RoleWrites roles,
+      ApiRoute api,
+      Task<DataApi> activeNode)
+      throws IOException, InterruptedException {
+    Map<FullPath, AccessChange> access =
+        AccessChanges.of(
+            writes.stream().map(PlannedWrite::path).toList(),
+            List.of(older, cluster.engines()),
+            namespace -> PolicyHolders.in(cluster.engines(), namespace),
+            pause.secretIdsFrom(older));
+    List<WriteStep> steps = new ArrayList<>();
+    List<ListedWrite<Wanted>> inPause = new ArrayList<>();
+    List<ListedWrite<Wanted>> online = new ArrayList<>();
+    for (PlannedWrite write : writes) {
+      boolean hasRecords = !write.inPause().isEmpty();
+      PlannedChange change =
+          write
+              .difference()
+              .asChange(
+                  write.path(),
+                  Optional.ofNullable(access.get(write.path())),
+                  hasRecords && roles.isEmpty())
+              .noting(movedMount(write.wanted()));
+      if (hasRecords && !roles.isEmpty()) {
+        steps.addAll(roles.steps(change));
+      } else {
+        (hasRecords ? inPause : online).add(new ListedWrite<>(write.wanted(), change));
+      }
+    }
+    if (!inPause.isEmpty()) {
+      steps.add(WriteStep.pause(inPause.stream().map(ListedWrite::change).toList()));
+    }
+    steps.addAll(new UndoSteps(online, older, cluster, activeNode).build(api.engineSettings()));
+    steps.addAll(
+        new EngineMoves(activeNode, cluster, pause)
+            .steps(Stream.concat(online.stream(), inPause.stream()).toList()));
+    return steps;
+  }
+
+  /** The plan lists an item under its old path, but writes it wherever its mount is now. */
+  private List<Note> movedMount(Wanted write) {
+    Optional<Engine> mount =
+        switch (write) {
+          case Wanted.Settings settings -> Optional.of(settings.engine());
+          case Wanted.Item item -> Optional.of(item.engine());
+          case Wanted.KvSecret secret -> Optional.of(secret.engine());
+          default -> Optional.empty();
+        };
+    return mount
+        .filter(now ->
+            older.byUuid(now.uuid()).filter(old -> !old.path().equals(now.path())).isPresent())
+        .map(now -> List.of(SideEffect.IN_MOVED_MOUNT.about(now.path())))
+        .orElse(List.of());
+  }
+
+  private List<Skip> findObstacles(List<PlannedWrite> writes, PauseContent pause)
+      throws IOException, InterruptedException {
+    List<IdentityChange> identities = new ArrayList<>();
+    Set<String> replaced = new HashSet<>();
+    Set<String> revoking = new HashSet<>();
+    for (PlannedWrite write : writes) {
+      switch (write.wanted()) {
+        case Wanted.EntityOrGroup each -> identities.add(each.asChange(""));
+        case Wanted.Item item when item.expected().isPresent() -> replaced.add(write.path().text());
+        case Wanted.Move move -> revoking.add(move.expected().uuid());
+        case Wanted.WholeEngine engine ->
+            engine.successor().ifPresent(successor -> revoking.add(successor.uuid()));
+        default -> {}
+      }
+    }
+    OwnToken token = new OwnToken(cluster, identities, method -> revoking.contains(method.uuid()));
+    return Obstacles.find(cluster, pause, token, replaced::contains);
+  }
+
+  private List<PlannedWrite> route(List<Wanted> wanted, IdIndexes ids, ApiRoute api)
+      throws IOException, InterruptedException {
+    EngineRoute engines = new EngineRoute(older, cluster.engines(), choice, ids);
+    ItemRoute items = new ItemRoute(cluster.engines(), states);
+    IdentityRecords records = new IdentityRecords(older, cluster.engines(), wanted, false);
+    IdentityRemarks remarks =
+        new IdentityRemarks(
+            states, new RecordNames(older.snapshot()), new RecordNames(cluster.snapshot()));
+
+    List<PlannedWrite> writes = new ArrayList<>();
+    for (Wanted write : wanted) {
+      writes.add(
+          switch (write) {
+            case Wanted.WholeEngine engine -> engines.plan(engine);
+            case Wanted.Move move -> engines.plan(move);
+            case Wanted.Item item -> items.plan(item, false);
+            case Wanted.EntityOrGroup identity -> plan(identity, records, remarks);
+            case Wanted.KvSecret secret -> api.plan(secret);
+            case Wanted.Settings settings -> ApiRoute.plan(settings);
+            case Wanted.Quota quota -> ApiRoute.plan(quota);
+            case Wanted.FollowUp followUp -> ApiRoute.plan(followUp);
+          });
+    }
+    return writes;
+  }
+
+  private static PlannedWrite plan(
+      Wanted.EntityOrGroup write, IdentityRecords records, IdentityRemarks remarks) {
+    Difference difference =
+        remarks
+            .of(write)
+            .plus(Difference.State.DIFFERENT, remarks.ofAliasMembers(write))
+            .plus(
+                Difference.State.MISSING,
+                write.expected().isEmpty() ? List.of(SideEffect.ORIGINAL_ID.note()) : List.of());
+    return new PlannedWrite(
+        write, difference, records.inPause(write), IdentityRecords.referencesOf(List.of(write)));
+  }
+
+  /** The result has the IDs of the items in the place of their paths. */
+  private ReferenceCheck.Result checkReferences(List<PlannedWrite> writes, IdIndexes ids)
+      throws IOException, InterruptedException {
+    Map<String, ReferenceChange> changes = new LinkedHashMap<>();
+    writes.stream()
+        .filter(write -> !write.references().isEmpty())
+        .forEach(write -> changes.put(write.wanted().item().id(), write.references()));
+
+    return ReferenceCheck.run(changes, ids, Optional.empty());
+  }
+
+  /** Returns them by the IDs of their items. */
+  private Map<String, Skip> findRefusals(
+      List<PlannedWrite> writes, ReferenceCheck.Result references) throws IOException {
+    List<String> locked = Namespace.lockedIn(cluster.snapshot());
+    Map<String, Skip> refusals = new HashMap<>();
+    for (PlannedWrite write : writes) {
+      ItemRef item = write.wanted().item();
+      String namespace = FullPath.prefixOf(write.wanted().namespace());
+      Optional<String> lock = locked.stream().filter(namespace::startsWith).findFirst();
+      List<Note> reasons =
+          lock.map(path -> List.of(Reason.NAMESPACE_LOCKED.about(new FullPath(path))))
+              .orElse(write.difference().problems());
+      if (reasons.isEmpty()) {
+        reasons = references.refusals().getOrDefault(item.id(), List.of());
+      }
+      if (!reasons.isEmpty()) {
+        refusals.put(item.id(), new Skip(item.path(), Skip.Category.FAILED, reasons));
+      }
+    }
+    return refusals;
+  }
+}

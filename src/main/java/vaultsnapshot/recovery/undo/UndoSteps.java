@@ -1,0 +1,199 @@
+package vaultsnapshot.recovery.undo;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.apply.Phase;
+import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.apply.StepWriter;
+import vaultsnapshot.recovery.apply.WriteStep;
+import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.pause.PresentCluster;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.write.Repairs;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.OwnAccess;
+import vaultsnapshot.recovery.write.api.Policies;
+import vaultsnapshot.recovery.write.api.SecretLimits;
+import vaultsnapshot.recovery.write.identity.IdentitySteps;
+
+/** Gives each write of an undo that needs no pause its steps. Their results go to the verdict. */
+public final class UndoSteps {
+  private final List<ListedWrite<Wanted>> writes;
+  private final Engines older;
+  private final Task<DataApi> api;
+  private final Task<OwnAccess> own;
+  private final ItemProbes probes;
+  private final List<WriteStep> steps = new ArrayList<>();
+
+  /**
+   * The paths of the KV configurations whose version limits change, by the UUIDs of their mounts.
+   */
+  private final Map<String, FullPath> changedLimits = new HashMap<>();
+
+  /**
+   * @param api reaches the active node, because a standby of OpenBao can respond with stale data
+   */
+  public UndoSteps(
+      List<ListedWrite<Wanted>> writes, Engines older, PresentCluster cluster, Task<DataApi> api) {
+    this.writes = writes;
+    this.older = older;
+    this.api = api;
+    this.own = Task.once(() -> OwnAccess.read(cluster.session().data("")));
+    this.probes = new ItemProbes(api, older, cluster.target().openBao());
+  }
+
+  /**
+   * Returns the steps of everything but moves.
+   *
+   * @param kvSettings what the plan expects of each mount when it gets its secrets, by UUID
+   */
+  public List<WriteStep> build(Map<String, JsonObject> kvSettings)
+      throws IOException, InterruptedException {
+    // The settings of KV limit new versions, so they come before the secrets.
+    all(Wanted.Settings.class).forEach(this::addSettings);
+    grouped(Wanted.KvSecret.class, secret -> secret.engine().uuid())
+        .forEach(
+            (uuid, secrets) -> addSecrets(secrets, Objects.requireNonNull(kvSettings.get(uuid))));
+    all(Wanted.KeptVersions.class).forEach(this::addKeptVersions);
+    all(Wanted.Quota.class)
+        .forEach(quota -> add(Phase.SYSTEM, quota, () -> probes.read(quota.wanted())));
+    for (ListedWrite<Wanted.Item> item : all(Wanted.Item.class)) {
+      addItem(item);
+    }
+    all(Wanted.Repair.class)
+        .forEach(repair -> steps.add(Repairs.step(repair.wanted(), repair.change(), api)));
+    for (List<ListedWrite<Wanted.EntityOrGroup>> identities :
+        grouped(Wanted.EntityOrGroup.class, Wanted::namespace).values()) {
+      addIdentities(identities);
+    }
+    return steps;
+  }
+
+  private void addSettings(ListedWrite<Wanted.Settings> settings) {
+    add(Phase.DATA, settings, () -> probes.read(settings.wanted()));
+    if (SecretLimits.areAmong(settings.change().fields())) {
+      changedLimits.put(settings.wanted().engine().uuid(), settings.change().path());
+    }
+  }
+
+  private void addSecrets(List<ListedWrite<Wanted.KvSecret>> secrets, JsonObject settings) {
+    Engine engine = secrets.getFirst().wanted().engine();
+    List<Wanted.KvSecret> wanted = secrets.stream().map(ListedWrite::wanted).toList();
+    steps.add(
+        new WriteStep(
+            Phase.DATA,
+            engine.namespace(),
+            secrets.stream().map(ListedWrite::change).toList(),
+            writer -> {
+              if (!isBlockedByLimits(writer, engine)) {
+                LiveEngine live = probes.liveEngine(engine);
+                SecretLimits.requireAsPlanned(live, settings);
+                new SecretWrites(live, writer).run(older, wanted);
+              }
+            }));
+  }
+
+  /**
+   * Under the wrong limit, undeleting would only schedule a deletion that no later run recognizes.
+   */
+  private void addKeptVersions(ListedWrite<Wanted.KeptVersions> listed) {
+    Wanted.KeptVersions kept = listed.wanted();
+    steps.add(
+        new WriteStep(
+            Phase.DATA,
+            kept.namespace(),
+            List.of(listed.change()),
+            writer -> {
+              if (isBlockedByLimits(writer, kept.engine())
+                  || writer.isBlockedBy(kept.item().path())) {
+                writer.withdrawRemedy(kept.item().path());
+              } else {
+                writer.attempt(
+                    Probe.trusting(
+                        () -> SecretWrites.keep(probes.liveEngine(kept.engine()), kept)));
+              }
+            }));
+    // Once the limit is reverted, an undo up to now no longer sees it. The run can stop at any
+    // time.
+    Note remedy =
+        Problem.UNDELETE_MANUALLY.about(
+            kept.engine().path().resolve("undelete/" + kept.secret()),
+            kept.ends().keySet().toArray());
+    steps.add(
+        new WriteStep(
+            Phase.CHECK,
+            kept.namespace(),
+            List.of(listed.change()),
+            writer -> {
+              writer.ifUnfinished(kept.item().path(), remedy);
+              writer.attempt(() -> Probe.DONE);
+            }));
+  }
+
+  private boolean isBlockedByLimits(StepWriter writer, Engine engine) {
+    FullPath config = changedLimits.get(engine.uuid());
+    return config != null && writer.isBlockedBy(config);
+  }
+
+  private void addItem(ListedWrite<Wanted.Item> item) throws IOException, InterruptedException {
+    String namespace = item.wanted().namespace();
+    Probe probe = () -> probes.read(item.wanted());
+    if (Policies.isPolicy(namespace, item.change().path())) {
+      steps.addAll(Policies.steps(namespace, item.change(), probe, own.run()));
+    } else {
+      add(item.wanted().engine().mount().isPermanent() ? Phase.SYSTEM : Phase.DATA, item, probe);
+    }
+  }
+
+  private void addIdentities(List<ListedWrite<Wanted.EntityOrGroup>> identities)
+      throws IOException, InterruptedException {
+    Set<FullPath> items =
+        all(Wanted.Item.class).stream()
+            .map(item -> item.change().path())
+            .collect(Collectors.toSet());
+    steps.addAll(
+        new IdentitySteps(
+                identities.getFirst().wanted().engine().engine(),
+                identities.stream().map(ListedWrite::wanted).toList(),
+                identities.stream()
+                    .collect(
+                        Collectors.toMap(
+                            each -> each.wanted().item().id(), each -> List.of(each.change()))),
+                items::contains,
+                own.run(),
+                api)
+            .build());
+  }
+
+  private void add(Phase phase, ListedWrite<?> write, Probe probe) {
+    steps.add(
+        WriteStep.of(
+            phase, write.wanted().namespace(), List.of(write.change()), Probe.trusting(probe)));
+  }
+
+  private <T extends Wanted> List<ListedWrite<T>> all(Class<T> kind) {
+    return writes.stream()
+        .filter(write -> kind.isInstance(write.wanted()))
+        .map(write -> new ListedWrite<>(kind.cast(write.wanted()), write.change()))
+        .toList();
+  }
+
+  private <T extends Wanted> Map<String, List<ListedWrite<T>>> grouped(
+      Class<T> kind, Function<T, String> key) {
+    return all(kind).stream().collect(Collectors.groupingBy(write -> key.apply(write.wanted())));
+  }
+}

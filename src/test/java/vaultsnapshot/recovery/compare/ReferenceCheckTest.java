@@ -1,0 +1,78 @@
+package vaultsnapshot.recovery.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.Mount;
+
+/** The group {@code dev} had the ID {@code old}. Now it has {@code new}, which items may name. */
+final class ReferenceCheckTest {
+  private static final String GROUP = "identity/group/name/dev";
+  private static final ReferenceChange GETS_OLD_ID =
+      ReferenceChange.NONE.withOwnIds(Set.of("new"), Set.of("old"));
+  private static final ReferenceChange NAMES_OLD_ID_AGAIN =
+      ReferenceChange.between(Set.of("new"), Set.of("old"));
+
+  @Test
+  void workingReferenceIsNotReplacedByADeadOne() throws Exception {
+    assertThat(check(Map.of("mfa", NAMES_OLD_ID_AGAIN), "mfa").refusals())
+        .containsEntry(
+            "mfa",
+            List.of(Problem.BREAKS_REFERENCE.about(new FullPath(GROUP), IdOwner.Kind.IDENTITY)));
+  }
+
+  @Test
+  void idStaysWhileAnotherItemNamesIt() throws Exception {
+    Map<String, List<Note>> refusals =
+        check(Map.of(GROUP, GETS_OLD_ID, "mfa", NAMES_OLD_ID_AGAIN), "mfa", "policy").refusals();
+
+    assertThat(refusals).containsOnlyKeys(GROUP);
+    assertThat(refusals.get(GROUP)).contains(Problem.ID_IN_USE.about(new FullPath("policy")));
+  }
+
+  @Test
+  void idAndItsReferencesGoBackTogether() throws Exception {
+    assertThat(check(Map.of(GROUP, GETS_OLD_ID, "mfa", NAMES_OLD_ID_AGAIN), "mfa"))
+        .isEqualTo(new ReferenceCheck.Result(Map.of(), Map.of(), Map.of()));
+  }
+
+  @Test
+  void missingItemComesBackWithItsDeadReferenceNamed() throws Exception {
+    ReferenceCheck.Result result =
+        check(Map.of("mfa", ReferenceChange.between(Set.of(), Set.of("old", "never-an-id"))));
+
+    assertThat(result.refusals()).isEmpty();
+    assertThat(result.deadReferences().get("mfa"))
+        .containsExactly(Problem.DEAD_REFERENCE.about(new FullPath(GROUP), IdOwner.Kind.IDENTITY));
+  }
+
+  private static ReferenceCheck.Result check(
+      Map<String, ReferenceChange> changes, String... namingNewId) throws Exception {
+    Engine identity = new Engine("", new Mount("mounts", Json.of("path", "identity/")));
+    IdOwner group = new IdOwner(IdOwner.Kind.IDENTITY, GROUP, identity, "group/id/old");
+    ClusterIds cluster =
+        new ClusterIds() {
+          @Override
+          public Optional<Boolean> has(String id, Optional<IdOwner> owner) {
+            return Optional.of(id.equals("new"));
+          }
+
+          @Override
+          public List<Referrer> referrersOf(String id) {
+            return Stream.of(namingNewId).map(path -> new Referrer(path, path)).toList();
+          }
+        };
+    return ReferenceCheck.run(
+        changes, id -> Optional.of(group).filter(_ -> id.equals("old")), cluster);
+  }
+}

@@ -1,0 +1,135 @@
+package vaultsnapshot.recovery.pause;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.recovery.cluster.Link;
+import vaultsnapshot.recovery.cluster.WriteCounters.Problem;
+import vaultsnapshot.recovery.snapshot.Lease;
+import vaultsnapshot.support.Seed;
+
+final class PauseScheduleTest {
+  private static final Instant NOW = Instant.parse("2026-12-01T00:00:00Z");
+  private static final Duration DELAY = Duration.ofSeconds(7);
+
+  private final Expiries expiries = new Expiries(NOW);
+  private List<Rotation> rotations = List.of();
+  private Optional<Problem> problem = Optional.empty();
+
+  @Test
+  void quietClusterWaitsForNothingUntilItsLastAttempt() {
+    expire("db/creds/app", true, IntStream.of(-3_600, 1_800));
+    assertThat(schedule().expectedLength()).hasSeconds(7);
+    assertThat(schedule().start(NOW)).isEqualTo(NOW);
+    assertThat(IntStream.of(1, 2, 3).filter(attempt -> schedule().counts(attempt, NOW)))
+        .containsExactly(3);
+    assertThat(schedule().counts(1, NOW.plusSeconds(1_799))).as("much later").isTrue();
+  }
+
+  @Test
+  void estimateOfABusyClusterIncludesTheWaitForTheCounters() {
+    expire("db/creds/app", true, IntStream.range(0, 600));
+    assertThat(schedule().expectedLength()).hasSeconds(18);
+    assertThat(schedule().longestLength()).hasSeconds(18 + 2 * 22);
+    assertThat(schedule().isHopeless()).isFalse();
+    assertThat(schedule().start(NOW)).isEqualTo(NOW);
+  }
+
+  @Test
+  void withoutCountersThePauseWaitsForAGap() {
+    problem = Optional.of(Problem.UNREADABLE);
+    expire("db/creds/app", false, IntStream.range(0, 600).filter(end -> end < 30 || end > 40));
+    assertThat(schedule().isHopeless()).isFalse();
+    assertThat(schedule().start(NOW)).isEqualTo(NOW.plusSeconds(31));
+    assertThat(schedule().expectedLength()).hasSeconds(7);
+  }
+
+  @Test
+  void withoutCountersAndGapOneAttemptIsAsGoodAsThree() {
+    problem = Optional.of(Problem.UNREADABLE);
+    expire("db/creds/app", false, IntStream.range(0, 600));
+    assertThat(schedule().isHopeless()).isTrue();
+    assertThat(schedule().attempts()).isOne();
+    assertThat(schedule().longestLength()).isEqualTo(schedule().expectedLength());
+  }
+
+  @Test
+  void onlyRenewableLeasesWithinThePauseAreCounted() {
+    expire("db/creds/app", true, IntStream.of(-1, 1, 1, 9, 11));
+    expire("db/creds/job", false, IntStream.of(2));
+    assertThat(expiries.renewableWithin(Duration.ofSeconds(10)))
+        .isEqualTo(Map.of("db/creds/app", 3L));
+  }
+
+  @Test
+  void pauseBeginsAfterARotationThatItWouldMeet() {
+    rotate(Optional.of(NOW.plusSeconds(3)), Duration.ofMinutes(10));
+    assertThat(schedule().start(NOW)).isEqualTo(NOW.plusSeconds(3).plus(DELAY));
+    assertThat(schedule().start(NOW.plusSeconds(20))).isEqualTo(NOW.plusSeconds(20));
+    assertThat(schedule().start(NOW.plusSeconds(600)))
+        .as("the following one")
+        .isEqualTo(NOW.plusSeconds(603).plus(DELAY).plus(DELAY));
+    assertThat(schedule().meetsRotation()).isFalse();
+  }
+
+  @Test
+  void constantRotationsAreNamedButDontStopThePlan() {
+    rotate(Optional.of(NOW), Duration.ofSeconds(5));
+    assertThat(schedule().meetsRotation()).isTrue();
+    assertThat(schedule().isHopeless()).isFalse();
+    assertThat(schedule().start(NOW)).isEqualTo(NOW);
+  }
+
+  @Test
+  void rotationAtAnUnknownTimeLeavesTheDecisionToTheIndex() {
+    rotate(Optional.empty(), Duration.ZERO);
+    assertThat(schedule().counts(3, NOW)).isFalse();
+  }
+
+  @Test
+  void firstGapIsTheEarliestFreeTime() {
+    Random random = Seed.random();
+    for (int i = 0; i < 2_000; i++) {
+      List<BusyTime> busyTimes =
+          Stream.generate(() -> NOW.plusSeconds(random.nextInt(-10, 60)))
+              .limit(random.nextInt(12))
+              .map(from -> new BusyTime(from, from.plusSeconds(random.nextInt(1, 12))))
+              .toList();
+      Duration length = Duration.ofSeconds(random.nextInt(1, 10));
+      Optional<Instant> expected =
+          IntStream.rangeClosed(0, 40)
+              .mapToObj(NOW::plusSeconds)
+              .filter(start ->
+                  busyTimes.stream()
+                      .allMatch(each ->
+                          !each.to().isAfter(start) || !each.from().isBefore(start.plus(length))))
+              .findFirst();
+      assertThat(BusyTime.firstGap(busyTimes.stream(), length, NOW, NOW.plusSeconds(40)))
+          .isEqualTo(expected);
+    }
+  }
+
+  private void expire(String path, boolean isRenewable, IntStream seconds) {
+    seconds
+        .mapToObj(second -> Optional.of(NOW.plusSeconds(second)))
+        .forEach(end ->
+            expiries.add(new Lease(false, "", path + "/id", Optional.empty(), end, isRenewable)));
+  }
+
+  private void rotate(Optional<Instant> due, Duration period) {
+    rotations = List.of(new Rotation("ldap/static-role/app", due, period, DELAY));
+  }
+
+  private PauseSchedule schedule() {
+    return new PauseSchedule(
+        NOW, Duration.ofSeconds(1), Link.LOCAL, 0, expiries, rotations, problem, false);
+  }
+}

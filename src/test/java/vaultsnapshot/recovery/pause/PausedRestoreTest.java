@@ -1,0 +1,526 @@
+package vaultsnapshot.recovery.pause;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.cluster.AutopilotTick;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.PauseState;
+import vaultsnapshot.recovery.cluster.PauseState.Clients;
+import vaultsnapshot.recovery.cluster.RateLimits;
+import vaultsnapshot.recovery.restore.Effect;
+import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.restore.TargetWarning;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.support.fakes.SimulatedCluster;
+
+/** Each way in which a pause can end. The recorded snapshots differ by the engine {@code gone/}. */
+final class PausedRestoreTest {
+  private static final String SLOW = "database/rotate-root/db";
+
+  /** The time of all changed snapshots. */
+  private static Instant takenAt;
+
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(3);
+  @TempDir private Path folder;
+  private final List<Stage> stages = new ArrayList<>();
+  private final Map<Stage, Runnable> actions = new EnumMap<>(Stage.class);
+  private final List<Optional<Exception>> reported = new ArrayList<>();
+  private final List<Activity> disturbances = new ArrayList<>();
+  private volatile Duration pausedFor = Duration.ZERO;
+  private byte[] archive = OpenableSnapshots.read("snapshot.snap");
+  private Duration downloadTime = Duration.ZERO;
+  private long sizeBytes;
+
+  @BeforeAll
+  static void readTime() throws Exception {
+    try (OpenSnapshot changed = OpenableSnapshots.openBaoWith(Map.of())) {
+      takenAt = changed.takenAt();
+    }
+  }
+
+  @Test
+  void estimateGrowsWithTheTimeForThePlansSnapshot() throws Exception {
+    assertThat(plan().schedule().expectedLength())
+        .isBetween(Duration.ofSeconds(2), Duration.ofSeconds(10));
+    downloadTime = Duration.ofMinutes(1);
+    assertThat(plan().schedule().expectedLength())
+        .isBetween(Duration.ofSeconds(90), Duration.ofMinutes(4));
+  }
+
+  @Test
+  void estimateIncludesTheUpload() throws Exception {
+    // 20 Mbit/s.
+    cluster.slowDown(Duration.ofMillis(40), Duration.ofNanos(400));
+    sizeBytes = 81_000_000;
+
+    PausePlan plan = plan();
+
+    assertThat(plan.schedule().expectedLength().toSeconds()).isBetween(37L, 42L);
+    assertThat(plan.warnings()).singleElement().isInstanceOf(TargetWarning.SlowUpload.class);
+    assertThat(plan.schedule().link().backlogAfter(Duration.ofSeconds(1)).toMillis())
+        .isBetween(1_600L, 1_700L);
+    assertThat(plan.schedule().link().backlogAfter(Duration.ofSeconds(33))).isZero();
+  }
+
+  @Test
+  void latencyDoesNotMakeClientsWaitForAnotherInterval() throws Exception {
+    makeBusy(Map.of());
+    cluster.slowDown(Duration.ofMillis(120), Duration.ZERO);
+    List<Instant> times = new ArrayList<>();
+    actions.put(Stage.PAUSING, () -> times.add(cluster.time().clock().instant()));
+    cluster.onDownload(() -> times.add(cluster.time().clock().instant()));
+
+    assertEnded(run(false), Effect.APPLIED);
+
+    assertThat(Duration.between(times.get(0), times.get(1))).isLessThan(Duration.ofSeconds(6));
+  }
+
+  @Test
+  void newerServerOnlyGivesAWarning() throws Exception {
+    cluster.upgradeTo("9.1.0");
+    assertThat(plan().warnings()).singleElement().isInstanceOf(TargetWarning.UntestedServer.class);
+    assertEnded(run(false), Effect.APPLIED);
+  }
+
+  @Test
+  void lengthLeavesOutTheWaitBeforeThePause() throws Exception {
+    PausePlan plan = plan();
+    runFor(Duration.ofSeconds(60));
+    actions.put(Stage.PAUSING, () -> runFor(Duration.ofSeconds(12)));
+    assertThat(run(plan, false).length()).isBetween(Duration.ofSeconds(12), Duration.ofSeconds(30));
+  }
+
+  @Test
+  void fullDiskIsNoticedBeforeThePause() throws Exception {
+    sizeBytes = folder.toFile().getUsableSpace();
+
+    PauseResult result = run(false);
+
+    assertThatThrownBy(result::requireSuccess)
+        .hasMessageContainingAll("disk space", folder.toString());
+    assertThat(stages).isEmpty();
+  }
+
+  /** Another thread writes the backup. */
+  @Test
+  void nothingIsSentWithoutTheBackup() throws Exception {
+    actions.put(Stage.PAUSING, () -> folder.resolve("backup.snap").toFile().delete());
+    PauseResult result = run(false);
+    assertThatThrownBy(result::requireSuccess).isInstanceOf(NoSuchFileException.class);
+    assertThat(stages).doesNotContain(Stage.SENDING);
+    assertEnded(result, Effect.UNCHANGED);
+  }
+
+  @Test
+  void quietClusterIsRestoredOnce() throws Exception {
+    PauseResult result = run(false);
+    assertEnded(result, Effect.APPLIED);
+    assertThat(result.failure()).isEmpty();
+    assertThat(stages)
+        .containsExactly(Stage.PAUSING, Stage.SENDING, Stage.APPLYING, Stage.ENDING_PAUSE);
+  }
+
+  @Test
+  void snapshotWaitsForARequestThatBeganBeforeThePause() throws Exception {
+    actions.put(Stage.PAUSING, () -> runFor(Duration.ofSeconds(12)));
+    cluster.onDownload(() -> assertThat(cluster.running()).isEmpty());
+
+    assertEnded(run(false), Effect.APPLIED);
+
+    assertThat(stages).doesNotContain(Stage.REPEATING);
+    assertThat(pausedFor).isGreaterThan(Duration.ofSeconds(10));
+  }
+
+  @Test
+  void requestThatPassesThePauseNeedsAnotherSnapshot() throws Exception {
+    actions.put(
+        Stage.SENDING,
+        () -> {
+          actions.clear();
+          runFor(Duration.ofSeconds(12));
+        });
+    assertEnded(run(false), Effect.APPLIED);
+    assertThat(stages).containsOnlyOnce(Stage.REPEATING, Stage.APPLYING);
+  }
+
+  @Test
+  void requestWithoutEndIsNamedBeforeAnyPause() throws Exception {
+    cluster.running().put("id", "sys/monitor");
+    PauseResult result = run(true);
+    assertThatThrownBy(result::requireSuccess).hasMessageContaining("PUT sys/monitor");
+    assertThat(result.pause()).isEqualTo(PauseState.NONE);
+    assertThat(stages).isEmpty();
+  }
+
+  @Test
+  void requestWithoutEndThatPassesThePauseChangesNothing() throws Exception {
+    actions.put(Stage.PAUSING, () -> cluster.running().put("id", "sys/monitor"));
+    PauseResult result = run(true);
+    assertThatThrownBy(result::requireSuccess).hasMessageContaining("PUT sys/monitor");
+    assertEnded(result, Effect.UNCHANGED);
+  }
+
+  @Test
+  void writesInEachAttemptChangeNothing() throws Exception {
+    actions.put(Stage.SENDING, cluster::write);
+    PauseResult result = run(false);
+    assertThatThrownBy(result::requireSuccess).hasMessageContaining("--allow-lost-writes");
+    assertEnded(result, Effect.UNCHANGED);
+  }
+
+  @Test
+  void writesThatMayBeLostAreCountedAndNamed() throws Exception {
+    actions.put(
+        Stage.SENDING,
+        () -> {
+          cluster.write();
+          runFor(Duration.ofSeconds(15));
+        });
+    PauseResult result = run(true);
+    assertEnded(result, Effect.APPLIED);
+    assertThat(result.activity().writes()).containsExactly("secret/ (1 request)");
+    assertThat(result.activity().requests()).containsExactly("PUT " + SLOW);
+  }
+
+  @Test
+  void expiriesDontDisturbABusyCluster() throws Exception {
+    makeBusy(Map.of());
+    PauseResult result = run(false);
+    assertEnded(result, Effect.APPLIED);
+    assertThat(disturbances).isEmpty();
+    assertThat(result.hasLostWrites()).isFalse();
+    assertThat(result.length()).isLessThanOrEqualTo(Duration.ofSeconds(12));
+  }
+
+  @Test
+  void writeWhileThePauseAvoidsAutopilotIsNoticed() throws Exception {
+    Instant tick = cluster.time().clock().instant();
+    List<Long> stops = recordStopsAfter(tick);
+    actions.put(
+        Stage.SENDING,
+        () -> {
+          // Without the guard, the stop would come 150 ms before a tick.
+          cluster.skip(Duration.ofMillis(4_000 - 150 - millisFromTickToStop(tick)));
+          if (disturbances.isEmpty()) {
+            cluster.after(Duration.ofMillis(50), cluster::write);
+          }
+        });
+
+    assertEnded(run(false), Effect.APPLIED);
+    assertThat(disturbances).hasSize(1);
+    assertThat(stops.getFirst()).isBetween(50L, 1_750L);
+  }
+
+  /** The last look ends just after a multiple of 10 s, and Vault stops autopilot 0.5 s later. */
+  @ParameterizedTest
+  @ValueSource(ints = {530, 630, 730})
+  void busyClusterAvoidsAutopilotWithoutAnotherLook(int tickMillis) throws Exception {
+    makeBusy(Map.of());
+    List<Long> stops = recordStopsAfter(Instant.ofEpochMilli(tickMillis));
+
+    PauseResult result = run(false);
+
+    assertEnded(result, Effect.APPLIED);
+    assertThat(stops.getFirst()).isBetween(50L, 1_750L);
+    assertThat(result.length()).isLessThan(Duration.ofSeconds(15));
+  }
+
+  private List<Long> recordStopsAfter(Instant tick) {
+    List<Long> stops = new CopyOnWriteArrayList<>();
+    cluster.becomeVault(tick, AutopilotTick.PERIOD);
+    cluster.onRestore(() -> {
+      stops.add(millisFromTickToStop(tick));
+      cluster.applySnapshot();
+    });
+    return stops;
+  }
+
+  private long millisFromTickToStop(Instant tick) {
+    return (Duration.between(tick, cluster.time().clock().instant()).toMillis() + 500) % 2_000;
+  }
+
+  @Test
+  void busyClusterGoesOnAtOnceIfTheIndexHasNotMoved() throws Exception {
+    makeBusy(Map.of());
+    actions.clear();
+    assertThat(run(false).length()).isLessThanOrEqualTo(Duration.ofSeconds(2));
+  }
+
+  @Test
+  void writeWhileTheCommandWaitsForTheCountersIsNoticed() throws Exception {
+    makeBusy(Map.of());
+    actions.put(
+        Stage.SENDING,
+        () -> {
+          cluster.writeByItself();
+          cluster.after(Duration.ofSeconds(9), cluster::write);
+        });
+    actions.put(Stage.REPEATING, () -> actions.put(Stage.SENDING, cluster::writeByItself));
+    assertEnded(run(false), Effect.APPLIED);
+    assertThat(disturbances).flatMap(Activity::writes).containsExactly("secret/ (1 request)");
+  }
+
+  @Test
+  void lookThatCameLateIsRepeated() throws Exception {
+    makeBusy(Map.of());
+    Runnable stall =
+        () -> {
+          cluster.skip(Duration.ofSeconds(2));
+          cluster.write();
+        };
+    actions.put(
+        Stage.SENDING,
+        () -> {
+          actions.clear();
+          cluster.writeByItself();
+          cluster.after(Duration.ofSeconds(9), stall);
+        });
+    assertEnded(run(false), Effect.APPLIED);
+    assertThat(disturbances).hasSize(1);
+  }
+
+  @Test
+  void endIsWithheldIfTheLeaderChangesWhileTheCountersAreAwaited() throws Exception {
+    makeBusy(Map.of());
+    actions.put(
+        Stage.SENDING,
+        () -> {
+          cluster.writeByItself();
+          cluster.after(Duration.ofSeconds(5), () -> cluster.elect(1));
+        });
+
+    PauseResult result = run(true);
+
+    assertThatThrownBy(result::requireSuccess).hasMessageContaining("no longer the leader");
+    assertEnded(result, Effect.UNCHANGED);
+  }
+
+  @Test
+  void indexDecidesIfTheCountersFailDuringThePause() throws Exception {
+    makeBusy(Map.of());
+    cluster.onDownload(cluster::hideMetrics);
+    assertEnded(run(false), Effect.UNCHANGED);
+    assertThat(disturbances).map(Activity::unknownWrites).containsExactly(1L, 1L, 1L);
+  }
+
+  @Test
+  void pauseWaitsForARotation() throws Exception {
+    makeBusy(ldapRoleDueIn(Duration.ofSeconds(15)));
+    PausePlan plan = plan();
+    // The snapshot of the pause has the time of the following rotation.
+    cluster.serve(OpenableSnapshots.archiveWith(ldapRoleDueIn(Duration.ofHours(1))));
+    List<Instant> paused = new ArrayList<>();
+    actions.put(Stage.PAUSING, () -> paused.add(cluster.time().clock().instant()));
+    assertEnded(run(plan, false), Effect.APPLIED);
+    assertThat(paused.getFirst()).isAfter(takenAt.plusSeconds(22));
+  }
+
+  @Test
+  void rotationThatTheCountersDontShowIsNotTakenBack() throws Exception {
+    makeBusy(ldapRoleDueIn(Duration.ofHours(1)));
+    PausePlan plan = plan();
+    cluster.serve(OpenableSnapshots.archiveWith(ldapRoleDueIn(Duration.ofSeconds(10))));
+    assertEnded(run(plan, false), Effect.UNCHANGED);
+    assertThat(disturbances.getFirst().writes()).containsExactly("ldap/static-role/app (rotation)");
+  }
+
+  @Test
+  void planSaysIfRequestsAreHidden() throws Exception {
+    cluster.hideRequests();
+    assertThat(plan().seesRequests()).isFalse();
+    assertEnded(run(false), Effect.APPLIED);
+  }
+
+  @Test
+  void limitsThatChangedDuringTheQuestionStay() throws Exception {
+    PausePlan plan = plan();
+    cluster.data().put("sys/quotas/rate-limit/new", Json.of("path", "", "rate", 5));
+    PauseResult result = run(plan, false);
+    assertThatThrownBy(result::requireSuccess).hasMessageContaining("rate limits have changed");
+    assertThat(result.pause()).isEqualTo(PauseState.NONE);
+  }
+
+  @Test
+  void pauseThatAnotherCommandEndsIsNoticed() throws Exception {
+    cluster.onDownload(() -> cluster.data().put("sys/quotas/config", Json.of()));
+    PauseResult result = run(false);
+    assertThatThrownBy(result::requireSuccess).hasMessageContaining("or with 'end-pause'");
+    assertEnded(result, Effect.UNCHANGED);
+  }
+
+  @Test
+  void newLeaderEndsThePause() throws Exception {
+    cluster.onRestore(() -> {
+      cluster.stop(0);
+      cluster.after(Duration.ofSeconds(30), () -> cluster.elect(1));
+    });
+    PauseResult result = run(false);
+    assertThatThrownBy(result::requireSuccess).hasMessageContaining("still has its old data");
+    assertThat(result.pause().clients()).isEqualTo(Clients.PAUSE_ENDED);
+    assertThat(pausedFor).isBetween(Duration.ofSeconds(30), Duration.ofSeconds(35));
+  }
+
+  @Test
+  void firstFailureIsKeptIfThePauseCantBeEnded() throws Exception {
+    cluster.onRestore(() -> {
+      cluster.seal(0);
+      // Each search for a leader needs many requests.
+      cluster.after(Duration.ofSeconds(4), () -> cluster.skip(Duration.ofMinutes(1)));
+    });
+    actions.put(
+        Stage.ENDING_PAUSE,
+        () -> cluster.after(Duration.ofSeconds(8), () -> cluster.skip(Duration.ofMinutes(5))));
+
+    PauseResult result = run(false);
+
+    assertThatThrownBy(result::requireSuccess).hasMessageContaining("audit device");
+    assertThat(result.pause()).isEqualTo(PauseState.UNKNOWN);
+    assertThat(reported).containsExactly(result.failure());
+  }
+
+  @Test
+  void interruptionEndsThePause() throws Exception {
+    actions.put(Stage.SENDING, () -> Thread.currentThread().interrupt());
+    PauseResult result = run(false);
+    assertThat(result.failure()).containsInstanceOf(InterruptedException.class);
+    assertEnded(result, Effect.UNCHANGED);
+  }
+
+  /** The process ends 25 s after Ctrl-C. */
+  @Test
+  void interruptionGivesUpInTimeToSaySo() throws Exception {
+    actions.put(Stage.SENDING, () -> cluster.stop(0));
+    actions.put(Stage.ENDING_PAUSE, () -> Thread.currentThread().interrupt());
+    assertThat(run(false).pause()).isEqualTo(PauseState.UNKNOWN);
+    assertThat(stages).endsWith(Stage.ENDING_PAUSE_FIRST);
+    assertThat(pausedFor).isLessThan(Duration.ofSeconds(15));
+  }
+
+  /** The plan sees a lease that ends soon, and one expires in each attempt. */
+  private void makeBusy(Map<String, JsonObject> more) throws Exception {
+    Map<String, JsonObject> records = new HashMap<>(more);
+    records.put(
+        "sys/expire/id/db/creds/app/1", Json.of("expire_time", takenAt.plusSeconds(30).toString()));
+    archive = OpenableSnapshots.archiveWith(records);
+    cluster.serve(archive);
+    cluster.skip(Duration.between(cluster.time().clock().instant(), takenAt));
+    actions.put(Stage.SENDING, cluster::writeByItself);
+  }
+
+  private static Map<String, JsonObject> ldapRoleDueIn(Duration time) {
+    return Map.of(
+        "core/mounts/1",
+        Json.of("table", "mounts", "path", "ldap/", "type", "ldap", "uuid", "1"),
+        "logical/1/static-role/app",
+        Json.of("static_account", Json.of("next_vault_rotation", takenAt.plus(time).toString())));
+  }
+
+  private void runFor(Duration time) {
+    cluster.running().put("id", SLOW);
+    cluster.after(
+        time,
+        () -> {
+          cluster.write();
+          cluster.running().clear();
+        });
+  }
+
+  private void assertEnded(PauseResult result, Effect effect) throws Exception {
+    assertThat(result.effect()).as(result::toString).isEqualTo(effect);
+    assertThat(cluster.restores()).isEqualTo(effect == Effect.UNCHANGED ? 0 : 1);
+    assertThat(result.pause().clients()).isEqualTo(Clients.PAUSE_ENDED);
+    assertThat(RateLimits.read(cluster.session().data("")).limits()).isEmpty();
+    assertThat(ClientPause.find(cluster.session().data(""))).isEmpty();
+  }
+
+  private PausePlan plan() throws IOException, InterruptedException {
+    cluster.data().put("sys/plugins/catalog", Json.of("secret", List.of("kv")));
+    OpenSnapshot present =
+        OpenableSnapshots.sealed(archive)
+            .unseal(SealKeyUnwrapper.of(OpenableSnapshots.shamirKey()));
+    OpenSnapshot older =
+        OpenableSnapshots.sealed(OpenableSnapshots.read("before-disable.snap")).unsealWith(present);
+    Engine gone = new Engine("", older.namespace("").engineOf("gone/").orElseThrow());
+    return PausePlan.of(
+        new PresentCluster(
+            cluster.session(),
+            cluster.target(),
+            RateLimits.read(cluster.session().data("")),
+            new Engines(present),
+            downloadTime,
+            sizeBytes),
+        older,
+        new PauseContent(List.of(gone), Set.of(), Map.of(), List.of(), List.of()),
+        cluster.time());
+  }
+
+  private PauseResult run(boolean mayLoseWrites) throws IOException, InterruptedException {
+    return run(plan(), mayLoseWrites);
+  }
+
+  private PauseResult run(PausePlan plan, boolean mayLoseWrites) throws IOException {
+    Path backup = Files.createFile(folder.resolve("backup.snap"));
+    PausePlan chosen = mayLoseWrites ? plan.allowingLostWrites() : plan;
+    return new PausedRestore(cluster.session(), chosen, new Listener(), cluster.time())
+        .run(new PausedRestore.Options("ann", backup, folder));
+  }
+
+  private final class Listener implements PauseListener {
+    @Override
+    public void reached(Stage stage) {
+      stages.add(stage);
+      actions.getOrDefault(stage, () -> {}).run();
+    }
+
+    @Override
+    public void unguarded() {}
+
+    @Override
+    public void waitsFor(List<String> requests) {}
+
+    @Override
+    public void postponed(Duration time) {}
+
+    @Override
+    public void disturbedBy(Activity activity) {
+      disturbances.add(activity);
+    }
+
+    @Override
+    public void pausedFor(Duration time) {
+      pausedFor = time;
+    }
+
+    @Override
+    public void cannotEndYet(Optional<Exception> first, IOException reason) {
+      reported.add(first);
+    }
+  }
+}

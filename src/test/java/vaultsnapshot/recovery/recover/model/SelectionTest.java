@@ -1,0 +1,59 @@
+package vaultsnapshot.recovery.recover.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
+
+final class SelectionTest {
+  private final Selection selection =
+      new Selection(
+          Stream.of("pki/", "kv/app/", "kv/db", "sys/policy/Admin").map(WantedPath::of).toList(),
+          List.of("pki/config/", "kv/app/web"));
+
+  @ParameterizedTest
+  @CsvSource({
+    "pki/roles/web,          true",
+    "pki/config/urls,        false",
+    "pki/configured,         true",
+    "pki2/roles/web,         false",
+    "kv/app/deep/mail,       true",
+    "kv/app,                 false",
+    "kv/app/web,             false",
+    "kv/app/web/below,       true",
+    "kv/db,                  true",
+    "kv/db/below,            false",
+    "kv/db2,                 false",
+    "sys/policies/acl/admin, true"
+  })
+  void onlyASlashMakesAFolder(String item, boolean isWanted) {
+    assertThat(selection.contains(item)).isEqualTo(isWanted);
+    assertThat(newFindings().wants(selection, item)).isEqualTo(isWanted);
+  }
+
+  @Test
+  void mistypedExclusionAndMissingSlashAreFound() {
+    Findings matches = newFindings();
+    for (String item : List.of("pki/config/urls", "kv/app/wbe", "kv/db/below")) {
+      if (matches.wants(selection, item)) {
+        matches.markFound(selection, item);
+      }
+    }
+
+    assertThat(matches.findUnusedExclusion(selection)).contains("kv/app/web");
+    assertThat(matches.isFolder(WantedPath.of("kv/db"))).isTrue();
+  }
+
+  private Findings newFindings() {
+    RecoveryRequest request =
+        new RecoveryRequest(
+            null, selection, selection, Selection.of(List.of()), Optional.empty(), Set.of());
+    return new Findings(request, PathsLeftOut.NOTHING, () -> {});
+  }
+}

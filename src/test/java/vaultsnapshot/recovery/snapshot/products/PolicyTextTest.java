@@ -1,0 +1,96 @@
+package vaultsnapshot.recovery.snapshot.products;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.core.text.Json;
+
+final class PolicyTextTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          true  | path "a" { denied_parameters = { token_policies = ["admin"] } }
+          true  | path "a" { denied_parameters { "}" = [] b = [ 1 ] } }
+          true  | {"path": {"a": {"denied_parameters": {"a": ["b"]}}}}
+          false | path "a" { denied_parameters = { a = [], "*" = [ ] } capabilities = ["read"] }
+          false | path "denied_parameters" { capabilities = ["read"] }
+          false | path "a" { /* denied_parameters = { a = ["b"] } */ }
+          """)
+  void onlyDeniedValuesCount(boolean denies, String text) {
+    assertThat(policy(text).deniesValues()).isEqualTo(denies);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          true  | false | path "a/b/*" { capabilities = ["deny"] }
+          false | true  | path "a/+" { capabilities = ["list"] } path "a/+/b" { policy = "deny" }
+          false | true  | path "a/*" { capabilities = ["read"] } path "a/{{identity.entity.id}}/*" { policy = "write" }
+          true  | false | {"path": {"a/*": {"denied_parameters": {"b": []}, "capabilities": ["list"]}, "a/b/*": {"capabilities": []}}}
+          false | false | path "a/*" { capabilities = ["read", "list"] } path "a/b/*" { capabilities = ["list"] }
+          false | false | path "a/data/*" { capabilities = ["read"] } path "a/metadata/*" { capabilities = ["list"] }
+          false | false | path "a/*" { capabilities = ["list"] } path "a/b" { capabilities = ["deny"] }
+          """)
+  void onlyCompetingWildcardsChangeListings(boolean inVault, boolean inOpenBao, String text) {
+    assertThat(ListingRules.allowMoreIn(false, policy(text))).isEqualTo(inVault);
+    assertThat(ListingRules.allowMoreIn(true, policy(text))).isEqualTo(inOpenBao);
+  }
+
+  @Test
+  void filterOfAListIsNoIdentityTemplate() {
+    assertThat(policy("path \"a/{{ identity.entity.id }}\" {}").hasTemplate()).isTrue();
+    assertThat(policy("list_scan_response_keys_filter_path = \"a/{{ .key }}\"").hasTemplate())
+        .isFalse();
+  }
+
+  /** Comments of any content neither hide a rule nor make one up. */
+  @Test
+  void commentsChangeNothing() {
+    Random random = new Random(1);
+    List<String> parts =
+        List.of(
+            "\"",
+            "{",
+            "}",
+            "[",
+            "#",
+            "//",
+            "/*",
+            "\\",
+            "control_group = {",
+            "{{",
+            " ",
+            "\"scan\"]");
+    for (int i = 0; i < 2_000; i++) {
+      String comment =
+          "# "
+              + random.ints(6, 0, parts.size()).mapToObj(parts::get).collect(Collectors.joining())
+              + "\n";
+      boolean hasGroup = random.nextBoolean();
+      PolicyText text =
+          policy(
+              comment
+                  + "path \"a/*#\" { "
+                  + comment
+                  + (hasGroup ? "control_group = " + comment + "{}" : "")
+                  + "}");
+      assertThat(text.has("control_group")).as(comment).isEqualTo(hasGroup);
+      assertThat(text.hasTemplate()).as(comment).isFalse();
+      assertThat(text.unknownTo(false)).as(comment).isEmpty();
+    }
+  }
+
+  private static PolicyText policy(String text) {
+    return PolicyText.of(Json.of("Raw", text));
+  }
+}
