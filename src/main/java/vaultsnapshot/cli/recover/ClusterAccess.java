@@ -2,23 +2,30 @@ package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.Suggestions;
 import vaultsnapshot.cli.restore.PresentData;
+import vaultsnapshot.cli.selection.DamageWarning;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.cli.terminal.ScriptInput;
+import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.SealStatus;
+import vaultsnapshot.recovery.pause.ClusterConnection;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
 /** The cluster that a command changes, and the keys that open its snapshots. */
@@ -27,7 +34,8 @@ record ClusterAccess(
     ScriptInput input,
     VaultClient vault,
     SnapshotUnsealer unsealer,
-    List<String> arguments) {
+    List<String> arguments)
+    implements ClusterConnection {
 
   /** Returns the API in the namespace in which the user types paths. */
   DataApi api() throws InvalidInputException {
@@ -58,8 +66,36 @@ record ClusterAccess(
         arguments);
   }
 
-  VaultSession logIn() throws IOException, InterruptedException {
+  @Override
+  public VaultSession logIn() throws IOException, InterruptedException {
     return ClusterLogin.logIn(context, vault.until(Deadlines.transfer()));
+  }
+
+  @Override
+  public UnpackedArchive takeSnapshot(VaultSession session, StagedFile file)
+      throws IOException, InterruptedException {
+    return PresentData.unpack(context, session, file);
+  }
+
+  @Override
+  public OpenSnapshot unseal(SealedSnapshot.Archive fresh)
+      throws IOException, InterruptedException {
+    return input.withKeysFirst(() -> PresentData.unseal(fresh, unsealer));
+  }
+
+  @Override
+  public void foundDamage(List<DamagedRecord> records) {
+    context.warn(DamageWarning.ofCluster(records));
+  }
+
+  @Override
+  public Path temporaryFolder() {
+    return context.temporaryFolder();
+  }
+
+  @Override
+  public InstantSource clock() {
+    return context.clock();
   }
 
   /** Returns the cluster's present keys. The caller closes the result, and can't read its data. */

@@ -16,6 +16,7 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.apply.WritePlan;
+import vaultsnapshot.recovery.pause.PauseWriter;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.TimeWindow;
@@ -56,7 +57,7 @@ record HeldVersionOffer(
       return Optional.empty();
     }
     RunResult result =
-        new PlanRunner(write.get(), Polling.REAL_TIME, _ -> {}).run(PlanRunner.PauseWriter.NONE);
+        new PlanRunner(write.get(), Polling.REAL_TIME, _ -> {}).run(PauseWriter.NONE);
     return Optional.of(dialog.review().finish(report, result));
   }
 

@@ -16,12 +16,14 @@ import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.pause.PausePlan;
-import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.pause.PauseRunner;
+import vaultsnapshot.recovery.pause.PauseWriter;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.restore.Effect;
 import vaultsnapshot.recovery.saved.ApprovedPlan;
+import vaultsnapshot.recovery.saved.LimitedRun;
 import vaultsnapshot.recovery.saved.SavedPlanCheck;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
@@ -75,26 +77,21 @@ record PlanDialog(
             approved,
             planned.macs(fresh, approved.isLegacy()),
             fresh.operation() == PlanReport.Operation.UNDO);
-    PathsLeftOut withheld = check.findUnlisted(planned.plan());
-    PreparedRun limited =
-        withheld.equals(PathsLeftOut.NOTHING) ? planned : planned.withholding(withheld);
-    List<Skip> outdated = check.findOutdated(planned.plan(), planned.coverage(), limited.plan());
-    if (!outdated.isEmpty()) {
-      PlanReport report = limited.report(Optional.empty());
+    LimitedRun<PreparedRun> limited = LimitedRun.of(planned, check);
+    if (!limited.outdated().isEmpty()) {
+      PlanReport report = limited.run().report(Optional.empty());
       runRecord.planned(report);
-      return finish(report, new RunResult(Status.OUT_OF_DATE, List.of(), outdated, List.of()));
+      return finish(
+          report, new RunResult(Status.OUT_OF_DATE, List.of(), limited.outdated(), List.of()));
     }
-    Set<FullPath> unlisted = new HashSet<>(withheld.unlisted());
-    limited.plan().changes().forEach(followUp -> unlisted.remove(followUp.path()));
-    List<Skip> unresolved = check.findUnresolved(withheld);
-    unresolved.forEach(skip -> unlisted.remove(skip.path()));
-    if (!unlisted.isEmpty()) {
+    if (!limited.unlisted().isEmpty()) {
       context()
           .note(
               "Some items differ from the snapshot but aren't in the saved plan. They won't be changed, and are listed as excluded.");
     }
-    unlisted.addAll(approved.excluded());
-    return askAndWrite(new PlanReview(this, limited, unlisted), unresolved);
+    Set<FullPath> excluded = new HashSet<>(limited.unlisted());
+    excluded.addAll(approved.excluded());
+    return askAndWrite(new PlanReview(this, limited.run(), excluded), limited.unresolved());
   }
 
   /**
@@ -123,18 +120,16 @@ record PlanDialog(
 
   private RunResult write(PreparedRun run, PlanReport report)
       throws IOException, InterruptedException {
-    Optional<PausePlan> pause = run.pause();
-    run.deleteClusterSnapshot();
+    PauseWriter pause = run.planned().pause().map(this::pauseRunner).orElse(PauseWriter.NONE);
+    run.planned().deleteClusterSnapshot();
     PlanRunner runner =
         new PlanRunner(
-            run.writes(),
+            run.planned().writes(),
             Polling.REAL_TIME,
             run.file().count("Writing", Optional.of(run.plan().changes().size())));
     runRecord.watch(runner);
     try {
-      RunResult result =
-          runner.run(onSent ->
-              new PauseStep(access, pauseOptions, runRecord).run(pause.orElseThrow(), onSent));
+      RunResult result = runner.run(pause);
       run.file().endCount();
       return run.conclude(result);
     } catch (IOException | InterruptedException | RuntimeException stopped) {
@@ -145,6 +140,11 @@ record PlanDialog(
       }
       throw stopped;
     }
+  }
+
+  private PauseWriter pauseRunner(PausePlan plan) {
+    PauseReport report = new PauseReport(context(), plan, runRecord);
+    return new PauseRunner(access, pauseOptions.applyTo(plan), report::createBackupFile, report);
   }
 
   private static RunResult unwritten(PlanReview review, List<Skip> unresolved) {

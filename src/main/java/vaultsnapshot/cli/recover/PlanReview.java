@@ -21,8 +21,10 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.apply.PlannedRun;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
@@ -54,15 +56,14 @@ final class PlanReview {
     this.report = reportOf(run);
   }
 
-  private PlanReport reportOf(PreparedRun planned) throws IOException, InterruptedException {
-    return planned
-        .report(
-            planned
-                .pause()
-                .map(pause ->
-                    PauseTexts.downtime(
-                        dialog.pauseOptions().applyTo(pause), planned.source().isAuthentic())))
-        .excluding(excluded);
+  private PlanReport reportOf(PreparedRun prepared) throws IOException, InterruptedException {
+    PlannedRun<?> planned = prepared.planned();
+    Optional<PlanReport.Downtime> downtime =
+        planned
+            .pause()
+            .map(dialog.pauseOptions()::applyTo)
+            .map(pause -> PauseTexts.downtime(pause, planned.source().isAuthentic()));
+    return prepared.report(downtime).excluding(excluded);
   }
 
   PreparedRun run() {
@@ -120,8 +121,9 @@ final class PlanReview {
   }
 
   void requireFeasiblePause() throws IOException, InterruptedException {
-    if (run.pause().isPresent()) {
-      dialog.pauseOptions().requireFeasible(run.pause().get());
+    Optional<PausePlan> pause = run.planned().pause();
+    if (pause.isPresent()) {
+      dialog.pauseOptions().requireFeasible(pause.get());
     }
   }
 

@@ -12,12 +12,14 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.pause.PresentClusterReader;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.recover.RecoverRun;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.model.WantedPath;
@@ -73,16 +75,15 @@ record RecoverDialog(PlanDialog review, PlanReport.Cluster target) {
       RecoveryRequest request, TemporarySnapshot file, OpenSnapshot opened, Purpose purpose)
       throws IOException, InterruptedException {
     try (PresentClusterReader cluster = new PresentClusterReader(access())) {
+      PreparedRecover.Inputs shown =
+          new PreparedRecover.Inputs(access(), target, file, file.takenAt(opened));
       RecoverRun run =
-          new RecoverRun(
+          RecoverRun.planFor(
               new RecoverRun.Inputs(
-                  access(),
-                  target,
-                  file,
-                  file.takenAt(opened),
                   opened,
                   cluster,
-                  purpose == Purpose.REQUESTED),
+                  purpose == Purpose.REQUESTED,
+                  new RecoverProgress(context(), file)),
               request,
               PathsLeftOut.NOTHING,
               otherCluster(opened));
@@ -101,7 +102,8 @@ record RecoverDialog(PlanDialog review, PlanReport.Cluster target) {
           && wantsOldIds(run)) {
         run = run.allowing(Permission.EXACT);
       }
-      return outcomeOf(run, review.run(run));
+      PreparedRecover prepared = new PreparedRecover(shown, run);
+      return outcomeOf(prepared, review.run(prepared));
     }
   }
 
@@ -129,8 +131,9 @@ record RecoverDialog(PlanDialog review, PlanReport.Cluster target) {
                 .formatted(Problems.firstOf(paths, ", ")));
   }
 
-  private static Outcome outcomeOf(RecoverRun run, RunResult result) {
-    PlanReport report = run.report(Optional.empty());
+  private static Outcome outcomeOf(PreparedRecover prepared, RunResult result) {
+    RecoverRun run = prepared.planned();
+    PlanReport report = prepared.report(Optional.empty());
     List<Skip> absent =
         run.plan().skipped().stream()
             .filter(skip -> skip.category() == Skip.Category.ABSENT)
@@ -157,11 +160,11 @@ record RecoverDialog(PlanDialog review, PlanReport.Cluster target) {
         || result.remaining().stream().anyMatch(skip -> skip.category() == Skip.Category.BLOCKER)) {
       return End.STOPPED;
     }
-    List<Skip> present =
+    List<Skip> inSnapshot =
         result.remaining().stream()
             .filter(skip -> skip.category() != Skip.Category.ABSENT)
             .toList();
-    if (RunResult.of(List.of(), present, result.notices()).status() != Status.COMPLETE) {
+    if (RunResult.of(List.of(), inSnapshot, result.notices()).status() != Status.COMPLETE) {
       return End.INCOMPLETE;
     }
     return run.details().isSame() ? End.SAME : End.COMPLETE;

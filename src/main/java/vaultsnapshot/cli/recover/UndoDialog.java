@@ -2,6 +2,7 @@ package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -15,14 +16,16 @@ import vaultsnapshot.cli.selection.UncoveredTime;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
-import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.pause.PresentClusterReader;
 import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.undo.Accident;
 import vaultsnapshot.recovery.undo.ChoiceCheck;
 import vaultsnapshot.recovery.undo.SecretTimes;
+import vaultsnapshot.recovery.undo.UndoRun;
 
 /** Opens the snapshots of an undo, and hands its plan to the {@link PlanDialog}. */
 record UndoDialog(
@@ -57,20 +60,22 @@ record UndoDialog(
               reader.readWithAnyToken().snapshot(),
               times.first(),
               span.end().map(PlanReport.Snapshot::location));
-      return dialog.run(
-          new UndoRun(
+      List<PlanReport.Snapshot> snapshots =
+          Stream.concat(Stream.of(start), span.end().stream()).toList();
+      UndoRun run =
+          UndoRun.planFor(
               new UndoRun.Inputs(
-                  access(),
-                  target,
-                  file,
-                  fromArgument,
-                  Stream.concat(Stream.of(start), span.end().stream()).toList(),
                   span.accident(),
+                  arguments.exact(),
+                  isWiderThanRequested(snapshots),
                   span.writeTimes(),
+                  access(),
                   reader,
-                  later),
-              arguments,
-              PathsLeftOut.NOTHING));
+                  later::findLast),
+              arguments.toChoice(target.namespace()));
+      PreparedUndo.Inputs shown =
+          new PreparedUndo.Inputs(access(), target, file, fromArgument, snapshots);
+      return dialog.run(new PreparedUndo(shown, arguments, run));
     }
   }
 
@@ -78,6 +83,12 @@ record UndoDialog(
       throws IOException, InterruptedException {
     return DamageWarning.checkSnapshot(
         context(), file.location(), access().unsealer().unsealWith(file.read(), keys));
+  }
+
+  private boolean isWiderThanRequested(List<PlanReport.Snapshot> snapshots) {
+    TimeWindow window = arguments.window();
+    return snapshots.stream().map(PlanReport.Snapshot::takenAt).anyMatch(window::excludes)
+        || (snapshots.size() == 1 && window.end().isPresent());
   }
 
   private ClusterAccess access() {

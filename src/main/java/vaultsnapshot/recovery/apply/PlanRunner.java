@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.function.IntConsumer;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.recovery.pause.PauseWriter;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.PlannedChange;
@@ -33,23 +34,6 @@ public final class PlanRunner {
 
   private final Set<String> namespacesWithBlockedSteps = new TreeSet<>();
   private RunResult ofPause = RunResult.of(RunResult.Status.COMPLETE);
-
-  /** Writes {@link WritePlan#pause}. */
-  @FunctionalInterface
-  public interface PauseWriter {
-    PauseWriter NONE =
-        _ -> {
-          throw new IllegalStateException("This plan must not pause");
-        };
-
-    /**
-     * Returns what doesn't work afterwards.
-     *
-     * @param onSent must run once if the cluster may have received the records, even after a
-     *     failure
-     */
-    RunResult write(Runnable onSent) throws IOException, InterruptedException;
-  }
 
   /**
    * @param progress receives the number of written paths

@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.apply;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.recovery.pause.PauseWriter;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
@@ -51,7 +52,10 @@ public record WriteStep(
         () -> probe.read() instanceof Probe.Changed changed ? changed : Probe.DONE);
   }
 
-  /** Returns the step that stands for the records of a pause. */
+  /**
+   * Returns the step that lists the changes of a pause. A {@link PauseWriter} writes them all at
+   * once, before any other step.
+   */
   public static WriteStep pause(List<PlannedChange> changes) {
     return of(Phase.PAUSE, "", changes, () -> Probe.DONE);
   }

@@ -85,8 +85,9 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
         readLimits(api, config).entrySet().stream()
             .anyMatch(limit ->
                 PauseLimits.isAdded(limit.getKey()) || PauseLimits.isLowered(limit.getValue()));
-    return Optional.of(new ClientPause("somebody", "an unknown time", Optional.empty()))
-        .filter(_ -> hasTraces);
+    return hasTraces
+        ? Optional.of(new ClientPause("somebody", "an unknown time", Optional.empty()))
+        : Optional.empty();
   }
 
   private static Optional<ClientPause> storedIn(JsonObject config) {

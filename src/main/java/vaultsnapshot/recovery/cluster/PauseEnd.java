@@ -81,8 +81,9 @@ public record PauseEnd(List<Step> steps) {
     }
     boolean isOfPause = PauseLimits.isLowered(present) || PauseLimits.isRaised(present);
     if (own.isEmpty()) {
-      return Optional.of(new Step(path, Action.OPEN, PauseLimits.raise(present), true))
-          .filter(_ -> isOfPause);
+      return isOfPause
+          ? Optional.of(new Step(path, Action.OPEN, PauseLimits.raise(present), true))
+          : Optional.empty();
     }
     return Optional.ofNullable(own.get().limits().get(path))
         .map(old -> new Step(path, Action.SET_BACK, isOfPause ? old : present, isOfPause));

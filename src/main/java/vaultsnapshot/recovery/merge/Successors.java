@@ -6,8 +6,8 @@ import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /**
- * Finds the items that have taken the place of old ones. One that is stored by its ID has another
- * record.
+ * Finds the items that have taken the place of old ones. If an item is stored by its ID, as a CA
+ * is, recreating it makes another record, which only its name or its key ties to the old one.
  */
 public final class Successors {
   private final Map<String, StoredItem> old;
@@ -16,7 +16,7 @@ public final class Successors {
   /** The later items that are stored by their IDs, by their names and by their keys. */
   private final Map<String, StoredItem> holders = new HashMap<>();
 
-  /** Both have the items by their IDs. */
+  /** Both maps have item IDs as their keys. */
   public Successors(Map<String, StoredItem> old, Map<String, StoredItem> later) {
     this.old = old;
     this.later = later;
@@ -30,15 +30,24 @@ public final class Successors {
 
   /** Returns the item itself, or a new one with its key or its name. */
   public Optional<StoredItem> inPlaceOf(StoredItem item) {
-    return Optional.ofNullable(later.get(item.id()))
-        .or(() -> CaRecords.materialOf(item).map(holders::get).filter(this::isNew))
-        .or(() -> namesakeOf(item).filter(this::isNew));
+    StoredItem itself = later.get(item.id());
+    if (itself != null) {
+      return Optional.of(itself);
+    }
+    Optional<StoredItem> withSameKey = CaRecords.materialOf(item).map(holders::get);
+    if (withSameKey.isPresent() && isNew(withSameKey.get())) {
+      return withSameKey;
+    }
+    return namesakeOf(item).filter(this::isNew);
   }
 
   /** Returns the other item that has its name. */
   public Optional<StoredItem> namesakeOf(StoredItem item) {
-    return Optional.ofNullable(holders.get(item.main().orElseThrow().nameKey()))
-        .filter(other -> !other.id().equals(item.id()));
+    StoredItem holder = holders.get(item.main().orElseThrow().nameKey());
+    if (holder == null || holder.id().equals(item.id())) {
+      return Optional.empty();
+    }
+    return Optional.of(holder);
   }
 
   private boolean isNew(StoredItem item) {

@@ -16,6 +16,7 @@ import vaultsnapshot.recovery.access.LiveHolders;
 import vaultsnapshot.recovery.access.PolicyHolders;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.apply.WriteStep;
+import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.PresentCluster;
@@ -61,15 +62,7 @@ record RecoverySteps(
     RoleWrites roles = settlePause();
     skipMovesThatMayRevokeOwnToken();
     PauseContent pause = roles.isEmpty() ? findings.pause() : PauseContent.NOTHING;
-    List<Skip> skipped = new ArrayList<>(online.skipped());
-    findings
-        .decisions()
-        .forEach((key, decision) -> skipped.addAll(decision.skipsAt(Findings.pathOf(key))));
-    skipped.addAll(absent);
-    boolean checksAncestors = pausePlanner.hasReadCluster() && !movedAuthMethods().isEmpty();
-    if (!pause.isEmpty() || !roles.isEmpty() || checksAncestors) {
-      skipped.addAll(findObstacles(pause));
-    }
+    List<Skip> skipped = findSkipped(absent, pause, roles);
 
     Map<String, PlannedChange> changes = describe(pause);
     List<PlannedChange> withRecords =
@@ -82,11 +75,9 @@ record RecoverySteps(
       withRecords.forEach(role -> steps.addAll(roles.steps(role)));
     }
     for (Wanted.Repair repair : repairs) {
-      steps.add(
-          Repairs.step(
-              repair,
-              Repairs.describe(repair).asChange(repair.item().path(), Optional.empty(), false),
-              request::api));
+      PlannedChange change =
+          Repairs.describe(repair).asChange(repair.item().path(), Optional.empty(), false);
+      steps.add(Repairs.step(repair, change, request::api));
     }
     Task<OwnAccess> own = Task.once(() -> OwnAccess.read(request.api()));
     steps.addAll(online.steps().build(findings, changes, own));
@@ -116,12 +107,7 @@ record RecoverySteps(
     RoleWrites roles =
         request.may(Permission.EXACT)
             ? RoleWrites.NONE
-            : RoleWrites.insteadOf(
-                findings.pauseParts(),
-                cluster,
-                older,
-                path ->
-                    Optional.of(path.text()).filter(findings::writes).map(findings::differenceOf));
+            : RoleWrites.insteadOf(findings.pauseParts(), cluster, older, this::differenceToWrite);
     if (roles.isEmpty() && cluster.takesAccessInPause(older.snapshot())) {
       // Each keeps the difference that the API has shown, on which the MACs of saved plans depend.
       new PoliciesInPause(older, cluster.engines())
@@ -132,6 +118,27 @@ record RecoverySteps(
       }
     }
     return roles;
+  }
+
+  private Optional<Difference> differenceToWrite(FullPath path) {
+    if (!findings.writes(path.text())) {
+      return Optional.empty();
+    }
+    return Optional.of(findings.differenceOf(path.text()));
+  }
+
+  private List<Skip> findSkipped(List<Skip> absent, PauseContent pause, RoleWrites roles)
+      throws IOException, InterruptedException {
+    List<Skip> skipped = new ArrayList<>(online.skipped());
+    findings
+        .decisions()
+        .forEach((key, decision) -> skipped.addAll(decision.skipsAt(Findings.pathOf(key))));
+    skipped.addAll(absent);
+    boolean checksAncestors = pausePlanner.hasReadCluster() && !movedAuthMethods().isEmpty();
+    if (!pause.isEmpty() || !roles.isEmpty() || checksAncestors) {
+      skipped.addAll(findObstacles(pause));
+    }
+    return skipped;
   }
 
   private List<String> movedAuthMethods() {
@@ -178,47 +185,43 @@ record RecoverySteps(
       throws IOException, InterruptedException {
     Map<FullPath, AccessChange> access =
         AccessChanges.of(
-            writtenPaths(),
-            List.of(older),
-            namespace ->
-                pausePlanner.hasReadCluster() || request.may(Permission.EXACT)
-                    ? PolicyHolders.in(pausePlanner.presentEngines(), namespace)
-                    : LiveHolders.read(request.api().in(namespace)),
-            pause.secretIdsFrom(older));
+            writtenPaths(), List.of(older), this::policyHoldersIn, pause.secretIdsFrom(older));
     Map<String, PlannedChange> changes = new LinkedHashMap<>();
-    findings
-        .decisions()
-        .forEach((key, decision) -> {
-          if (decision.writes()) {
-            FullPath path = Findings.pathOf(key);
-            changes.put(
-                key,
-                decision
-                    .difference()
-                    .asChange(
-                        path,
-                        Optional.ofNullable(access.get(path)),
-                        !pause.isEmpty() && findings.isInPause(key))
-                    .noting(
-                        key.endsWith(Findings.TWIN)
-                            ? List.of(SideEffect.SHARED_PATH.note())
-                            : List.of()));
-          }
-        });
+    for (Map.Entry<String, Decision> each : findings.decisions().entrySet()) {
+      String key = each.getKey();
+      Decision decision = each.getValue();
+      if (!decision.writes()) {
+        continue;
+      }
+      FullPath path = Findings.pathOf(key);
+      boolean isInPause = !pause.isEmpty() && findings.isInPause(key);
+      List<Note> notes =
+          key.endsWith(Findings.TWIN) ? List.of(SideEffect.SHARED_PATH.note()) : List.of();
+      PlannedChange change =
+          decision.difference().asChange(path, Optional.ofNullable(access.get(path)), isInPause);
+      changes.put(key, change.noting(notes));
+    }
     return changes;
+  }
+
+  private PolicyHolders policyHoldersIn(String namespace) throws IOException, InterruptedException {
+    if (pausePlanner.hasReadCluster() || request.may(Permission.EXACT)) {
+      return PolicyHolders.in(pausePlanner.presentEngines(), namespace);
+    }
+    return LiveHolders.read(request.api().in(namespace));
   }
 
   private List<Skip> findObstacles(PauseContent content) throws IOException, InterruptedException {
     // Moving or replacing an auth method revokes its tokens.
     Predicate<Engine> losesTokens =
         method -> findings.writes(older.byUuid(method.uuid()).orElse(method).fullPath());
-    Predicate<String> isReplaced =
-        path ->
-            Optional.ofNullable(findings.decisions().get(path))
-                .filter(decision -> decision.action() == Decision.Action.REPLACE)
-                .isPresent();
     PresentCluster cluster = pausePlanner.present();
-    return Obstacles.find(
-        cluster, content, new OwnToken(cluster, content.identities(), losesTokens), isReplaced);
+    OwnToken token = new OwnToken(cluster, content.identities(), losesTokens);
+    return Obstacles.find(cluster, content, token, this::isReplaced);
+  }
+
+  private boolean isReplaced(String path) {
+    Decision decision = findings.decisions().get(path);
+    return decision != null && decision.action() == Decision.Action.REPLACE;
   }
 }

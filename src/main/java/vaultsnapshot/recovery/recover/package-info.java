@@ -1,5 +1,5 @@
 /**
- * Plans how each path is recovered from a snapshot.
+ * Plans how each path is recovered from a snapshot. Start reading at {@code RecoverRun}.
  *
  * <ol>
  *   <li>{@code Planner} lists the steps. {@code Router} gives each typed path its {@code Route}.

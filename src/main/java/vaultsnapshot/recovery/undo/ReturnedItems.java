@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.undo;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import vaultsnapshot.recovery.merge.Choice;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.Leftover;
@@ -22,23 +23,18 @@ record ReturnedItems(Engines older, ThreeStates states, PresentCluster cluster, 
 
   /** Returns the deleted CAs that the CA above them has revoked. No write can change that. */
   List<Leftover> findRevokedCas() throws IOException, InterruptedException {
-    return StoredIssuers.findRevoked(
-            older,
-            older.all(),
-            this::isChosenAndDeleted,
-            new LiveEngines(cluster.session().data("")))
-        .keySet()
-        .stream()
-        .map(issuer -> new Leftover(issuer, Reason.REVOKED, List.of()))
-        .toList();
+    LiveEngines live = new LiveEngines(cluster.session().data(""));
+    Set<ItemRef> revoked =
+        StoredIssuers.findRevoked(older, older.all(), this::isChosenAndDeleted, live).keySet();
+    return revoked.stream().map(issuer -> new Leftover(issuer, Reason.REVOKED, List.of())).toList();
   }
 
   private boolean isChosenAndDeleted(Engine engine, ItemRef item) {
-    return states.to.engine(engine.uuid()).isEmpty()
-        ? choice.wantsWith(engine.path(), item)
-        : choice.wants(item)
-            && states.from.items().containsKey(item.id())
-            && !states.to.items().containsKey(item.id());
+    boolean wasMountDeleted = states.to.engine(engine.uuid()).isEmpty();
+    if (wasMountDeleted) {
+      return choice.wantsWith(engine.path(), item);
+    }
+    return choice.wants(item) && isTouched(item.id()) && !states.to.items().containsKey(item.id());
   }
 
   /**
@@ -52,19 +48,28 @@ record ReturnedItems(Engines older, ThreeStates states, PresentCluster cluster, 
             older,
             new LiveEngines(cluster.session().data("")),
             Optional.of(cluster.engines()),
-            (engine, item) ->
-                endsNow ? choice.wantsWith(engine.path(), item) : isChosenAndTouched(engine, item),
-            role -> (!endsNow || states.from.items().containsKey(role.id())) && wasLost(role));
+            (engine, item) -> mayNeedFollowUp(engine, item, endsNow),
+            role -> hasLostPassword(role, endsNow));
     return new Merge(List.copyOf(repairs.find(older.all())), List.of());
   }
 
-  private boolean isChosenAndTouched(Engine engine, ItemRef item) {
-    return isChosenAndDeleted(engine, item)
-        || (choice.wants(item) && states.from.items().containsKey(item.id()));
+  private boolean mayNeedFollowUp(Engine engine, ItemRef item, boolean endsNow) {
+    if (endsNow) {
+      return choice.wantsWith(engine.path(), item);
+    }
+    return isChosenAndDeleted(engine, item) || (choice.wants(item) && isTouched(item.id()));
+  }
+
+  /** The states hold only the items that the incident has touched. */
+  private boolean isTouched(String id) {
+    return states.from.items().containsKey(id);
   }
 
   /** Returns whether the second snapshot no longer has the password of a touched role. */
-  private boolean wasLost(StoredItem role) {
+  private boolean hasLostPassword(StoredItem role, boolean endsNow) {
+    if (endsNow && !isTouched(role.id())) {
+      return false;
+    }
     StoredItem damaged = states.to.items().get(role.id());
     return damaged == null || !Repairs.hasSameRotation(role, damaged);
   }

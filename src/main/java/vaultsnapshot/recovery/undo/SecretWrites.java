@@ -122,7 +122,7 @@ record SecretWrites(LiveEngine live, StepWriter writer) {
 
     @Override
     public Optional<Long> version(KvMetadata secret, Instant takenAt) {
-      return Optional.of(secret.currentVersion()).filter(_ -> wants(secret.name()));
+      return wants(secret.name()) ? Optional.of(secret.currentVersion()) : Optional.empty();
     }
   }
 }

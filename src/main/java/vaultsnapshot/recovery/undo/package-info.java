@@ -1,5 +1,5 @@
 /**
- * Reverts an accident, and keeps later work.
+ * Reverts an accident, and keeps later work. Start reading at {@code UndoRun}.
  *
  * <ol>
  *   <li>{@code Accident} reads what has changed between two snapshots, and the same items from a

@@ -34,6 +34,7 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.pause.PauseWriter;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
@@ -118,7 +119,7 @@ final class PlanRunnerTest {
   }
 
   private RunResult run(WriteStep... steps) throws Exception {
-    return runner(steps).run(PlanRunner.PauseWriter.NONE);
+    return runner(steps).run(PauseWriter.NONE);
   }
 
   /** Returns a line for each path, with "written" or its reasons. */
@@ -437,8 +438,7 @@ final class PlanRunnerTest {
     PlanRunner runner =
         runner(step(DATA, "kv/a"), step(DATA, "kv/b", Fault.CTRL_C), step(DATA, "kv/c"));
 
-    assertThatThrownBy(() -> runner.run(PlanRunner.PauseWriter.NONE))
-        .hasMessageContaining("1 of 3");
+    assertThatThrownBy(() -> runner.run(PauseWriter.NONE)).hasMessageContaining("1 of 3");
     assertThat(lines(runner.result()))
         .containsExactly("kv/a written", "kv/b STATE_UNKNOWN", "kv/c UNTOUCHED");
   }

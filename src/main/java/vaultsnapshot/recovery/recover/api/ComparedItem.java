@@ -32,7 +32,7 @@ final class ComparedItem implements Probe {
     this.planned = planned;
     this.compare = compare;
     this.isInNewEngine = isInNewEngine;
-    this.expected = Optional.of(planned).filter(_ -> !isInNewEngine);
+    this.expected = isInNewEngine ? Optional.empty() : Optional.of(planned);
   }
 
   @Override

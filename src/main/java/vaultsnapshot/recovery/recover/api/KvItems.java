@@ -190,7 +190,7 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
 
   @Override
   public Optional<Notice> lostWithEngine() {
-    return Optional.of(Notice.WITHOUT_KV_HISTORY).filter(_ -> source.live.isVersioned());
+    return source.live.isVersioned() ? Optional.of(Notice.WITHOUT_KV_HISTORY) : Optional.empty();
   }
 
   @Override

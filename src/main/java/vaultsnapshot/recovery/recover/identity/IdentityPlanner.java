@@ -84,7 +84,7 @@ public final class IdentityPlanner {
         live.atPathOf(identities)
             .filter(other -> !other.uuid().equals(identities.uuid()))
             .isPresent();
-    this.fresh = pause.filter(_ -> !isOtherCluster);
+    this.fresh = isOtherCluster ? Optional.empty() : pause;
     this.old = IdentityStore.read(older.snapshot(), engine.folder());
     for (Identity identity : old.all()) {
       identity

@@ -327,7 +327,7 @@ public final class LiveSecret {
             || !hasValue(comparedValue, wanted)
             || (unwantedEnd(wanted).isPresent()
                 && limitsWith(wanted.settings()).deletion().isEmpty());
-    write(wanted.settings(), Optional.of(wanted).filter(_ -> needsVersion));
+    write(wanted.settings(), needsVersion ? Optional.of(wanted) : Optional.empty());
   }
 
   /**

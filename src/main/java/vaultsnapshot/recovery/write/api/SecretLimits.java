@@ -72,8 +72,9 @@ public record SecretLimits(JsonObject present, JsonObject wanted, JsonObject eng
 
   /** Says if the wanted limit is lower than the number of versions that the secret has. */
   public Optional<Note> destruction(int versions) {
-    return Optional.of(SideEffect.DESTROYS_VERSIONS.note())
-        .filter(_ -> limitWith(wanted) != limitWith(present) && versions > limitWith(wanted));
+    return limitWith(wanted) != limitWith(present) && versions > limitWith(wanted)
+        ? Optional.of(SideEffect.DESTROYS_VERSIONS.note())
+        : Optional.empty();
   }
 
   /** Names the versions that a new one pushes out of the history, unless they are destroyed. */

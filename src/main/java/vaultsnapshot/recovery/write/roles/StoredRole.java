@@ -106,7 +106,9 @@ final class StoredRole {
           : Optional.empty();
     }
     // The API rejects some negative numbers, and reads others back differently.
-    return Optional.of(value).filter(_ -> !primitive.isNumber() || text.matches("\\d{1,15}"));
+    return !primitive.isNumber() || text.matches("\\d{1,15}")
+        ? Optional.of(value)
+        : Optional.empty();
   }
 
   /** SSH roles store TTLs as text, such as 10m0s. All other durations are in nanoseconds. */

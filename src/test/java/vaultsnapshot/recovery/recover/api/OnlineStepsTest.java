@@ -28,6 +28,7 @@ import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.pause.PauseWriter;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.RunResult;
@@ -198,8 +199,7 @@ final class OnlineStepsTest {
   }
 
   private RunResult run(RecoveryPlan plan) throws IOException, InterruptedException {
-    return new PlanRunner(plan.writes(), vault.time(), progress::add)
-        .run(PlanRunner.PauseWriter.NONE);
+    return new PlanRunner(plan.writes(), vault.time(), progress::add).run(PauseWriter.NONE);
   }
 
   /** The names of some items say what goes wrong. */

@@ -1,22 +1,22 @@
-package vaultsnapshot.cli.recover;
+package vaultsnapshot.recovery.undo;
 
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import vaultsnapshot.cli.plan.PlanReport;
-import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.recovery.apply.PlannedRun;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
+import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.pause.ClusterConnection;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.pause.PresentCluster;
+import vaultsnapshot.recovery.pause.PresentClusterReader;
 import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
@@ -25,19 +25,13 @@ import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.undo.Accident;
-import vaultsnapshot.recovery.undo.ChoiceCheck;
-import vaultsnapshot.recovery.undo.LostOriginal;
-import vaultsnapshot.recovery.undo.Verdict;
 
-/** A plan of {@code undo}. Creating it changes nothing. */
-final class UndoRun implements PreparedRun {
+/** A plan of {@code undo}. Planning changes nothing. */
+public final class UndoRun implements PlannedRun<UndoRun> {
   private final Inputs inputs;
-  private final UndoArguments arguments;
   private final Choice choice;
   private final PresentCluster cluster;
   private final WritePlan writes;
@@ -46,46 +40,59 @@ final class UndoRun implements PreparedRun {
   private Optional<List<FullPath>> differing = Optional.empty();
 
   /**
-   * @param file the first snapshot
-   * @param fromArgument selects that snapshot in a suggested command
+   * @param isWiderThanRequested whether the snapshots span more time than the user has asked for
    */
-  record Inputs(
-      ClusterAccess access,
-      PlanReport.Cluster target,
-      TemporarySnapshot file,
-      String fromArgument,
-      List<PlanReport.Snapshot> snapshots,
+  public record Inputs(
       Accident accident,
+      boolean exact,
+      boolean isWiderThanRequested,
       Map<FullPath, WriteTimes> writeTimes,
+      ClusterConnection connection,
       PresentClusterReader reader,
-      LaterSnapshots later) {}
+      OriginalSearch later) {}
 
-  UndoRun(Inputs inputs, UndoArguments arguments, PathsLeftOut withheld)
-      throws IOException, InterruptedException {
+  /** Searches the snapshots that were taken during the incident. */
+  @FunctionalInterface
+  public interface OriginalSearch {
+    /** Returns the location of the last snapshot that still has each original, by its path. */
+    Map<String, String> findLast(List<LostOriginal> originals)
+        throws IOException, InterruptedException;
+  }
+
+  private UndoRun(
+      Inputs inputs, Choice choice, PresentCluster cluster, WritePlan writes, Plan plan) {
     this.inputs = inputs;
-    this.arguments = arguments;
-    this.choice = arguments.toChoice(inputs.target().namespace()).withholding(withheld);
-    this.cluster = inputs.reader().readWithAnyToken();
-    this.writes = inputs.accident().plan(cluster, choice, arguments.exact());
-    this.plan =
+    this.choice = choice;
+    this.cluster = cluster;
+    this.writes = writes;
+    this.plan = plan;
+  }
+
+  /** Merges the incident with a fresh snapshot of the cluster. */
+  public static UndoRun planFor(Inputs inputs, Choice choice)
+      throws IOException, InterruptedException {
+    PresentCluster cluster = inputs.reader().readWithAnyToken();
+    WritePlan writes = inputs.accident().plan(cluster, choice, inputs.exact());
+    Plan plan =
         writes
             .plan()
             .mapChanges(change ->
                 change.with(inputs.writeTimes().getOrDefault(change.path(), WriteTimes.UNKNOWN)))
-            .withNotices(writes.plan().changes().isEmpty() ? List.of() : findNotices())
-            .withNotices(revokedTokens());
+            .withNotices(
+                writes.plan().changes().isEmpty() ? List.of() : findNotices(inputs, choice, writes))
+            .withNotices(revokedTokens(inputs.accident()));
+    return new UndoRun(inputs, choice, cluster, writes, plan);
   }
 
-  private List<Note> revokedTokens() {
-    long count = inputs.accident().revokedTokens();
+  private static List<Note> revokedTokens(Accident accident) {
+    long count = accident.revokedTokens();
     return count == 0 ? List.of() : List.of(Notice.TOKENS_REVOKED.note(count));
   }
 
-  private List<Note> findNotices() throws IOException, InterruptedException {
+  private static List<Note> findNotices(Inputs inputs, Choice choice, WritePlan writes)
+      throws IOException, InterruptedException {
     List<Note> notices = new ArrayList<>();
-    TimeWindow window = arguments.window();
-    if (inputs.snapshots().stream().map(PlanReport.Snapshot::takenAt).anyMatch(window::excludes)
-        || (inputs.snapshots().size() == 1 && window.end().isPresent())) {
+    if (inputs.isWiderThanRequested()) {
       notices.add(Notice.WIDER_THAN_REQUESTED.note());
     }
     if (inputs.accident().versions().size() > 1) {
@@ -103,6 +110,14 @@ final class UndoRun implements PreparedRun {
           }
         });
     return notices;
+  }
+
+  public Choice choice() {
+    return choice;
+  }
+
+  public TargetCluster target() {
+    return cluster.target();
   }
 
   @Override
@@ -123,26 +138,8 @@ final class UndoRun implements PreparedRun {
     return pause;
   }
 
-  @Override
-  public PlanReport report(Optional<PlanReport.Downtime> downtime) throws IOException {
-    return new PlanReport(
-        PlanReport.Operation.UNDO,
-        inputs.target(),
-        inputs.snapshots(),
-        arguments.window(),
-        plan,
-        downtime,
-        choice.excluded().stream().sorted().toList(),
-        inputs
-            .access()
-            .suggestions(
-                inputs.fromArgument(),
-                inputs.snapshots().stream().skip(1).map(PlanReport.Snapshot::location).findFirst(),
-                differingPaths()));
-  }
-
   /** The command that reverts a conflict anyway must not revert anything else. */
-  private List<FullPath> differingPaths() throws IOException {
+  public List<FullPath> differingPaths() throws IOException {
     if (differing.isEmpty()
         && plan.skipped().stream().anyMatch(skip -> skip.category() == Skip.Category.CONFLICT)) {
       differing = Optional.of(pathsOf(inputs.accident().changesUntil(cluster.snapshot())));
@@ -165,34 +162,19 @@ final class UndoRun implements PreparedRun {
   }
 
   @Override
-  public JsonObject request() {
-    return RecordJson.tree(arguments);
-  }
-
-  @Override
   public ComparedPaths coverage() {
     return inputs.accident().coverage(cluster.engines(), choice);
   }
 
   @Override
-  public PreparedRun withholding(PathsLeftOut paths) throws IOException, InterruptedException {
-    return new UndoRun(inputs, arguments, choice.withheld().and(paths));
+  public UndoRun withholding(PathsLeftOut paths) throws IOException, InterruptedException {
+    return planFor(inputs, choice.withholding(choice.withheld().and(paths)));
   }
 
-  @Override
-  public PreparedRun excluding(FullPath path) throws IOException, InterruptedException {
-    ChoiceCheck.require(arguments.excluding(path).toChoice(choice.namespace()), inputs.accident());
-    return new UndoRun(inputs, arguments.excluding(path), choice.withheld());
-  }
-
-  @Override
-  public Approval approval(PauseOptions options) {
-    return new Approval(false, Optional.of(cluster.target()));
-  }
-
-  @Override
-  public TemporarySnapshot file() {
-    return inputs.file();
+  /** Checks another selection, and plans again for it. Withheld paths stay withheld. */
+  public UndoRun selecting(Choice other) throws IOException, InterruptedException {
+    ChoiceCheck.require(other, inputs.accident());
+    return planFor(inputs, other.withholding(choice.withheld()));
   }
 
   @Override
@@ -202,11 +184,7 @@ final class UndoRun implements PreparedRun {
 
   @Override
   public RunResult conclude(RunResult ofWrites) throws IOException, InterruptedException {
-    inputs
-        .access()
-        .context()
-        .print("Comparing the cluster with the FROM snapshot to verify the result.");
-    try (PresentClusterReader afterwards = new PresentClusterReader(inputs.access())) {
+    try (PresentClusterReader afterwards = new PresentClusterReader(inputs.connection())) {
       Verdict verdict = Verdict.of(inputs.accident(), choice, afterwards.readWithAnyToken());
       differing = Optional.of(pathsOf(verdict.since()));
       return verdict.resultOf(plan, ofWrites);

@@ -1,12 +1,9 @@
-package vaultsnapshot.cli.recover;
+package vaultsnapshot.recovery.pause;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import vaultsnapshot.cli.restore.PresentData;
-import vaultsnapshot.cli.selection.DamageWarning;
-import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.stream.StagedFile;
@@ -17,20 +14,20 @@ import vaultsnapshot.recovery.cluster.PermissionCheck;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.pause.PresentCluster;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 
 /** Takes a snapshot of the cluster when a plan first needs it, and keeps it until it is closed. */
-final class PresentClusterReader implements Task<PresentCluster>, AutoCloseable {
-  private final ClusterAccess access;
+public final class PresentClusterReader implements Task<PresentCluster>, AutoCloseable {
+  private final ClusterConnection connection;
   private Optional<StagedFile> file = Optional.empty();
   private Optional<PresentCluster> cluster = Optional.empty();
 
   private long raftIndex;
 
-  PresentClusterReader(ClusterAccess access) {
-    this.access = access;
+  public PresentClusterReader(ClusterConnection connection) {
+    this.connection = connection;
   }
 
   @Override
@@ -39,7 +36,7 @@ final class PresentClusterReader implements Task<PresentCluster>, AutoCloseable 
   }
 
   /** Like {@link #run}, but the token needn't be one that can pause the clients. */
-  PresentCluster readWithAnyToken() throws IOException, InterruptedException {
+  public PresentCluster readWithAnyToken() throws IOException, InterruptedException {
     return read(false);
   }
 
@@ -47,7 +44,7 @@ final class PresentClusterReader implements Task<PresentCluster>, AutoCloseable 
     if (cluster.isPresent()) {
       return cluster.get();
     }
-    VaultSession session = access.logIn();
+    VaultSession session = connection.logIn();
     PermissionCheck check =
         new PermissionCheck(
             session, mustPause ? RequiredCapabilities.PAUSE : RequiredCapabilities.UNDO);
@@ -57,17 +54,12 @@ final class PresentClusterReader implements Task<PresentCluster>, AutoCloseable 
       check.run(() -> ClientPause.checkToken(session, limits));
     }
     // A plan reads the snapshot many times, so it is unpacked, with an index.
-    CommandContext context = access.context();
-    file = Optional.of(StagedFile.createIn(context.temporaryFolder()));
-    Instant start = context.clock().instant();
-    UnpackedArchive content = PresentData.unpack(context, session, file.get());
+    file = Optional.of(StagedFile.createIn(connection.temporaryFolder()));
+    Instant start = connection.clock().instant();
+    UnpackedArchive content = connection.takeSnapshot(session, file.get());
     raftIndex = content.raftIndex();
-    Duration downloadTime = Duration.between(start, context.clock().instant());
-    OpenSnapshot opened =
-        access
-            .input()
-            .withKeysFirst(
-                () -> PresentData.unseal(() -> content.open(_ -> {}, () -> {}), access.unsealer()));
+    Duration downloadTime = Duration.between(start, connection.clock().instant());
+    OpenSnapshot opened = connection.unseal(() -> content.open(_ -> {}, () -> {}));
     cluster =
         Optional.of(
             new PresentCluster(
@@ -82,7 +74,11 @@ final class PresentClusterReader implements Task<PresentCluster>, AutoCloseable 
 
   private Engines readableEngines(OpenSnapshot fresh) throws IOException {
     try {
-      return new Engines(DamageWarning.checkCluster(access.context(), fresh));
+      KnownDamage damage = KnownDamage.inCluster(fresh);
+      if (!damage.isEmpty()) {
+        connection.foundDamage(damage.records());
+      }
+      return new Engines(damage.hideIn(fresh));
     } catch (DamagedArchiveException damagedTable) {
       fresh.close();
       throw damagedTable.ofRunningCluster();
@@ -90,7 +86,7 @@ final class PresentClusterReader implements Task<PresentCluster>, AutoCloseable 
   }
 
   /** Forgets the snapshot if the cluster has written anything since. */
-  void forgetIfOutdated() throws IOException, InterruptedException {
+  public void forgetIfOutdated() throws IOException, InterruptedException {
     VaultSession session = cluster.orElseThrow().session();
     if (session.vault().refreshRaftIndex(session.node()).raftAppliedIndex() != raftIndex) {
       close();
@@ -99,7 +95,7 @@ final class PresentClusterReader implements Task<PresentCluster>, AutoCloseable 
   }
 
   /** Frees the disk for the snapshots of the pause. The keys stay. */
-  void deleteData() throws IOException {
+  public void deleteData() throws IOException {
     if (file.isPresent()) {
       file.get().close();
     }

@@ -1,0 +1,74 @@
+package vaultsnapshot.cli.recover;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.TimeWindow;
+import vaultsnapshot.recovery.recover.RecoverRun;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/** A plan of {@code recover} as the CLI shows and confirms it. */
+record PreparedRecover(Inputs inputs, RecoverRun planned) implements PreparedRun {
+
+  record Inputs(
+      ClusterAccess access, PlanReport.Cluster target, TemporarySnapshot file, Instant takenAt) {}
+
+  @Override
+  public PlanReport report(Optional<PlanReport.Downtime> downtime) {
+    TemporarySnapshot file = inputs.file();
+    return new PlanReport(
+        PlanReport.Operation.RECOVER,
+        inputs.target(),
+        List.of(new PlanReport.Snapshot(file.location(), file.sha256(), inputs.takenAt())),
+        TimeWindow.UNLIMITED,
+        plan(),
+        downtime,
+        planned.request().selection().excluded().stream().map(FullPath::new).sorted().toList(),
+        inputs.access().suggestions(file.location(), Optional.empty(), List.of()));
+  }
+
+  @Override
+  public JsonObject request() {
+    return RecordJson.tree(RecoverArguments.of(planned.request()));
+  }
+
+  @Override
+  public Approval approval(PauseOptions options) throws IOException, InterruptedException {
+    // An item needs the same answer whether or not it has moved into the pause.
+    boolean needsYes = planned.details().hasApiItems() || planned.assumesOverwrite();
+    if (planned.details().hasRecords()) {
+      return new Approval(needsYes, Optional.of(planned.target()));
+    }
+    if (needsYes) {
+      return new Approval(true, Optional.empty());
+    }
+    // Only repairs are left. A script that repeats an interrupted pause has only --confirm.
+    return options.confirmed().isPresent()
+        ? new Approval(false, Optional.of(TargetCluster.read(inputs.access().logIn())))
+        : new Approval(true, Optional.empty());
+  }
+
+  @Override
+  public TemporarySnapshot file() {
+    return inputs.file();
+  }
+
+  @Override
+  public PreparedRun withholding(PathsLeftOut paths) throws IOException, InterruptedException {
+    return new PreparedRecover(inputs, planned.withholding(paths));
+  }
+
+  @Override
+  public PreparedRun excluding(FullPath path) throws IOException, InterruptedException {
+    RecoverCommand.requireWithin(planned.request().selection().paths(), WantedPath.of(path.text()));
+    return new PreparedRecover(inputs, planned.excluding(path));
+  }
+}

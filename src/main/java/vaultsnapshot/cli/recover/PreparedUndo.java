@@ -1,0 +1,83 @@
+package vaultsnapshot.cli.recover;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.undo.UndoRun;
+
+/** A plan of {@code undo} as the CLI shows and confirms it. */
+record PreparedUndo(Inputs inputs, UndoArguments arguments, UndoRun planned)
+    implements PreparedRun {
+
+  /**
+   * @param file the first snapshot
+   * @param fromArgument selects that snapshot in a suggested command
+   */
+  record Inputs(
+      ClusterAccess access,
+      PlanReport.Cluster target,
+      TemporarySnapshot file,
+      String fromArgument,
+      List<PlanReport.Snapshot> snapshots) {}
+
+  @Override
+  public PlanReport report(Optional<PlanReport.Downtime> downtime) throws IOException {
+    return new PlanReport(
+        PlanReport.Operation.UNDO,
+        inputs.target(),
+        inputs.snapshots(),
+        arguments.window(),
+        plan(),
+        downtime,
+        planned.choice().excluded().stream().sorted().toList(),
+        inputs
+            .access()
+            .suggestions(
+                inputs.fromArgument(),
+                inputs.snapshots().stream().skip(1).map(PlanReport.Snapshot::location).findFirst(),
+                planned.differingPaths()));
+  }
+
+  @Override
+  public JsonObject request() {
+    return RecordJson.tree(arguments);
+  }
+
+  @Override
+  public Approval approval(PauseOptions options) {
+    return new Approval(false, Optional.of(planned.target()));
+  }
+
+  @Override
+  public TemporarySnapshot file() {
+    return inputs.file();
+  }
+
+  @Override
+  public PreparedRun withholding(PathsLeftOut paths) throws IOException, InterruptedException {
+    return new PreparedUndo(inputs, arguments, planned.withholding(paths));
+  }
+
+  @Override
+  public PreparedRun excluding(FullPath path) throws IOException, InterruptedException {
+    UndoArguments narrowed = arguments.excluding(path);
+    return new PreparedUndo(
+        inputs, narrowed, planned.selecting(narrowed.toChoice(inputs.target().namespace())));
+  }
+
+  @Override
+  public RunResult conclude(RunResult ofWrites) throws IOException, InterruptedException {
+    inputs
+        .access()
+        .context()
+        .print("Comparing the cluster with the FROM snapshot to verify the result.");
+    return planned.conclude(ofWrites);
+  }
+}

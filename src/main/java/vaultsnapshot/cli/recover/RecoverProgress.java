@@ -1,0 +1,29 @@
+package vaultsnapshot.cli.recover;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntConsumer;
+import vaultsnapshot.cli.selection.DamageWarning;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.recovery.recover.RecoverRun;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
+
+/** Shows what happens while {@code recover} compares a snapshot with the cluster. */
+record RecoverProgress(CommandContext context, TemporarySnapshot file)
+    implements RecoverRun.Listener {
+  @Override
+  public IntConsumer comparing() {
+    return file.count("Comparing", Optional.empty());
+  }
+
+  @Override
+  public void compared() {
+    file.endCount();
+  }
+
+  @Override
+  public void foundDamage(List<DamagedRecord> records) {
+    context.warn(DamageWarning.ofSnapshot(file.location(), records));
+  }
+}

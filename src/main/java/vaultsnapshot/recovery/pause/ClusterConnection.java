@@ -1,0 +1,32 @@
+package vaultsnapshot.recovery.pause;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import vaultsnapshot.core.archive.UnpackedArchive;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
+
+/** How a run reaches the cluster, and gets fresh snapshots of it. */
+public interface ClusterConnection {
+  /** Returns a session with the node that is active now. */
+  VaultSession logIn() throws IOException, InterruptedException;
+
+  /** Takes a snapshot, and unpacks it into {@code file}. */
+  UnpackedArchive takeSnapshot(VaultSession session, StagedFile file)
+      throws IOException, InterruptedException;
+
+  /** Decrypts a fresh snapshot with the cluster's seal. The caller closes the result. */
+  OpenSnapshot unseal(SealedSnapshot.Archive fresh) throws IOException, InterruptedException;
+
+  /** Reports the records of a fresh snapshot that can't be decrypted. */
+  void foundDamage(List<DamagedRecord> records);
+
+  Path temporaryFolder();
+
+  InstantSource clock();
+}

@@ -1,0 +1,134 @@
+package vaultsnapshot.recovery.pause;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import vaultsnapshot.core.archive.UnpackedArchive;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.Standbys;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.restore.Effect;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+
+/** Pauses the clients, writes a plan's records, and checks that they work. */
+public final class PauseRunner implements PauseWriter {
+  private final ClusterConnection connection;
+  private final PausePlan plan;
+  private final Task<Path> newBackupFile;
+  private final Listener listener;
+
+  /** Learns how far the runner is, in the order of these methods. */
+  public interface Listener {
+    /** Returns the listener for the restore itself. */
+    PauseListener duringRestore();
+
+    /** The restore is over, whether or not it has succeeded. */
+    void ended(PauseResult result);
+
+    /** The cluster is unchanged, so it needs no backup. */
+    void deletedBackup() throws IOException;
+
+    /** The cluster may have changed. */
+    void keptBackup(Path backup, PauseResult result);
+
+    void checking();
+
+    void checked(PauseCheck check, PauseResult result);
+
+    /** The cluster may have changed, and the runner is about to throw. */
+    void stoppedEarly();
+  }
+
+  /**
+   * @param newBackupFile creates the file that gets the data from just before the restore
+   */
+  public PauseRunner(
+      ClusterConnection connection, PausePlan plan, Task<Path> newBackupFile, Listener listener) {
+    this.connection = connection;
+    this.plan = plan;
+    this.newBackupFile = newBackupFile;
+    this.listener = listener;
+  }
+
+  @Override
+  public RunResult write(Runnable onSent) throws IOException, InterruptedException {
+    VaultSession cluster = connection.logIn();
+    requireAsPlanned(cluster);
+    PausedRestore restore =
+        new PausedRestore(cluster, plan, listener.duringRestore(), Polling.REAL_TIME);
+    ItemReadBack readBack = ItemReadBack.begin(cluster, plan.expected());
+    Path backup = newBackupFile.run();
+    PauseResult result =
+        restore.run(
+            new PausedRestore.Options(
+                System.getProperty("user.name", ""), backup, connection.temporaryFolder()));
+    listener.ended(result);
+    boolean mayHaveChanged = result.effect() != Effect.UNCHANGED;
+    if (mayHaveChanged) {
+      onSent.run();
+      listener.keptBackup(backup, result);
+    } else {
+      Files.delete(backup);
+      listener.deletedBackup();
+    }
+    try {
+      result.requireSuccess();
+      listener.checking();
+      PauseCheck check = PauseCheck.after(cluster, plan, readBack);
+      listener.checked(check, result);
+      return resultOf(check, result);
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      if (mayHaveChanged) {
+        listener.stoppedEarly();
+      }
+      throw failure;
+    }
+  }
+
+  /** The pause checks this too, but by then the clients are already down. */
+  private void requireAsPlanned(VaultSession cluster) throws IOException, InterruptedException {
+    if (cluster.node().raftAppliedIndex() == plan.cluster().session().node().raftAppliedIndex()) {
+      return;
+    }
+    try (StagedFile file = StagedFile.createIn(connection.temporaryFolder())) {
+      UnpackedArchive content = connection.takeSnapshot(cluster, file);
+      SealedSnapshot sealed = new SealedSnapshot(() -> content.open(_ -> {}, () -> {}));
+      try (OpenSnapshot current = sealed.unsealWith(plan.cluster().snapshot())) {
+        plan.merge().requireApplicableTo(current);
+      }
+    }
+  }
+
+  private static RunResult resultOf(PauseCheck check, PauseResult result) {
+    List<Skip> broken = new ArrayList<>();
+    for (Map.Entry<String, List<String>> problem : check.problems().entrySet()) {
+      FullPath path = new FullPath(problem.getKey());
+      for (String error : problem.getValue()) {
+        Note reason = Problem.ERROR.note(Printable.line(error));
+        broken.add(new Skip(path, Skip.Category.NEEDS_REPAIR, reason));
+      }
+    }
+    List<Note> notices = new ArrayList<>();
+    if (result.hasLostWrites()) {
+      notices.add(Notice.LOST_WRITES.note());
+    }
+    if (result.pause().mayBePaused()
+        || check.standbys().stream().anyMatch(Standbys.Problem::answers)) {
+      notices.add(Notice.CLUSTER_NEEDS_ATTENTION.note());
+    }
+    return RunResult.of(List.of(), broken, notices);
+  }
+}

@@ -1,0 +1,20 @@
+package vaultsnapshot.recovery.pause;
+
+import java.io.IOException;
+import vaultsnapshot.recovery.plan.RunResult;
+
+/** Writes a plan's {@link PauseContent}. */
+@FunctionalInterface
+public interface PauseWriter {
+  PauseWriter NONE =
+      _ -> {
+        throw new IllegalStateException("This plan must not pause");
+      };
+
+  /**
+   * Returns what doesn't work afterwards.
+   *
+   * @param onSent must run once if the cluster may have received the records, even after a failure
+   */
+  RunResult write(Runnable onSent) throws IOException, InterruptedException;
+}

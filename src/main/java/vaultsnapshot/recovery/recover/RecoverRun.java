@@ -1,0 +1,220 @@
+package vaultsnapshot.recovery.recover;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.recovery.apply.PlannedRun;
+import vaultsnapshot.recovery.apply.WritePlan;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.pause.PausePlan;
+import vaultsnapshot.recovery.pause.PresentClusterReader;
+import vaultsnapshot.recovery.plan.ComparedPaths;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.model.Selection;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
+import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
+
+/** A plan of {@code recover} for one snapshot. Planning changes nothing. */
+public final class RecoverRun implements PlannedRun<RecoverRun> {
+  private final Inputs inputs;
+  private final RecoveryRequest request;
+  private final PathsLeftOut withheld;
+  private final List<Note> notices;
+  private final RecoveryPlan plan;
+  private final OpenSnapshot source;
+  private Optional<PausePlan> pause = Optional.empty();
+
+  /**
+   * @param hasAllPaths false if the request has only the paths that a newer snapshot lacked
+   */
+  public record Inputs(
+      OpenSnapshot snapshot,
+      PresentClusterReader cluster,
+      boolean hasAllPaths,
+      Listener listener) {}
+
+  /** Learns how far the planning is. */
+  public interface Listener {
+    /** A comparison begins. Returns the receiver for the number of compared items. */
+    IntConsumer comparing();
+
+    /** The comparison is over, even if it has failed. */
+    void compared();
+
+    /** These records of the snapshot can't be decrypted. */
+    void foundDamage(List<DamagedRecord> records);
+  }
+
+  private RecoverRun(
+      Inputs inputs,
+      RecoveryRequest request,
+      PathsLeftOut withheld,
+      List<Note> notices,
+      OpenSnapshot source,
+      RecoveryPlan plan) {
+    this.inputs = inputs;
+    this.request = request;
+    this.withheld = withheld;
+    this.notices = notices;
+    this.source = source;
+    this.plan = plan;
+  }
+
+  /**
+   * Compares the snapshot with the cluster.
+   *
+   * @param notices those that the planner can't know
+   */
+  public static RecoverRun planFor(
+      Inputs inputs, RecoveryRequest request, PathsLeftOut withheld, List<Note> notices)
+      throws IOException, InterruptedException {
+    // Checking every record takes longer than most plans, so only damage or a pause starts it.
+    RecoverRun first;
+    try {
+      first = compare(inputs, request, withheld, notices, inputs.snapshot());
+    } catch (DamagedArchiveException damaged) {
+      OpenSnapshot readable = hideDamage(inputs).orElseThrow(() -> damaged);
+      return compare(inputs, request, withheld, notices, readable);
+    }
+    if (!first.plan.needsPause()) {
+      return first;
+    }
+    Optional<OpenSnapshot> readable = hideDamage(inputs);
+    return readable.isPresent()
+        ? compare(inputs, request, withheld, notices, readable.get())
+        : first;
+  }
+
+  /** Returns the snapshot's readable view, or nothing if no record is damaged. */
+  private static Optional<OpenSnapshot> hideDamage(Inputs inputs) throws IOException {
+    KnownDamage damage = KnownDamage.inSnapshot(inputs.snapshot());
+    if (damage.isEmpty()) {
+      return Optional.empty();
+    }
+    inputs.listener().foundDamage(damage.records());
+    return Optional.of(damage.hideIn(inputs.snapshot()));
+  }
+
+  private static RecoverRun compare(
+      Inputs inputs,
+      RecoveryRequest request,
+      PathsLeftOut withheld,
+      List<Note> notices,
+      OpenSnapshot source)
+      throws IOException, InterruptedException {
+    try {
+      Planner planner =
+          new Planner(request, withheld, source, inputs.cluster(), inputs.listener().comparing());
+      return new RecoverRun(
+          inputs, request, withheld, notices, source, planner.plan(inputs.hasAllPaths()));
+    } finally {
+      inputs.listener().compared();
+    }
+  }
+
+  public RecoveryRequest request() {
+    return request;
+  }
+
+  /** Takes a snapshot of the cluster, unless the plan has already needed one. */
+  public TargetCluster target() throws IOException, InterruptedException {
+    return inputs.cluster().run().target();
+  }
+
+  public boolean assumesOverwrite() {
+    return notices.contains(Notice.OVERWRITE_ASSUMED.note());
+  }
+
+  public RecoveryPlan details() {
+    return plan;
+  }
+
+  public RecoverRun allowing(Permission permission, Note... more)
+      throws IOException, InterruptedException {
+    return planFor(
+        inputs,
+        request.with(permission),
+        withheld,
+        Stream.concat(notices.stream(), Stream.of(more)).toList());
+  }
+
+  /** Returns whether a pause would keep IDs that this plan loses. */
+  public boolean couldKeepIds() {
+    return notices.stream().noneMatch(notice -> notice.is(Notice.OTHER_CLUSTER))
+        && !plan.withNewIds().isEmpty()
+        && !plan.needsPause()
+        && !request.may(Permission.EXACT)
+        && request.selection().paths().stream().noneMatch(WantedPath::isCopy);
+  }
+
+  @Override
+  public WritePlan writes() {
+    return plan.writes();
+  }
+
+  @Override
+  public Plan plan() {
+    return writes()
+        .plan()
+        .withNotices(couldKeepIds() ? List.of(Notice.EXACT_KEEPS_IDS.note()) : List.of())
+        .withNotices(notices);
+  }
+
+  @Override
+  public Optional<PausePlan> pause() throws IOException, InterruptedException {
+    if (pause.isEmpty() && plan.needsPause() && !writes().plan().isBlocked()) {
+      pause = Optional.of(PausePlan.of(inputs.cluster().run(), source(), writes().pause()));
+    }
+    return pause;
+  }
+
+  @Override
+  public OpenSnapshot source() {
+    return source;
+  }
+
+  @Override
+  public ComparedPaths coverage() {
+    return plan.coverage();
+  }
+
+  @Override
+  public RecoverRun withholding(PathsLeftOut paths) throws IOException, InterruptedException {
+    return planFor(inputs, request, withheld.and(paths), notices);
+  }
+
+  /** Plans again as with {@code --exclude}. */
+  public RecoverRun excluding(FullPath path) throws IOException, InterruptedException {
+    Selection selection = request.selection();
+    return planFor(
+        inputs,
+        request.with(
+            new Selection(
+                selection.paths(),
+                Stream.concat(selection.excluded().stream(), Stream.of(path.text())).toList())),
+        withheld,
+        notices);
+  }
+
+  @Override
+  public void deleteClusterSnapshot() throws IOException {
+    inputs.cluster().deleteData();
+  }
+
+  @Override
+  public RunResult conclude(RunResult ofWrites) {
+    return ofWrites.and(RunResult.of(List.of(), plan().skipped(), List.of()));
+  }
+}

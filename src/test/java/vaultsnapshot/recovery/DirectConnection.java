@@ -1,0 +1,72 @@
+package vaultsnapshot.recovery;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import vaultsnapshot.core.archive.UnpackedArchive;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.config.VaultVariables;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.login.VaultToken;
+import vaultsnapshot.recovery.pause.ClusterConnection;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.support.servers.LocalCluster;
+
+/** Reaches a test cluster with its root token and unseal keys, without any prompt. */
+record DirectConnection(LocalCluster cluster, VaultClient client, Path temporaryFolder)
+    implements ClusterConnection {
+
+  static DirectConnection to(LocalCluster cluster, Path folder) {
+    Map<String, String> variables =
+        Map.of(
+            "VAULT_ADDR",
+            cluster.vaultAddress(),
+            "VAULT_CACERT",
+            cluster.ca().writePem(folder.resolve("ca.pem")).toString());
+    VaultClient client =
+        new VaultClient(
+            VaultVariables.settings(new Environment(variables, new Problems())),
+            Instant.now().plus(Duration.ofMinutes(10)));
+    return new DirectConnection(cluster, client, folder);
+  }
+
+  @Override
+  public VaultSession logIn() throws IOException, InterruptedException {
+    return new VaultSession(
+        client, client.findActiveNode(), VaultToken.given(new Secret(cluster.keys().rootToken())));
+  }
+
+  @Override
+  public UnpackedArchive takeSnapshot(VaultSession session, StagedFile file)
+      throws IOException, InterruptedException {
+    return session.unpackTo(file, _ -> {});
+  }
+
+  @Override
+  public OpenSnapshot unseal(SealedSnapshot.Archive fresh) throws IOException {
+    String[] shares = cluster.keys().unsealKeys().toArray(String[]::new);
+    return new SealedSnapshot(fresh).unseal(SealKeyUnwrapper.of(OpenableSnapshots.combine(shares)));
+  }
+
+  @Override
+  public void foundDamage(List<DamagedRecord> records) {
+    throw new AssertionError(records);
+  }
+
+  @Override
+  public InstantSource clock() {
+    return InstantSource.system();
+  }
+}

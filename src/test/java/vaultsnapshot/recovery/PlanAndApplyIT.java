@@ -1,0 +1,125 @@
+package vaultsnapshot.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.recovery.apply.PlanRunner;
+import vaultsnapshot.recovery.apply.PlannedRun;
+import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.pause.PauseRunner;
+import vaultsnapshot.recovery.pause.PresentClusterReader;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.recover.RecoverRun;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.Selection;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.undo.Accident;
+import vaultsnapshot.recovery.undo.UndoRun;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.LocalCluster;
+
+/** Plans and applies both commands without {@code cli}. Each needs a pause and an API write. */
+@Tag("both-products")
+final class PlanAndApplyIT {
+  @TempDir private static Path folder;
+  private static LocalCluster cluster;
+  private static BaoApi api;
+  private static DirectConnection connection;
+
+  private final RecordingListener listener = new RecordingListener();
+
+  @BeforeAll
+  static void start() {
+    cluster = LocalCluster.start(1);
+    api = cluster.admin();
+    api.post("sys/mounts/kv", Json.of("type", "kv"));
+    connection = DirectConnection.to(cluster, folder);
+  }
+
+  @AfterAll
+  static void stop() {
+    connection.client().close();
+    cluster.close();
+  }
+
+  @Test
+  void recoverWritesItsPlan() throws Exception {
+    Selection paths = Selection.of(List.of(WantedPath.of("auth/web/"), WantedPath.of("kv/web")));
+    RecoveryRequest request =
+        new RecoveryRequest(
+            connection.logIn().data(""),
+            paths,
+            paths,
+            Selection.of(List.of()),
+            Optional.empty(),
+            Set.of());
+    try (OpenSnapshot before = snapshotBeforeLosing("web");
+        PresentClusterReader reader = new PresentClusterReader(connection)) {
+      RecoverRun.Inputs inputs = new RecoverRun.Inputs(before, reader, true, listener);
+
+      assertRecovers("web", RecoverRun.planFor(inputs, request, PathsLeftOut.NOTHING, List.of()));
+    }
+  }
+
+  @Test
+  void undoWritesItsPlan() throws Exception {
+    Choice everything = new Choice("", Set.of(), Set.of(), Set.of(), Set.of(), Set.of());
+    try (OpenSnapshot before = snapshotBeforeLosing("shop");
+        PresentClusterReader reader = new PresentClusterReader(connection)) {
+      Accident accident = new Accident(before, reader.readWithAnyToken().snapshot(), "", true);
+      UndoRun.Inputs inputs =
+          new UndoRun.Inputs(accident, false, false, Map.of(), connection, reader, _ -> Map.of());
+
+      assertRecovers("shop", UndoRun.planFor(inputs, everything));
+    }
+  }
+
+  private static OpenSnapshot snapshotBeforeLosing(String team) throws IOException {
+    api.post("sys/auth/" + team, Json.of("type", "userpass"));
+    api.post("auth/" + team + "/users/ann", Json.of("password", "right"));
+    api.post("kv/" + team, Json.of("owner", team));
+    Path file = api.snapshot(folder.resolve(team + ".snap"));
+    api.delete("sys/auth/" + team);
+    api.delete("kv/" + team);
+    return connection.unseal(() -> Files.newInputStream(file));
+  }
+
+  private void assertRecovers(String team, PlannedRun<?> run) throws Exception {
+    assertThat(api.statusOf("kv/" + team)).as("after planning").hasValue(404);
+    Path backup = folder.resolve(team + "-backup.snap");
+    PauseRunner pause =
+        new PauseRunner(
+            connection, run.pause().orElseThrow(), () -> Files.createFile(backup), listener);
+
+    RunResult result =
+        run.conclude(new PlanRunner(run.writes(), Polling.REAL_TIME, _ -> {}).run(pause));
+
+    assertThat(result.status()).isEqualTo(RunResult.Status.COMPLETE);
+    assertThat(result.written())
+        .extracting(FullPath::text)
+        .containsExactlyInAnyOrder("auth/" + team + "/", "kv/" + team);
+    assertThat(listener.events).endsWith("ended", "keptBackup", "checking", "checked");
+    assertThat(backup).isNotEmptyFile();
+    assertThat(api.get("kv/" + team).data()).isEqualTo(Json.of("owner", team));
+    JsonObject login =
+        api.withToken("").post("auth/" + team + "/login/ann", Json.of("password", "right")).auth();
+    assertThat(login.keySet()).contains("client_token");
+  }
+}
