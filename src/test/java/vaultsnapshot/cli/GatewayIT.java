@@ -146,7 +146,7 @@ final class GatewayIT {
   @ParameterizedTest
   @ValueSource(strings = {"diff %s", "restore %s --confirm 127.0.0.1"})
   @Tag("openbao-only")
-  void oldDataIsNotTakenForThePresent(String command) throws IOException {
+  void oldDataIsNotTakenForTheCurrent(String command) throws IOException {
     String snapshot = snapshot();
     Buffer old = new Buffer().write(Files.readAllBytes(Path.of(snapshot)));
     admin.post("secret/fresh", Json.of("a", "b"));
@@ -193,7 +193,7 @@ final class GatewayIT {
   }
 
   @Test
-  void loginMethodIsRecoveredInAPause() {
+  void authMethodIsRecoveredInAPause() {
     admin.post("sys/auth/people", Json.of("type", "userpass"));
     admin.post("auth/people/users/ann", Json.of("password", "first"));
     String snapshot = snapshot();

@@ -19,9 +19,9 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.apply.PlannedRun;
-import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.pause.PauseRunner;
-import vaultsnapshot.recovery.pause.PresentClusterReader;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.recover.RecoverRun;
@@ -30,7 +30,7 @@ import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.undo.Accident;
+import vaultsnapshot.recovery.undo.Incident;
 import vaultsnapshot.recovery.undo.UndoRun;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.LocalCluster;
@@ -71,7 +71,7 @@ final class PlanAndApplyIT {
             Optional.empty(),
             Set.of());
     try (OpenSnapshot before = snapshotBeforeLosing("web");
-        PresentClusterReader reader = new PresentClusterReader(connection)) {
+        CurrentClusterReader reader = new CurrentClusterReader(connection)) {
       RecoverRun.Inputs inputs = new RecoverRun.Inputs(before, reader, true, listener);
 
       assertRecovers("web", RecoverRun.planFor(inputs, request, PathsLeftOut.NOTHING, List.of()));
@@ -80,12 +80,13 @@ final class PlanAndApplyIT {
 
   @Test
   void undoWritesItsPlan() throws Exception {
-    Choice everything = new Choice("", Set.of(), Set.of(), Set.of(), Set.of(), Set.of());
+    UndoSelection everything =
+        new UndoSelection("", Set.of(), Set.of(), Set.of(), Set.of(), Set.of());
     try (OpenSnapshot before = snapshotBeforeLosing("shop");
-        PresentClusterReader reader = new PresentClusterReader(connection)) {
-      Accident accident = new Accident(before, reader.readWithAnyToken().snapshot(), "", true);
+        CurrentClusterReader reader = new CurrentClusterReader(connection)) {
+      Incident incident = new Incident(before, reader.readWithAnyToken().snapshot(), "", true);
       UndoRun.Inputs inputs =
-          new UndoRun.Inputs(accident, false, false, Map.of(), connection, reader, _ -> Map.of());
+          new UndoRun.Inputs(incident, false, false, Map.of(), connection, reader, _ -> Map.of());
 
       assertRecovers("shop", UndoRun.planFor(inputs, everything));
     }

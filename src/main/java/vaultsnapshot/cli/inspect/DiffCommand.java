@@ -19,7 +19,7 @@ import vaultsnapshot.cli.inspect.DiffTexts.Interval;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.SecretPath;
 import vaultsnapshot.cli.options.SpareKeyOption;
-import vaultsnapshot.cli.restore.PresentData;
+import vaultsnapshot.cli.restore.CurrentData;
 import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.DamageWarning;
 import vaultsnapshot.cli.selection.FutureTime;
@@ -193,11 +193,11 @@ public final class DiffCommand implements Callable<Integer> {
       String address = cluster.node().address().toString();
       context.note("From: " + selected.location());
       context.note("To:   the running cluster at " + address);
-      try (OpenSnapshot present = PresentData.read(context, cluster, file, unsealer);
+      try (OpenSnapshot current = CurrentData.read(context, cluster, file, unsealer);
           TemporarySnapshot fromFile = TemporarySnapshot.copy(context, selected);
-          OpenSnapshot older = unsealer.unsealOlder(fromFile.read(), present)) {
+          OpenSnapshot older = unsealer.unsealOlder(fromFile.read(), current)) {
         OpenSnapshot start = DamageWarning.checkSnapshot(context, selected.location(), older);
-        OpenSnapshot end = DamageWarning.checkCluster(context, present);
+        OpenSnapshot end = DamageWarning.checkCluster(context, current);
         SnapshotDiff diff = compare(start, end);
         return new Interval(
             selected.location(),

@@ -291,8 +291,8 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
           change.fields().forEach(field -> details.add(describe(field)));
     }
     if (change.kind() != Kind.CHANGED && change.entries().isPresent()) {
-      String engine = change.subject() == Change.Subject.ENGINE ? "engine" : "login method";
-      details.add(engine + " with " + Amounts.count(entries, "entry"));
+      String mount = change.subject() == Change.Subject.ENGINE ? "engine" : "login method";
+      details.add(mount + " with " + Amounts.count(entries, "entry"));
     }
     change
         .secretIds()

@@ -3,11 +3,11 @@ package vaultsnapshot.cli.plan;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
@@ -33,7 +33,7 @@ public record NoteText(
       case Omission omission -> OmissionTexts.of(omission, this);
       case Problem problem -> ProblemTexts.of(problem, this);
       case Notice notice -> NoticeTexts.of(notice, this);
-      case Reason reason -> ReasonTexts.of(reason, this);
+      case MergeSkipReason reason -> ReasonTexts.of(reason, this);
     };
   }
 

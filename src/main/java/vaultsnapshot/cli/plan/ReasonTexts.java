@@ -4,14 +4,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /** The wording for why a change isn't reverted, and for how to resolve a conflict. */
 final class ReasonTexts {
   private ReasonTexts() {}
 
-  static String of(Reason code, NoteText note) {
+  static String of(MergeSkipReason code, NoteText note) {
     return switch (code) {
       case EDITED_LATER ->
           "edited again after the period being undone, so it keeps its current " + note.values();
@@ -113,13 +113,15 @@ final class ReasonTexts {
     Set<String> reverts = new LinkedHashSet<>();
     Set<String> accepts = new LinkedHashSet<>();
     for (NoteText note : reasons) {
-      if (note.note().code() instanceof Reason reason && reason.kind() == Reason.Kind.CONFLICT) {
-        FullPath path = reason == Reason.LINK_TO_NAMESAKE ? note.other() : note.item();
+      if (note.note().code() instanceof MergeSkipReason reason
+          && reason.kind() == MergeSkipReason.Kind.CONFLICT) {
+        FullPath path = reason == MergeSkipReason.LINK_TO_NAMESAKE ? note.other() : note.item();
         String caveat =
             note.suggest().hasChangesBelow(path)
                 ? ", along with every path under it (revert those first if you need them)"
                 : "";
-        String goal = reason == Reason.LINK_TO_NAMESAKE ? "skip the membership" : "keep it as is";
+        String goal =
+            reason == MergeSkipReason.LINK_TO_NAMESAKE ? "skip the membership" : "keep it as is";
         reverts.add(revert(reason, note));
         accepts.add(
             "To %s%s, add: --exclude %s".formatted(goal, caveat, note.suggest().path(path)));
@@ -128,7 +130,7 @@ final class ReasonTexts {
     return Stream.concat(reverts.stream(), accepts.stream()).toList();
   }
 
-  private static String revert(Reason reason, NoteText note) {
+  private static String revert(MergeSkipReason reason, NoteText note) {
     Suggestions suggest = note.suggest();
     String only = suggest.only(note.item());
     return switch (reason) {

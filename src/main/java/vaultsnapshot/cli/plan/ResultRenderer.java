@@ -12,10 +12,10 @@ import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
 import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 import vaultsnapshot.recovery.plan.Skip;
@@ -261,8 +261,9 @@ public record ResultRenderer(
   /** Repeats what somebody would miss who reads only the last line. */
   private String reminders() {
     long credentials =
-        countRemaining(Reason.KEPT_CREDENTIALS) + countRemaining(Reason.KEPT_SIGNING_KEYS);
-    long versions = countRemaining(Reason.REMOVED_VERSIONS);
+        countRemaining(MergeSkipReason.KEPT_CREDENTIALS)
+            + countRemaining(MergeSkipReason.KEPT_SIGNING_KEYS);
+    long versions = countRemaining(MergeSkipReason.REMOVED_VERSIONS);
     return (credentials == 0
             ? ""
             : " The passwords or keys of %s weren't reverted, because the old ones may have leaked or stopped working. The plan above shows how to revert them."
@@ -273,7 +274,7 @@ public record ResultRenderer(
                 .formatted(Amounts.count(versions, "secret")));
   }
 
-  private long countRemaining(Reason reason) {
+  private long countRemaining(MergeSkipReason reason) {
     return result.remaining().stream()
         .flatMap(skip -> skip.reasons().stream())
         .filter(note -> note.is(reason))

@@ -12,10 +12,10 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
 
 /** Offers to read secret/data/app/db, as policies and the HTTP API spell it, as secret/app/db. */
@@ -30,11 +30,11 @@ final class ApiPathOffer {
     if (!request.selection().excluded().isEmpty()) {
       return Optional.empty();
     }
-    Engines engines = new Engines(snapshot);
+    SnapshotMounts mounts = new SnapshotMounts(snapshot);
     Map<WantedPath, WantedPath> meant = new LinkedHashMap<>();
     for (WantedPath path : request.typed().paths()) {
-      Optional<WantedPath> corrected = correct(path, engines);
-      if (corrected.isPresent() && !exists(path, engines)) {
+      Optional<WantedPath> corrected = correct(path, mounts);
+      if (corrected.isPresent() && !exists(path, mounts)) {
         meant.put(path, corrected.get());
       }
     }
@@ -58,22 +58,22 @@ final class ApiPathOffer {
             request.permissions()));
   }
 
-  private static Optional<WantedPath> correct(WantedPath typed, Engines engines) {
-    return engines
+  private static Optional<WantedPath> correct(WantedPath typed, SnapshotMounts mounts) {
+    return mounts
         .owning(typed.path())
-        .filter(engine -> engine.mount().kind().equals(Mount.KV_V2))
+        .filter(engine -> engine.entry().kind().equals(Mount.KV_V2))
         .map(engine ->
             typed
                 .path()
-                .replaceFirst("^(" + Pattern.quote(engine.fullPath()) + ")(data|metadata)/", "$1"))
+                .replaceFirst("^(" + Pattern.quote(engine.pathText()) + ")(data|metadata)/", "$1"))
         .filter(path -> !path.equals(typed.path()))
         .map(typed::storedAs);
   }
 
   /** A secret's own name can start with data/. */
-  private static boolean exists(WantedPath path, Engines engines) throws IOException {
-    Engine engine = engines.owning(path.path()).orElseThrow();
-    return new KvSecrets(engines.home(engine))
+  private static boolean exists(WantedPath path, SnapshotMounts mounts) throws IOException {
+    NamespacedMount engine = mounts.owning(path.path()).orElseThrow();
+    return new KvSecrets(mounts.home(engine))
         .hasAnyAt(path.path().substring(engine.namespacePrefix().length()));
   }
 

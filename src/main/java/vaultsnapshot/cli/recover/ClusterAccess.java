@@ -9,7 +9,7 @@ import java.util.Optional;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.Suggestions;
-import vaultsnapshot.cli.restore.PresentData;
+import vaultsnapshot.cli.restore.CurrentData;
 import vaultsnapshot.cli.selection.DamageWarning;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
@@ -74,13 +74,13 @@ record ClusterAccess(
   @Override
   public UnpackedArchive takeSnapshot(VaultSession session, StagedFile file)
       throws IOException, InterruptedException {
-    return PresentData.unpack(context, session, file);
+    return CurrentData.unpack(context, session, file);
   }
 
   @Override
   public OpenSnapshot unseal(SealedSnapshot.Archive fresh)
       throws IOException, InterruptedException {
-    return input.withKeysFirst(() -> PresentData.unseal(fresh, unsealer));
+    return input.withKeysFirst(() -> CurrentData.unseal(fresh, unsealer));
   }
 
   @Override
@@ -98,10 +98,10 @@ record ClusterAccess(
     return context.clock();
   }
 
-  /** Returns the cluster's present keys. The caller closes the result, and can't read its data. */
-  OpenSnapshot presentKeys() throws IOException, InterruptedException {
+  /** Returns the cluster's current keys. The caller closes the result, and can't read its data. */
+  OpenSnapshot currentKeys() throws IOException, InterruptedException {
     try (StagedFile file = StagedFile.createIn(context.temporaryFolder())) {
-      return PresentData.open(context, logIn(), file, unsealer);
+      return CurrentData.open(context, logIn(), file, unsealer);
     }
   }
 }

@@ -91,7 +91,7 @@ final class PathList {
             "is neither a single path nor a line copied from the output of 'vault-snapshot diff'. Correct or remove the line. If a path contains spaces, put it in straight quotes, as in 'secret/my app'");
       }
       String name = nameIn(path);
-      // Such a line says that an engine was moved, and nothing about its items.
+      // Such a line says that a mount was moved, and nothing about its items.
       boolean isMove =
           hasSign
               && sign.group(1).equals("~")

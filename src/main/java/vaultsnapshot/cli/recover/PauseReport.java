@@ -2,7 +2,7 @@ package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import vaultsnapshot.cli.restore.PresentData;
+import vaultsnapshot.cli.restore.CurrentData;
 import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Printable;
@@ -25,7 +25,7 @@ final class PauseReport implements PauseRunner.Listener {
   }
 
   Path createBackupFile() throws IOException {
-    Path backup = PresentData.createFile(context);
+    Path backup = CurrentData.createFile(context);
     runRecord.keepBeside(backup);
     return backup;
   }

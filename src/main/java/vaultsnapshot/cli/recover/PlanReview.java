@@ -23,7 +23,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.apply.PlannedRun;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Plan;
@@ -253,7 +253,7 @@ final class PlanReview {
 
   /** A typed path means an item and everything below it. */
   private static Predicate<FullPath> under(List<FullPath> typed) {
-    return path -> !Collections.disjoint(typed, Choice.waysToType(path));
+    return path -> !Collections.disjoint(typed, UndoSelection.waysToType(path));
   }
 
   private void showDetails(List<FullPath> paths) throws IOException, InterruptedException {

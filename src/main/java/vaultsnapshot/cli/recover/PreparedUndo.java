@@ -36,7 +36,7 @@ record PreparedUndo(Inputs inputs, UndoArguments arguments, UndoRun planned)
         arguments.window(),
         plan(),
         downtime,
-        planned.choice().excluded().stream().sorted().toList(),
+        planned.selection().excluded().stream().sorted().toList(),
         inputs
             .access()
             .suggestions(
@@ -69,7 +69,7 @@ record PreparedUndo(Inputs inputs, UndoArguments arguments, UndoRun planned)
   public PreparedRun excluding(FullPath path) throws IOException, InterruptedException {
     UndoArguments narrowed = arguments.excluding(path);
     return new PreparedUndo(
-        inputs, narrowed, planned.selecting(narrowed.toChoice(inputs.target().namespace())));
+        inputs, narrowed, planned.selecting(narrowed.toSelection(inputs.target().namespace())));
   }
 
   @Override

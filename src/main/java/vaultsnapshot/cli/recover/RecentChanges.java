@@ -17,7 +17,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
-import vaultsnapshot.recovery.pause.PresentClusterReader;
+import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
@@ -63,7 +63,7 @@ final class RecentChanges {
   /** Keeps at most two of the stored snapshots on disk at a time. */
   void readMore(int count) throws IOException, InterruptedException {
     Deque<Opened> open = new ArrayDeque<>();
-    try (PresentClusterReader reader = new PresentClusterReader(access)) {
+    try (CurrentClusterReader reader = new CurrentClusterReader(access)) {
       OpenSnapshot running = reader.readWithAnyToken().snapshot();
       if (!intervals.isEmpty()) {
         open.add(open(intervals.getLast().location(), running));

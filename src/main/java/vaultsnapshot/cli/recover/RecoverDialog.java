@@ -12,7 +12,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.pause.PresentClusterReader;
+import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
@@ -74,7 +74,7 @@ record RecoverDialog(PlanDialog review, PlanReport.Cluster target) {
   Outcome recover(
       RecoveryRequest request, TemporarySnapshot file, OpenSnapshot opened, Purpose purpose)
       throws IOException, InterruptedException {
-    try (PresentClusterReader cluster = new PresentClusterReader(access())) {
+    try (CurrentClusterReader cluster = new CurrentClusterReader(access())) {
       PreparedRecover.Inputs shown =
           new PreparedRecover.Inputs(access(), target, file, file.takenAt(opened));
       RecoverRun run =

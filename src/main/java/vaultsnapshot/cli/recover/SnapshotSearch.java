@@ -40,18 +40,19 @@ final class SnapshotSearch implements AutoCloseable {
   private final RecoverDialog dialog;
   private final String argument;
   private final PlanOptions options;
-  private final boolean usesPresentKeys;
-  private Optional<OpenSnapshot> presentKeys = Optional.empty();
+  private final boolean usesCurrentKeys;
+  private Optional<OpenSnapshot> currentKeys = Optional.empty();
 
   /**
    * @param argument selects the first snapshot
-   * @param usesPresentKeys whether today's keys open all snapshots, also those from before a rekey
+   * @param usesCurrentKeys whether the current keys open all snapshots, also those from before a
+   *     rekey
    */
-  SnapshotSearch(RecoverDialog dialog, String argument, boolean usesPresentKeys) {
+  SnapshotSearch(RecoverDialog dialog, String argument, boolean usesCurrentKeys) {
     this.dialog = dialog;
     this.argument = argument;
     this.options = dialog.review().options();
-    this.usesPresentKeys = usesPresentKeys;
+    this.usesCurrentKeys = usesCurrentKeys;
   }
 
   /** Returns whether everything came back. */
@@ -147,11 +148,11 @@ final class SnapshotSearch implements AutoCloseable {
 
   private OpenSnapshot unseal(TemporarySnapshot file, SealedSnapshot sealed)
       throws IOException, InterruptedException {
-    if (usesPresentKeys && presentKeys.isEmpty()) {
-      presentKeys = Optional.of(dialog.access().presentKeys());
+    if (usesCurrentKeys && currentKeys.isEmpty()) {
+      currentKeys = Optional.of(dialog.access().currentKeys());
     }
-    if (presentKeys.isPresent()) {
-      return dialog.access().unsealer().unsealWith(sealed, presentKeys.get());
+    if (currentKeys.isPresent()) {
+      return dialog.access().unsealer().unsealWith(sealed, currentKeys.get());
     }
     Optional<String> otherKey =
         SealKeyChange.describe(dialog.context(), file.location(), sealed.seal());
@@ -185,7 +186,7 @@ final class SnapshotSearch implements AutoCloseable {
                     .formatted(finding, older.describe()))) {
       return true;
     }
-    // The user wants the present state replaced, and still gets the plan and its question.
+    // The user wants the current state replaced, and still gets the plan and its question.
     RecoveryRequest replacing = request.with(Permission.OVERWRITE);
 
     List<WantedPath> open = new ArrayList<>(request.selection().paths());
@@ -275,6 +276,6 @@ final class SnapshotSearch implements AutoCloseable {
 
   @Override
   public void close() {
-    presentKeys.ifPresent(OpenSnapshot::close);
+    currentKeys.ifPresent(OpenSnapshot::close);
   }
 }

@@ -23,7 +23,7 @@ import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
-import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.LiveMount;
 
 /** Checks the token of {@code recover} or {@code undo} before anyone is asked for a key. */
 record TokenCheck(ClusterAccess access) {
@@ -52,12 +52,12 @@ record TokenCheck(ClusterAccess access) {
     for (WantedPath path : request.selection().paths().stream().limit(MAX_PATHS).toList()) {
       String target = request.show(path.target());
       // This also shows an expired token.
-      Optional<LiveEngine> live = LiveEngine.find(request.api(), target);
+      Optional<LiveMount> live = LiveMount.find(request.api(), target);
       if (path.onlyPlace()) {
         continue;
       }
       if (!path.isCopy() && needsClusterSnapshot(request, target, live)) {
-        needingSnapshot.add(live.map(LiveEngine::fullPath).orElse(path.path()));
+        needingSnapshot.add(live.map(LiveMount::fullPath).orElse(path.path()));
       } else if (live.isEmpty()) {
         withoutMount.add(target);
       }
@@ -110,11 +110,11 @@ record TokenCheck(ClusterAccess access) {
 
   /** Returns whether recovering the path is known to take a snapshot of the cluster. */
   private static boolean needsClusterSnapshot(
-      RecoveryRequest request, String target, Optional<LiveEngine> live) {
+      RecoveryRequest request, String target, Optional<LiveMount> live) {
     return request.may(Permission.WHOLE)
         || target.startsWith("auth/")
         || (request.may(Permission.EXACT) && target.startsWith("identity/"))
-        || live.filter(engine -> ApiKind.of(new Mount("mounts", engine.description())).isEmpty())
+        || live.filter(mount -> ApiKind.of(new Mount("mounts", mount.description())).isEmpty())
             .isPresent();
   }
 }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
@@ -32,8 +32,8 @@ record UndoArguments(
         window);
   }
 
-  Choice toChoice(String namespace) {
-    return new Choice(
+  UndoSelection toSelection(String namespace) {
+    return new UndoSelection(
         namespace, asSet(paths), asSet(lines), asSet(exclude), asSet(oldCredentials), Set.of());
   }
 

@@ -40,7 +40,7 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
-/** Takes back the changes between two snapshots, and keeps later work. */
+/** Reverts the changes between two snapshots, and keeps later work. */
 @Command(
     name = "undo",
     mixinStandardHelpOptions = true,

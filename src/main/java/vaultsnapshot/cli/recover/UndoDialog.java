@@ -16,15 +16,15 @@ import vaultsnapshot.cli.selection.UncoveredTime;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
-import vaultsnapshot.recovery.pause.PresentClusterReader;
+import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.undo.Accident;
-import vaultsnapshot.recovery.undo.ChoiceCheck;
+import vaultsnapshot.recovery.undo.Incident;
 import vaultsnapshot.recovery.undo.SecretTimes;
+import vaultsnapshot.recovery.undo.SelectionCheck;
 import vaultsnapshot.recovery.undo.UndoRun;
 
 /** Opens the snapshots of an undo, and hands its plan to the {@link PlanDialog}. */
@@ -35,17 +35,17 @@ record UndoDialog(
    * @param end the second snapshot, unless that is the running cluster
    */
   private record Span(
-      Accident accident, Optional<PlanReport.Snapshot> end, Map<FullPath, WriteTimes> writeTimes) {}
+      Incident incident, Optional<PlanReport.Snapshot> end, Map<FullPath, WriteTimes> writeTimes) {}
 
   RunResult run() throws IOException, InterruptedException {
-    try (PresentClusterReader reader = new PresentClusterReader(access());
+    try (CurrentClusterReader reader = new CurrentClusterReader(access());
         TemporarySnapshot file = TemporarySnapshot.copyAndHash(context(), times.first());
         OpenSnapshot from = open(file, reader.readWithAnyToken().snapshot())) {
       PlanReport.Snapshot start = describe(file, from);
       Span span = readSpan(from, start.takenAt(), reader.readWithAnyToken().snapshot());
       // A saved plan was checked when it was made, and may already be applied.
       if (dialog.saved().isEmpty()) {
-        ChoiceCheck.require(arguments.toChoice(target.namespace()), span.accident());
+        SelectionCheck.require(arguments.toSelection(target.namespace()), span.incident());
       }
       // Colleagues went on working while the keys were entered.
       reader.forgetIfOutdated();
@@ -65,14 +65,14 @@ record UndoDialog(
       UndoRun run =
           UndoRun.planFor(
               new UndoRun.Inputs(
-                  span.accident(),
+                  span.incident(),
                   arguments.exact(),
                   isWiderThanRequested(snapshots),
                   span.writeTimes(),
                   access(),
                   reader,
                   later::findLast),
-              arguments.toChoice(target.namespace()));
+              arguments.toSelection(target.namespace()));
       PreparedUndo.Inputs shown =
           new PreparedUndo.Inputs(access(), target, file, fromArgument, snapshots);
       return dialog.run(new PreparedUndo(shown, arguments, run));
@@ -137,8 +137,8 @@ record UndoDialog(
 
   private Span spanOf(OpenSnapshot from, OpenSnapshot to, Optional<PlanReport.Snapshot> end)
       throws IOException, InterruptedException {
-    Accident accident = new Accident(from, to, target.namespace(), end.isEmpty());
-    return new Span(accident, end, SecretTimes.find(accident, to, arguments.window()));
+    Incident incident = new Incident(from, to, target.namespace(), end.isEmpty());
+    return new Span(incident, end, SecretTimes.find(incident, to, arguments.window()));
   }
 
   /** Only a person who reviews the plan may accept changes from after their end time. */

@@ -18,7 +18,7 @@ import vaultsnapshot.core.text.Printable;
  *
  * @param second nothing means the running cluster
  * @param uncovered present if the end time lies after that snapshot, which then may not show the
- *     accident
+ *     incident
  */
 record UndoTimes(
     String typedFrom,

@@ -1,4 +1,4 @@
-/** The commands that bring single items and engines back into a running cluster. */
+/** The commands that bring single items and mounts back into a running cluster. */
 @NullMarked
 package vaultsnapshot.cli.recover;
 

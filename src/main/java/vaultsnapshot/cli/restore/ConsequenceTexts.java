@@ -47,7 +47,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
   }
 
   /**
-   * @param hasBackup whether the present data is backed up first
+   * @param hasBackup whether the current data is backed up first
    */
   String rows(boolean hasBackup) {
     Rotations rotations = consequences.rotations();

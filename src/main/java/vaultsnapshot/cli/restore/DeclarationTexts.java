@@ -2,7 +2,7 @@ package vaultsnapshot.cli.restore;
 
 import java.util.Optional;
 import java.util.stream.Collectors;
-import vaultsnapshot.recovery.restore.Review;
+import vaultsnapshot.recovery.restore.RestoreImpact;
 import vaultsnapshot.recovery.snapshot.edit.Declarations;
 
 /** The texts about the audit devices and plugins in the configuration file of OpenBao. */
@@ -12,24 +12,24 @@ final class DeclarationTexts {
   private DeclarationTexts() {}
 
   /** Warns if the snapshot wasn't compared with the file. */
-  static String inPlan(Review review) {
-    if (!review.mayContradictDeclarations()) {
+  static String inPlan(RestoreImpact impact) {
+    if (!impact.mayContradictDeclarations()) {
       return "";
     }
     return "If an audit device or plugin in the snapshot conflicts with OpenBao's"
         + " configuration file, no node will become active after the restore.\nIf that happens, "
-        + remedy(review.declared());
+        + remedy(impact.declared());
   }
 
   /** Returns what to try if the cluster doesn't answer after it has got the snapshot. */
-  static Optional<String> afterFailure(Review review) {
-    if (review.declared().filter(Declarations::isEmpty).isPresent()) {
+  static Optional<String> afterFailure(RestoreImpact impact) {
+    if (impact.declared().filter(Declarations::isEmpty).isPresent()) {
       return Optional.empty();
     }
     return Optional.of(
         "If no node becomes active and the server log shows an audit device or plugin"
             + " error, the snapshot conflicts with the configuration file. To fix this, "
-            + remedy(review.declared()));
+            + remedy(impact.declared()));
   }
 
   private static String remedy(Optional<Declarations> declared) {

@@ -103,7 +103,7 @@ final class NextSteps {
         outcome += "No node needs a restart.\n";
       }
       steps.add(checkCluster(plan));
-      plan.review().access().ifPresent(access -> steps.add(revokeRootTokens(plan, access)));
+      plan.impact().access().ifPresent(access -> steps.add(revokeRootTokens(plan, access)));
       steps.add(RestoreTexts.sealable(plan));
     }
     if (result.sealed()) {
@@ -111,13 +111,13 @@ final class NextSteps {
     }
     steps.addAll(repairs);
     if (plan.oldCluster() != OldCluster.RUNS) {
-      plan.review()
+      plan.impact()
           .consequences()
           .flatMap(found ->
               AccessTexts.destroyAdvice(
                   found.access().stream().map(Consequences.AccessRow::change).toList(), ""))
           .ifPresent(steps::add);
-      steps.addAll(ClientTexts.steps(plan.review().consequences(), folding));
+      steps.addAll(ClientTexts.steps(plan.impact().consequences(), folding));
     }
     if (needsSpareKey) {
       steps.add(NEW_SPARE_KEY);
@@ -174,10 +174,10 @@ final class NextSteps {
 
   private static String login(RestorePlan plan) {
     List<String> kept = new ArrayList<>();
-    if (plan.review().access().filter(Access::keepsKeys).isPresent()) {
+    if (plan.impact().access().filter(Access::keepsKeys).isPresent()) {
       kept.add(plan.target().seal().isShamir() ? "unseal keys" : "recovery keys");
     }
-    if (plan.review().access().filter(Access::keepsRootTokens).isPresent()) {
+    if (plan.impact().access().filter(Access::keepsRootTokens).isPresent()) {
       kept.add("root tokens");
     }
     String old =

@@ -27,7 +27,7 @@ import vaultsnapshot.recovery.snapshot.unseal.UnsealDialog;
 import vaultsnapshot.recovery.snapshot.unseal.UnsealNotice;
 
 /**
- * Decrypts the snapshot and the present data for the plan of a plain restore, as far as keys can be
+ * Decrypts the snapshot and the current data for the plan of a plain restore, as far as keys can be
  * had. Closing it erases the keys and deletes the temporary files.
  */
 final class OptionalDecryption implements AutoCloseable {
@@ -63,11 +63,11 @@ final class OptionalDecryption implements AutoCloseable {
   Decrypted open(VaultSession cluster, SelectedSnapshot selected, ClusterComparison comparison)
       throws IOException, InterruptedException {
     Optional<OpenSnapshot> snapshot = openSnapshot(selected, comparison.origin().seal());
-    Optional<OpenSnapshot> present =
+    Optional<OpenSnapshot> current =
         snapshot.isPresent() && comparison.source() != ClusterComparison.Source.OTHER_CLUSTER
-            ? checks.attempt(() -> openPresent(cluster))
+            ? checks.attempt(() -> openCurrent(cluster))
             : Optional.empty();
-    return new Decrypted(snapshot, present, checks.reason());
+    return new Decrypted(snapshot, current, checks.reason());
   }
 
   private Optional<OpenSnapshot> openSnapshot(SelectedSnapshot selected, Seal seal)
@@ -115,12 +115,12 @@ final class OptionalDecryption implements AutoCloseable {
     return snapshot;
   }
 
-  private OpenSnapshot openPresent(VaultSession cluster) throws IOException, InterruptedException {
+  private OpenSnapshot openCurrent(VaultSession cluster) throws IOException, InterruptedException {
     StagedFile file = StagedFile.createIn(context.temporaryFolder());
     closers.push(file);
-    OpenSnapshot present = PresentData.openUnpacked(context, cluster, file, unsealer);
-    closers.push(present::close);
-    return present;
+    OpenSnapshot current = CurrentData.openUnpacked(context, cluster, file, unsealer);
+    closers.push(current::close);
+    return current;
   }
 
   @Override

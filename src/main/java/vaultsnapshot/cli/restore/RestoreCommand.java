@@ -43,17 +43,17 @@ import vaultsnapshot.recovery.restore.ClusterComparison;
 import vaultsnapshot.recovery.restore.Consequences;
 import vaultsnapshot.recovery.restore.Decrypted;
 import vaultsnapshot.recovery.restore.Effect;
-import vaultsnapshot.recovery.restore.Incoming;
+import vaultsnapshot.recovery.restore.IncomingSnapshot;
 import vaultsnapshot.recovery.restore.OldCluster;
 import vaultsnapshot.recovery.restore.PlainRestore;
 import vaultsnapshot.recovery.restore.Replacement;
 import vaultsnapshot.recovery.restore.Restore;
 import vaultsnapshot.recovery.restore.RestoreDamage;
+import vaultsnapshot.recovery.restore.RestoreImpact;
 import vaultsnapshot.recovery.restore.RestoreMethod;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.RestoreResult;
 import vaultsnapshot.recovery.restore.RestoreToken;
-import vaultsnapshot.recovery.restore.Review;
 import vaultsnapshot.recovery.restore.RewrittenRestore;
 import vaultsnapshot.recovery.restore.Rotations;
 import vaultsnapshot.recovery.restore.TargetCheck;
@@ -231,7 +231,7 @@ public final class RestoreCommand implements Callable<Integer> {
         return restoreRewritten(unsealer, cluster, snapshot, comparison, oldCluster);
       }
       SealServices services = unsealer.services();
-      PlainRestore unchanged = plain(snapshot, comparison, services, data.present().isPresent());
+      PlainRestore unchanged = plain(snapshot, comparison, services, data.current().isPresent());
       RestoreDamage damage = RestoreDamage.find(data, skipDamagedLeases);
       damage.requireSafe(_ -> true);
       Decrypted readable = damage.readable(data);
@@ -269,8 +269,8 @@ public final class RestoreCommand implements Callable<Integer> {
       Decrypted data)
       throws IOException, InterruptedException {
     VaultSession session = cluster.until(Deadlines.transfer());
-    Review review =
-        Review.of(
+    RestoreImpact impact =
+        RestoreImpact.of(
             session.data(""),
             comparison,
             oldCluster,
@@ -278,7 +278,7 @@ public final class RestoreCommand implements Callable<Integer> {
             data,
             snapshot.takenAt(),
             context.clock().instant());
-    return RestorePlan.of(session, comparison, oldCluster, review);
+    return RestorePlan.of(session, comparison, oldCluster, impact);
   }
 
   private PlainRestore plain(
@@ -293,7 +293,7 @@ public final class RestoreCommand implements Callable<Integer> {
             new ProgressLine(context)
                 .follow(snapshot.open(Deadlines.transfer()), "Restoring", snapshot.sizeBytes());
     return new PlainRestore(
-        new Incoming.Unchanged(comparison, mountTable, services, sealHasWorked),
+        new IncomingSnapshot.Unchanged(comparison, mountTable, services, sealHasWorked),
         upload,
         snapshot.sizeBytes(),
         new RewriteReport());
@@ -315,9 +315,9 @@ public final class RestoreCommand implements Callable<Integer> {
     context.print(RestoreTexts.whyRewritten(comparison, known == OldCluster.RUNS));
     try (TemporarySnapshot file = TemporarySnapshot.copy(context, snapshot);
         OpenSnapshot source = unseal(unsealer, file);
-        StagedFile present = StagedFile.createIn(context.temporaryFolder())) {
+        StagedFile current = StagedFile.createIn(context.temporaryFolder())) {
       comparison.requireOtherCluster(source, known);
-      try (OpenSnapshot target = PresentData.openUnpacked(context, cluster, present, unsealer)) {
+      try (OpenSnapshot target = CurrentData.openUnpacked(context, cluster, current, unsealer)) {
         OldCluster oldCluster = askIfUnknown(snapshot, comparison, known);
         Decrypted whole = Decrypted.both(source, target);
         // A copy gets no leases anyway, and the source cluster still revokes their credentials.
@@ -328,7 +328,7 @@ public final class RestoreCommand implements Callable<Integer> {
             RewrittenRestore.prepare(
                 KnownDamage.reveal(data.snapshot().orElseThrow()),
                 comparison.reported(ServerVersion.of(source)),
-                data.present().orElseThrow(),
+                data.current().orElseThrow(),
                 oldCluster.purpose(),
                 comparison.target().plugins());
         damage.requireSafe(rewritten.carriesRecord());
@@ -361,7 +361,7 @@ public final class RestoreCommand implements Callable<Integer> {
     return known;
   }
 
-  /** Shows the plan, asks, backs up the present data, replaces it, and prints the next steps. */
+  /** Shows the plan, asks, backs up the current data, replaces it, and prints the next steps. */
   private int askAndRestore(
       VaultSession cluster,
       SelectedSnapshot snapshot,
@@ -371,7 +371,7 @@ public final class RestoreCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     ClusterComparison comparison = plan.comparison();
     Optional<String> clusterName = context.environment().text("CLUSTER_NAME");
-    Optional<PresentData> backup = PresentData.of(context, comparison, !noBackup);
+    Optional<CurrentData> backup = CurrentData.of(context, comparison, !noBackup);
     Optional<Instant> takenAt = snapshot.takenAt();
     DamageTexts damageTexts = new DamageTexts(damage);
     Function<Folding, String> text =
@@ -413,7 +413,7 @@ public final class RestoreCommand implements Callable<Integer> {
     } catch (IOException | InterruptedException | RuntimeException failure) {
       context.fail(StageTexts.effect(restore.effect()));
       if (restore.effect() != Effect.UNCHANGED) {
-        DeclarationTexts.afterFailure(plan.review()).ifPresent(context::fail);
+        DeclarationTexts.afterFailure(plan.impact()).ifPresent(context::fail);
         repairs(plan, stored).stream().flatMap(String::lines).forEach(context::print);
       }
       throw failure;
@@ -450,7 +450,7 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private List<String> repairs(RestorePlan plan, Optional<String> backup) {
-    Optional<Rotations> rotations = plan.review().consequences().map(Consequences::rotations);
+    Optional<Rotations> rotations = plan.impact().consequences().map(Consequences::rotations);
     if (rotations.isEmpty() || backup.isEmpty()) {
       return List.of();
     }

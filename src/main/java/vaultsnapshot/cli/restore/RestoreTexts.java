@@ -24,8 +24,8 @@ import vaultsnapshot.recovery.restore.Node;
 import vaultsnapshot.recovery.restore.OldCluster;
 import vaultsnapshot.recovery.restore.PlainRestore;
 import vaultsnapshot.recovery.restore.Replacement;
+import vaultsnapshot.recovery.restore.RestoreImpact;
 import vaultsnapshot.recovery.restore.RestorePlan;
-import vaultsnapshot.recovery.restore.Review;
 import vaultsnapshot.recovery.restore.TargetWarning;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
@@ -41,7 +41,7 @@ public final class RestoreTexts {
       Optional<Instant> takenAt,
       RestorePlan plan,
       DamageTexts damage,
-      Optional<PresentData> backup,
+      Optional<CurrentData> backup,
       Optional<String> clusterName,
       boolean listAll,
       Folding folding) {
@@ -67,17 +67,17 @@ public final class RestoreTexts {
                     target.node().raftAppliedIndex()))
         + row("Mode", kind(plan))
         + row("Contents", "The cluster currently has " + target.contents().describe())
-        + plan.review()
+        + plan.impact()
             .consequences()
             .map(found -> new ConsequenceTexts(found, listAll, folding).access())
             .orElse("")
-        + row("Lost", lost(plan), plan.review().isCompared() ? "" : lostUnseen(target))
-        + plan.review()
+        + row("Lost", lost(plan), plan.impact().isCompared() ? "" : lostUnseen(target))
+        + plan.impact()
             .consequences()
             .map(found -> new ConsequenceTexts(found, listAll, folding).rows(backup.isPresent()))
             .orElse("")
         + row("Unchecked", unchecked(plan, backup.isPresent()))
-        + row("Login", plan.review().access().map(RestoreTexts::login).orElse(""))
+        + row("Login", plan.impact().access().map(RestoreTexts::login).orElse(""))
         + row(
             "Backup",
             backup
@@ -92,7 +92,7 @@ public final class RestoreTexts {
             undecided(plan),
             otherServer(comparison, replacement),
             sealable(plan),
-            DeclarationTexts.inPlan(plan.review()),
+            DeclarationTexts.inPlan(plan.impact()),
             sharedAddress(plan),
             plan.warnings().stream().map(WarningTexts::inPlan).collect(Collectors.joining("\n")))
         + damage.inPlan()
@@ -166,7 +166,7 @@ public final class RestoreTexts {
   private static String lost(RestorePlan plan) {
     ClusterComparison comparison = plan.comparison();
     String written =
-        plan.review()
+        plan.impact()
             .consequences()
             .flatMap(Consequences::items)
             .map(ConsequenceTexts::lost)
@@ -187,7 +187,7 @@ public final class RestoreTexts {
     if (!plan.isRewritten()) {
       return "This cluster's unseal or recovery keys will stop working, and so will its tokens, including root tokens. It gets the snapshot's keys, tokens and autopilot settings instead.";
     }
-    return plan.review().access().filter(Access::keepsRootTokens).isPresent()
+    return plan.impact().access().filter(Access::keepsRootTokens).isPresent()
         ? "This cluster's root tokens stay valid. All its other tokens and credentials will"
             + " stop working, unless they are in the snapshot."
         : "All of this cluster's tokens and credentials will stop working, unless they are"
@@ -203,20 +203,20 @@ public final class RestoreTexts {
   }
 
   private static String unchecked(RestorePlan plan, boolean hasBackup) {
-    Review review = plan.review();
-    String reason = review.whySkipped().map(Printable::line).orElse("");
-    if (review.isCompared() || plan.oldCluster() == OldCluster.RUNS) {
+    RestoreImpact impact = plan.impact();
+    String reason = impact.whySkipped().map(Printable::line).orElse("");
+    if (impact.isCompared() || plan.oldCluster() == OldCluster.RUNS) {
       return reason;
     }
-    boolean hasPresentData = plan.comparison().source() != ClusterComparison.Source.OTHER_CLUSTER;
-    return (hasPresentData
+    boolean hasCurrentData = plan.comparison().source() != ClusterComparison.Source.OTHER_CLUSTER;
+    return (hasCurrentData
             ? "This plan can't show who regains access. Anyone whose access was revoked, deleted or restricted since the snapshot will get it back.\n"
             : "")
         + "This plan can't show which keys and passwords were rotated since the snapshot. The restore reverts any such rotation, so Vault may be unable to decrypt newer ciphertexts or log in to its databases."
-        + (hasPresentData && !hasBackup
+        + (hasCurrentData && !hasBackup
             ? " With --no-backup, the newer keys and passwords will be permanently lost."
             : "")
-        + (review.consequences().isPresent()
+        + (impact.consequences().isPresent()
             ? ""
             : "\nRenewals since the snapshot are lost, so some tokens and leases may expire right after the restore. Vault then deletes their database and cloud users. This plan can't show which ones are affected.")
         + "\n"
@@ -355,7 +355,7 @@ public final class RestoreTexts {
 
   /** Returns how to change the nodes' seal, if they need another one. */
   static String newSeal(ClusterComparison comparison) {
-    Seal present = comparison.target().seal();
+    Seal current = comparison.target().seal();
     Seal seal = comparison.origin().seal();
     if (comparison.needsRewriting() || !comparison.changesKey()) {
       return "";
@@ -366,9 +366,9 @@ public final class RestoreTexts {
     }
     if (seal.isShamir()) {
       return "Remove the '%s' seal stanza from each node's configuration, because the snapshot uses Shamir unseal keys."
-          .formatted(present.type());
+          .formatted(current.type());
     }
-    return present.type().equals(seal.type())
+    return current.type().equals(seal.type())
         ? ("Make sure that the snapshot's seal key %s still exists and that each node has permission to use"
                 + " it.")
             .formatted(seal.keyName())

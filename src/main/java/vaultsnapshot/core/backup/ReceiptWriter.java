@@ -44,7 +44,7 @@ record ReceiptWriter(Run run) {
       if (waits == MAX_WAITS) {
         return rebuild();
       }
-      run.dependencies().pause().pause(WAIT_FOR_OTHER_RUN);
+      run.dependencies().sleeper().sleep(WAIT_FOR_OTHER_RUN);
     }
   }
 

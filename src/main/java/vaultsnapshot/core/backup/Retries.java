@@ -9,7 +9,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.Pause;
+import vaultsnapshot.core.tasks.Sleeper;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.vault.http.VaultException;
@@ -33,16 +33,16 @@ final class Retries {
 
   private final List<Duration> pauses;
   private final InstantSource clock;
-  private final Pause pause;
+  private final Sleeper sleeper;
   private final Log log;
   private final Instant deadline;
 
   private int attempts = 1;
 
-  Retries(List<Duration> pauses, InstantSource clock, Pause pause, Log log, Instant deadline) {
+  Retries(List<Duration> pauses, InstantSource clock, Sleeper sleeper, Log log, Instant deadline) {
     this.pauses = pauses;
     this.clock = clock;
-    this.pause = pause;
+    this.sleeper = sleeper;
     this.log = log;
     this.deadline = deadline;
   }
@@ -69,7 +69,7 @@ final class Retries {
             field("attempt", attempts),
             field("pauseMs", wait.toMillis()));
         attempts++;
-        pause.pause(wait);
+        sleeper.sleep(wait);
       }
     }
     return task.run();

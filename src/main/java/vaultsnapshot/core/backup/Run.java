@@ -196,7 +196,7 @@ public final class Run {
   }
 
   private Retries retries(List<Duration> pauses) {
-    return new Retries(pauses, dependencies.clock(), dependencies.pause(), log, deadline);
+    return new Retries(pauses, dependencies.clock(), dependencies.sleeper(), log, deadline);
   }
 
   /**

@@ -9,7 +9,7 @@ import vaultsnapshot.core.config.ClusterSecret;
 import vaultsnapshot.core.config.SecretSource;
 import vaultsnapshot.core.config.Settings;
 import vaultsnapshot.core.s3.PartBuffers;
-import vaultsnapshot.core.tasks.Pause;
+import vaultsnapshot.core.tasks.Sleeper;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.http.RateLimitWait;
@@ -29,7 +29,7 @@ public record RunDependencies(
     Log log,
     ProgressListener progress,
     InstantSource clock,
-    Pause pause,
+    Sleeper sleeper,
     Path temporaryDirectory) {
   /** Leaves time to report a quota that never lets up, even within the setup check's limit. */
   private static final Duration QUOTA_WAIT = Duration.ofSeconds(30);

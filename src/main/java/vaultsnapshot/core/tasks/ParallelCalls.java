@@ -57,7 +57,7 @@ public final class ParallelCalls {
    *
    * @throws IOException if an earlier call failed
    */
-  public void add(Step call) throws IOException, InterruptedException {
+  public void add(IoRunnable call) throws IOException, InterruptedException {
     awaitAllBut(Math.min(threads.getCorePoolSize(), maxThreads.getAsInt()) + MAX_QUEUED);
     pending++;
     results.submit(() -> {

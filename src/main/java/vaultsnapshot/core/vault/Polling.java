@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import vaultsnapshot.core.tasks.Pause;
+import vaultsnapshot.core.tasks.Sleeper;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.http.VaultException;
 
 /**
  * Waits until a server is ready. Tests replace the clock and the pause, so that they don't wait.
  */
-public record Polling(InstantSource clock, Pause pause) {
+public record Polling(InstantSource clock, Sleeper sleeper) {
   public static final Polling REAL_TIME = new Polling(InstantSource.system(), Thread::sleep);
 
   private static final Duration INTERVAL = Duration.ofMillis(200);
@@ -31,7 +31,7 @@ public record Polling(InstantSource clock, Pause pause) {
       } catch (VaultException notReady) {
         // The next attempt asks again.
       }
-      pause.pause(INTERVAL);
+      sleeper.sleep(INTERVAL);
     }
     return false;
   }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import vaultsnapshot.core.errors.AwsAnswer;
 import vaultsnapshot.core.errors.Failures;
-import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.lambda.audit.AuditReport.Problem;
 
@@ -47,7 +47,7 @@ final class ProblemList {
   }
 
   /** Runs one check. If the check itself fails, reports that, and the audit continues. */
-  void check(String subject, Step check) throws InterruptedException {
+  void check(String subject, IoRunnable check) throws InterruptedException {
     try {
       check.run();
     } catch (IOException | RuntimeException failure) {

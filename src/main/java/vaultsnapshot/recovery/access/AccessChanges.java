@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /** Finds the changes of a plan that concern access. */
 public final class AccessChanges {
@@ -31,14 +31,14 @@ public final class AccessChanges {
    */
   public static Map<FullPath, AccessChange> of(
       Collection<FullPath> paths,
-      List<Engines> snapshots,
+      List<SnapshotMounts> snapshots,
       Holders holders,
       List<SecretId> returning)
       throws IOException, InterruptedException {
     Map<FullPath, AccessChange> changes = new LinkedHashMap<>();
     Map<String, PolicyHolders> byNamespace = new HashMap<>();
     for (FullPath path : paths) {
-      Optional<Engines> snapshot =
+      Optional<SnapshotMounts> snapshot =
           snapshots.stream().filter(each -> AccessRule.concerns(each, path.text())).findFirst();
       if (snapshot.isEmpty()) {
         continue;

@@ -2,8 +2,8 @@ package vaultsnapshot.recovery.access;
 
 import java.util.Set;
 import java.util.regex.Pattern;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /**
  * Decides which changes concern access. It looks only at what is touched, and never at the
@@ -37,7 +37,7 @@ final class AccessRule {
    * Returns whether a change at a complete path concerns access, as far as this snapshot knows the
    * path.
    */
-  static boolean concerns(Engines snapshot, String path) {
+  static boolean concerns(SnapshotMounts snapshot, String path) {
     String name = nameInNamespace(snapshot, path);
     if (GUARDED.matcher(name).matches()) {
       return !HARMLESS.matcher(name).matches();
@@ -45,12 +45,12 @@ final class AccessRule {
     return snapshot
         .owning(path)
         .filter(engine ->
-            !DATA_ENGINES.contains(engine.mount().rootType()) && path.startsWith(engine.fullPath()))
-        .filter(engine -> ISSUING.matcher(path.substring(engine.fullPath().length())).matches())
+            !DATA_ENGINES.contains(engine.entry().rootType()) && path.startsWith(engine.pathText()))
+        .filter(engine -> ISSUING.matcher(path.substring(engine.pathText().length())).matches())
         .isPresent();
   }
 
-  static String nameInNamespace(Engines snapshot, String path) {
+  static String nameInNamespace(SnapshotMounts snapshot, String path) {
     return path.substring(FullPath.prefixOf(snapshot.namespaceOf(path)).length());
   }
 }

@@ -19,7 +19,7 @@ public final class LiveHolders {
   /** Each holder takes a request, and somebody waits for the plan. */
   private static final int MAX_HOLDERS = 1_000;
 
-  /** Where each type of login method has its holders. */
+  /** Where each type of auth method has its holders. */
   private static final Map<String, List<String>> FOLDERS =
       Map.of(
           "approle|jwt|oidc|kubernetes|aws|azure|gcp|alicloud|oci", List.of("role/"),
@@ -31,7 +31,7 @@ public final class LiveHolders {
   private final DataApi api;
   private final PolicyHolders holders = new PolicyHolders();
 
-  /** The names of the holders below their engines, by their paths. */
+  /** The names of the holders below their mounts, by their paths. */
   private final Map<String, String> names = new TreeMap<>();
 
   private LiveHolders(DataApi api) {
@@ -71,10 +71,10 @@ public final class LiveHolders {
     list("identity/", List.of("entity/id/", "group/id/"));
   }
 
-  private void list(String engine, List<String> folders) throws IOException, InterruptedException {
+  private void list(String mount, List<String> folders) throws IOException, InterruptedException {
     for (String folder : folders) {
-      orMissed(() -> api.list(engine + folder), List.of())
-          .forEach(name -> names.put(engine + folder + name, folder + name));
+      orMissed(() -> api.list(mount + folder), List.of())
+          .forEach(name -> names.put(mount + folder + name, folder + name));
     }
   }
 

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
@@ -38,25 +38,25 @@ public final class PolicyHolders {
   PolicyHolders() {}
 
   /** Reads them from a fresh snapshot. */
-  public static PolicyHolders in(Engines present, String namespace) throws IOException {
+  public static PolicyHolders in(SnapshotMounts current, String namespace) throws IOException {
     PolicyHolders holders = new PolicyHolders();
-    if (present.namespace(namespace).isEmpty()) {
+    if (current.namespace(namespace).isEmpty()) {
       return holders;
     }
     List<String> folders =
-        new ArrayList<>(List.of(present.folderOf(present.system(namespace)) + "token/roles/"));
-    for (Engine engine : present.all()) {
-      if (engine.namespace().equals(namespace) && engine.mount().isLogin()) {
-        folders.add(present.folderOf(engine));
-      } else if (engine.namespace().equals(namespace)
-          && engine.mount().rootType().equals("identity")) {
-        IdentityStore.read(present.snapshot(), present.folderOf(engine))
+        new ArrayList<>(List.of(current.folderOf(current.system(namespace)) + "token/roles/"));
+    for (NamespacedMount mount : current.all()) {
+      if (mount.namespace().equals(namespace) && mount.entry().isAuthMethod()) {
+        folders.add(current.folderOf(mount));
+      } else if (mount.namespace().equals(namespace)
+          && mount.entry().rootType().equals("identity")) {
+        IdentityStore.read(current.snapshot(), current.folderOf(mount))
             .all()
             .forEach(identity -> holders.add(identity.path(), identity.settings()));
       }
     }
-    RecordNames names = new RecordNames(present.snapshot());
-    present
+    RecordNames names = new RecordNames(current.snapshot());
+    current
         .snapshot()
         .scan(
             folders,
@@ -73,7 +73,7 @@ public final class PolicyHolders {
   /**
    * Counts one holder.
    *
-   * @param name its path below its login method, or below {@code identity/}
+   * @param name its path below its auth method, or below {@code identity/}
    */
   synchronized void add(String name, JsonObject fields) {
     FIELDS.stream()

@@ -3,7 +3,7 @@ package vaultsnapshot.recovery.apply;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.tasks.IoRunnable;
 
 /**
  * Reads the target of a write. The same read decides whether to write, and afterwards what the
@@ -26,7 +26,7 @@ public interface Probe {
    *
    * @param write uses this read for check-and-set, where Vault has that
    */
-  record Pending(Step write) implements Reading {}
+  record Pending(IoRunnable write) implements Reading {}
 
   /**
    * The item has a third state.
@@ -42,7 +42,7 @@ public interface Probe {
     AtomicBoolean isAccepted = new AtomicBoolean();
     return () -> {
       Reading reading = isAccepted.get() ? DONE : probe.read();
-      if (reading instanceof Pending(Step write)) {
+      if (reading instanceof Pending(IoRunnable write)) {
         return new Pending(() -> {
           write.run();
           isAccepted.set(true);
@@ -53,7 +53,7 @@ public interface Probe {
   }
 
   /** Returns a probe for a request whose effect the API doesn't show. */
-  static Probe blind(Step request) {
+  static Probe blind(IoRunnable request) {
     AtomicBoolean isSent = new AtomicBoolean();
     return trusting(() -> {
       if (isSent.getAndSet(true)) {

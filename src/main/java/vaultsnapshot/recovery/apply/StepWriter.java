@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.recovery.plan.Note;
@@ -30,10 +30,10 @@ public final class StepWriter {
   private final Set<FullPath> allowed;
   private final Set<FullPath> reported = ConcurrentHashMap.newKeySet();
   private final Outcomes outcomes;
-  private final Step ping;
+  private final IoRunnable ping;
   private final Polling polling;
 
-  StepWriter(WriteStep step, Outcomes outcomes, Step ping, Polling polling) {
+  StepWriter(WriteStep step, Outcomes outcomes, IoRunnable ping, Polling polling) {
     this.paths = step.paths();
     this.allowed = new HashSet<>(paths);
     this.outcomes = outcomes;
@@ -59,7 +59,7 @@ public final class StepWriter {
       throws IOException, InterruptedException {
     try {
       switch (probe.read()) {
-        case Probe.Pending(Step write) -> writeAndReadBack(items, write, probe);
+        case Probe.Pending(IoRunnable write) -> writeAndReadBack(items, write, probe);
         case Probe.Changed _ -> throw new ChangedSincePlan();
         case Probe.Done _ -> {}
       }
@@ -75,7 +75,7 @@ public final class StepWriter {
     }
   }
 
-  private void writeAndReadBack(List<FullPath> items, Step write, Probe probe)
+  private void writeAndReadBack(List<FullPath> items, IoRunnable write, Probe probe)
       throws IOException, InterruptedException {
     outcomes.sending(items);
     Optional<ExplainedException> error = Optional.empty();

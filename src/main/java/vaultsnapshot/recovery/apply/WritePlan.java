@@ -7,7 +7,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
@@ -25,7 +25,7 @@ public final class WritePlan {
   private final List<WriteStep> unordered;
   private final List<WriteStep> steps;
   private final PauseContent pause;
-  private final Step ping;
+  private final IoRunnable ping;
   private final Plan plan;
 
   /**
@@ -38,7 +38,7 @@ public final class WritePlan {
       List<Skip> skipped,
       List<Note> notices,
       int unchanged,
-      Step ping) {
+      IoRunnable ping) {
     this(
         WriteOrder.of(steps, PolicySources.UNKNOWN),
         pause,
@@ -48,7 +48,11 @@ public final class WritePlan {
   }
 
   private WritePlan(
-      List<WriteStep> steps, PauseContent pause, Step ping, Plan plan, List<WriteStep> unordered) {
+      List<WriteStep> steps,
+      PauseContent pause,
+      IoRunnable ping,
+      Plan plan,
+      List<WriteStep> unordered) {
     this.steps = steps;
     this.pause = pause;
     this.ping = ping;
@@ -120,7 +124,7 @@ public final class WritePlan {
     return steps;
   }
 
-  Step ping() {
+  IoRunnable ping() {
     return ping;
   }
 }

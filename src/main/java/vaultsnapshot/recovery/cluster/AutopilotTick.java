@@ -84,7 +84,7 @@ public final class AutopilotTick {
     }
     Instant limit = time.clock().instant().plus(CHANGE_LIMIT);
     while (!before.isEmpty() && time.clock().instant().isBefore(limit)) {
-      time.pause().pause(POLL);
+      time.sleeper().sleep(POLL);
       if (!readServers().equals(before)) {
         return Optional.of(time.clock().instant());
       }

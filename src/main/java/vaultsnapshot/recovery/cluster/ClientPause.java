@@ -260,7 +260,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
   }
 
   /**
-   * Corrects the limits that a restore has brought back. When a server moves an engine, it changes
+   * Corrects the limits that a restore has brought back. When a server moves a mount, it changes
    * the path of its limit only in memory. So the restore brings back the path from before the move.
    */
   private Map<String, JsonObject> withOwnPaths(Map<String, JsonObject> limits) {

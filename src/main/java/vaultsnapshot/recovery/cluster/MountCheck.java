@@ -15,8 +15,8 @@ import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 
 /**
- * Whether the engines and login methods of a cluster answer. One whose plugin is missing is in the
- * list of mounts and can be tuned, but refuses all requests.
+ * Whether the mounts of a cluster answer. One whose plugin is missing is in the list of mounts and
+ * can be tuned, but refuses all requests.
  *
  * @param silent Vault's error for each that doesn't answer, by its path with its namespace
  * @param unchecked the namespaces whose mounts the token can't list. The root namespace is empty

@@ -72,21 +72,21 @@ public record PauseEnd(List<Step> steps) {
 
   private static Optional<Step> stepFor(
       String path, Optional<RateLimits> own, Map<String, JsonObject> now) {
-    JsonObject present = now.get(path);
+    JsonObject current = now.get(path);
     if (PauseLimits.isAdded(path)) {
-      return Optional.of(new Step(path, Action.DELETE, Json.of(), present != null));
+      return Optional.of(new Step(path, Action.DELETE, Json.of(), current != null));
     }
-    if (present == null) {
+    if (current == null) {
       return Optional.empty();
     }
-    boolean isOfPause = PauseLimits.isLowered(present) || PauseLimits.isRaised(present);
+    boolean isOfPause = PauseLimits.isLowered(current) || PauseLimits.isRaised(current);
     if (own.isEmpty()) {
       return isOfPause
-          ? Optional.of(new Step(path, Action.OPEN, PauseLimits.raise(present), true))
+          ? Optional.of(new Step(path, Action.OPEN, PauseLimits.raise(current), true))
           : Optional.empty();
     }
     return Optional.ofNullable(own.get().limits().get(path))
-        .map(old -> new Step(path, Action.SET_BACK, isOfPause ? old : present, isOfPause));
+        .map(old -> new Step(path, Action.SET_BACK, isOfPause ? old : current, isOfPause));
   }
 
   /** Makes the writes. If a limit still stops clients, the way out stays for the next try. */

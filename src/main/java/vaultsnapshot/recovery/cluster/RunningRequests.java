@@ -50,7 +50,7 @@ public record RunningRequests(VaultSession cluster, Polling polling) {
   public void awaitEnd(Consumer<List<String>> onWait) throws IOException, InterruptedException {
     Optional<Map<String, String>> first = list();
     if (first.isEmpty()) {
-      polling.pause().pause(BLIND_WAIT);
+      polling.sleeper().sleep(BLIND_WAIT);
       return;
     }
     Map<String, String> running = first.get();
@@ -68,7 +68,7 @@ public record RunningRequests(VaultSession cluster, Polling polling) {
                     + " and run the command again.")
                 .formatted(LIMIT.toSeconds(), String.join(", ", names(running))));
       }
-      polling.pause().pause(Duration.ofMillis(200));
+      polling.sleeper().sleep(Duration.ofMillis(200));
     }
   }
 

@@ -27,7 +27,7 @@ public final class ServerClock {
     Instant limit = local.clock().instant().plusSeconds(2);
     Instant shown = first;
     while (shown.equals(first) && local.clock().instant().isBefore(limit)) {
-      local.pause().pause(STEP);
+      local.sleeper().sleep(STEP);
       shown = read(cluster, local);
     }
     return set(local, shown);
@@ -40,6 +40,6 @@ public final class ServerClock {
 
   private static Polling set(Polling local, Instant now) {
     Duration ahead = Duration.between(local.clock().instant(), now);
-    return new Polling(InstantSource.offset(local.clock(), ahead), local.pause());
+    return new Polling(InstantSource.offset(local.clock(), ahead), local.sleeper());
   }
 }

@@ -14,11 +14,11 @@ import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
 /**
  * Checks the nodes that aren't active. Those of OpenBao answer reads themselves, and keep their
- * rate limits and engines if they miss a change while they are down.
+ * rate limits and mounts if they miss a change while they are down.
  */
 public record Standbys(VaultSession cluster, TargetCluster target, Polling polling) {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
@@ -36,13 +36,13 @@ public record Standbys(VaultSession cluster, TargetCluster target, Polling polli
 
   /** What a node must answer: the value of a field at a path. */
   public record Expected(String namespace, String path, String field, String id) {
-    /** A node can still have another engine at the same path. */
-    public static Expected of(Engine engine) {
+    /** A node can still have another mount at the same path. */
+    public static Expected of(NamespacedMount mount) {
       return new Expected(
-          engine.namespace(),
-          "sys/internal/ui/mounts/" + engine.mount().path(),
+          mount.namespace(),
+          "sys/internal/ui/mounts/" + mount.entry().path(),
           "uuid",
-          engine.uuid());
+          mount.uuid());
     }
   }
 

@@ -98,7 +98,7 @@ public final class WriteCounters implements AutoCloseable {
   }
 
   /**
-   * Waits until the present interval has finished.
+   * Waits until the current interval has finished.
    *
    * @return a time up to which all finished requests are counted
    */
@@ -116,7 +116,7 @@ public final class WriteCounters implements AutoCloseable {
       boolean isNear =
           left.compareTo(NEAR_THE_END) < 0
               || MetricsInterval.LENGTH.minus(left).compareTo(NEAR_THE_END) < 0;
-      serverTime.pause().pause(isNear ? nearTheEnd : SLOW_STEP);
+      serverTime.sleeper().sleep(isNear ? nearTheEnd : SLOW_STEP);
       Instant asked = serverTime.clock().instant();
       if (read().start().isAfter(shown)) {
         return counted;

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
@@ -32,26 +32,26 @@ public final class Dependencies {
   private Dependencies() {}
 
   /** Returns the ID by which other items depend on this one, if they can. */
-  static Optional<String> idOf(ItemPart item, Engine engine) {
+  static Optional<String> idOf(ItemPart item, NamespacedMount mount) {
     boolean canBeNeeded =
-        engine.mount().rootType().matches("identity|database|system")
+        mount.entry().rootType().matches("identity|database|system")
             && NEEDED.matcher(item.source().name()).matches();
-    return canBeNeeded ? Optional.of(id(engine, item.source().itemName())) : Optional.empty();
+    return canBeNeeded ? Optional.of(id(mount, item.source().itemName())) : Optional.empty();
   }
 
   /** Only built-in mounts never move. */
-  private static String id(Engine engine, String name) {
-    return (engine.mount().isPermanent() ? engine.fullPath() : engine.uuid() + "/") + name;
+  private static String id(NamespacedMount mount, String name) {
+    return (mount.entry().isPermanent() ? mount.pathText() : mount.uuid() + "/") + name;
   }
 
   /** Returns the IDs of the items that this one needs. */
-  public static Set<String> of(ItemPart item, Engine engine) {
+  public static Set<String> of(ItemPart item, NamespacedMount mount) {
     JsonObject fields = item.fields();
     if (item.type().isKey()) {
-      return ofKey(engine, fields);
+      return ofKey(mount, fields);
     }
     List<String> names = new ArrayList<>();
-    switch (engine.mount().rootType()) {
+    switch (mount.entry().rootType()) {
       case "identity" -> {
         Json.text(fields, "key").ifPresent(name -> names.add("oidc/key/" + name));
         Json.texts(fields, "assignments").forEach(name -> names.add("oidc/assignment/" + name));
@@ -66,20 +66,20 @@ public final class Dependencies {
       }
       default -> {}
     }
-    return names.stream().map(name -> id(engine, name)).collect(Collectors.toSet());
+    return names.stream().map(name -> id(mount, name)).collect(Collectors.toSet());
   }
 
   /**
    * Returns the external keys that a PKI key, or the versions of a transit key, name as CONFIG:KEY.
    */
-  public static Set<String> ofKey(Engine engine, JsonObject key) {
+  public static Set<String> ofKey(NamespacedMount mount, JsonObject key) {
     JsonObject versions = Json.objectOrEmpty(key, "keys");
     return Stream.concat(
             Stream.of(key),
             versions.keySet().stream().map(number -> Json.objectOrEmpty(versions, number)))
         .map(each -> Json.text(each, "external_key_ref").orElse("").strip())
         .filter(reference -> !reference.isEmpty())
-        .map(reference -> engine.namespacePrefix() + KMS_CONFIGS + reference.replace(":", "/keys/"))
+        .map(reference -> mount.namespacePrefix() + KMS_CONFIGS + reference.replace(":", "/keys/"))
         .collect(Collectors.toSet());
   }
 

@@ -12,10 +12,10 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -186,7 +186,7 @@ public record Difference(
     if ((has(SideEffect.RECREATED) || has(SideEffect.RENAMES_KEY))
         && lost.stream()
             .noneMatch(note ->
-                note.is(Reason.KEPT_CREDENTIALS)
+                note.is(MergeSkipReason.KEPT_CREDENTIALS)
                     || note.is(Omission.ID_OF_COPY)
                     || note.is(Omission.ID_IN_OTHER_CLUSTER))) {
       return PlannedChange.Action.REPLACE;

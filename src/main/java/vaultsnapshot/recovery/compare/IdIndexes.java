@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /** The IDs in the old and in the fresh snapshot. Most plans need neither, so they are read late. */
 public final class IdIndexes {
-  private final Engines older;
-  private final Task<Engines> fresh;
+  private final SnapshotMounts older;
+  private final Task<SnapshotMounts> fresh;
   private @Nullable ReferenceIndex old;
-  private @Nullable ReferenceIndex present;
+  private @Nullable ReferenceIndex current;
 
-  public IdIndexes(Engines older, Task<Engines> fresh) {
+  public IdIndexes(SnapshotMounts older, Task<SnapshotMounts> fresh) {
     this.older = older;
     this.fresh = fresh;
   }
@@ -28,19 +28,19 @@ public final class IdIndexes {
     return old;
   }
 
-  ReferenceIndex present() throws IOException, InterruptedException {
-    if (present == null) {
-      present = new ReferenceIndex(fresh.run());
+  ReferenceIndex current() throws IOException, InterruptedException {
+    if (current == null) {
+      current = new ReferenceIndex(fresh.run());
     }
-    return present;
+    return current;
   }
 
-  /** Returns what happens to IDs if an engine comes back as a whole, and replaces empty ones. */
-  public ReferenceChange ofEngine(Engine original, List<Engine> replaced)
+  /** Returns what happens to IDs if a mount comes back as a whole, and replaces empty ones. */
+  public ReferenceChange ofMount(NamespacedMount original, List<NamespacedMount> replaced)
       throws IOException, InterruptedException {
     Set<String> removed = new HashSet<>();
-    for (Engine engine : replaced) {
-      removed.addAll(present().idsIn(engine));
+    for (NamespacedMount mount : replaced) {
+      removed.addAll(current().idsIn(mount));
     }
     return ReferenceChange.NONE.withOwnIds(removed, old().idsIn(original));
   }

@@ -1,14 +1,14 @@
 package vaultsnapshot.recovery.compare;
 
-import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
 /**
  * The item that an ID belongs to.
  *
  * @param path the item's complete path
- * @param apiPath where the API has it, below its engine
+ * @param apiPath where the API has it, below its mount
  */
-public record IdOwner(Kind kind, String path, Engine engine, String apiPath) {
+public record IdOwner(Kind kind, String path, NamespacedMount mount, String apiPath) {
   public enum Kind {
     IDENTITY,
     LOGIN_METHOD,

@@ -11,7 +11,7 @@ import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 
 /**
- * Finds what looks like an ID in an item, without knowing its kind: a UUID, the accessor of a login
+ * Finds what looks like an ID in an item, without knowing its kind: a UUID, the accessor of an auth
  * method, or an alias. The alias of an AppRole has a role ID, so don't show what this returns.
  */
 public final class Ids {

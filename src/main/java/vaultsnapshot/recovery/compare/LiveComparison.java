@@ -1,14 +1,14 @@
 package vaultsnapshot.recovery.compare;
 
-import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.tasks.IoRunnable;
 
 /**
  * An item compared with what the live cluster had at one moment.
  *
  * @param write replaces exactly what was compared, and fails where Vault notices another state
  */
-public record LiveComparison(Difference difference, ReferenceChange references, Step write) {
-  public LiveComparison(Difference difference, Step write) {
+public record LiveComparison(Difference difference, ReferenceChange references, IoRunnable write) {
+  public LiveComparison(Difference difference, IoRunnable write) {
     this(difference, ReferenceChange.NONE, write);
   }
 

@@ -22,14 +22,14 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
 import vaultsnapshot.recovery.snapshot.items.Fields;
@@ -40,7 +40,7 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /**
  * Compares the records of an item in an older snapshot with those that the cluster has now, and
- * computes what they become. An item that still exists keeps its present credentials unless it is
+ * computes what they become. An item that still exists keeps its current credentials unless it is
  * told otherwise, because clients and other systems know only those.
  *
  * <p>For a deleted item, all records are written, including those that still exist, because the
@@ -64,7 +64,7 @@ public final class RecordComparison {
       throws IOException {
     this.old = old;
     this.now = now;
-    // Under another ID, it can't have the present credentials.
+    // Under another ID, it can't have the current credentials.
     this.hasOldCredentials =
         oldCredentials || !exists() || (old.isPresent() && !old.get().id().equals(now.get().id()));
     if (old.isEmpty()) {
@@ -115,23 +115,23 @@ public final class RecordComparison {
   }
 
   /**
-   * Keeps the present item under another name.
+   * Keeps the current item under another name.
    *
    * @param newPath its path afterwards
    */
-  public void keepPresentAs(String name, FullPath newPath) throws IOException {
-    StoredItem present = now.orElseThrow();
-    String oldName = present.path().substring(present.path().lastIndexOf('/') + 1);
-    for (Map.Entry<String, byte[]> record : present.records().entrySet()) {
+  public void keepCurrentAs(String name, FullPath newPath) throws IOException {
+    StoredItem current = now.orElseThrow();
+    String oldName = current.path().substring(current.path().lastIndexOf('/') + 1);
+    for (Map.Entry<String, byte[]> record : current.records().entrySet()) {
       String key = record.getKey();
       byte[] content = record.getValue();
-      if (key.equals(present.source().key()) && present.json().has("name")) {
+      if (key.equals(current.source().key()) && current.json().has("name")) {
         // A transit key writes itself to the name in its record, and would overwrite the original.
-        JsonObject json = present.json();
+        JsonObject json = current.json();
         json.addProperty("name", name);
         content = bytes(json);
       }
-      boolean hasNameInKey = !present.source().type().form().isStoredById();
+      boolean hasNameInKey = !current.source().type().form().isStoredById();
       wanted.put(
           hasNameInKey ? key.substring(0, key.length() - oldName.length()) + name : key, content);
     }
@@ -149,7 +149,7 @@ public final class RecordComparison {
    * Returns the records that change. What a deleted item has left behind counts as missing, because
    * the server can delete it at any time.
    */
-  public List<RecordChange> changes(String path, String engineId) {
+  public List<RecordChange> changes(String path, String mountId) {
     Map<String, byte[]> own = now.map(StoredItem::records).orElse(Map.of());
     Set<String> keys = new TreeSet<>(wanted.keySet());
     keys.addAll(own.keySet());
@@ -158,7 +158,7 @@ public final class RecordComparison {
         .map(key ->
             new RecordChange(
                 path,
-                engineId,
+                mountId,
                 key,
                 Optional.ofNullable(own.get(key)),
                 Optional.ofNullable(wanted.get(key))))
@@ -166,35 +166,35 @@ public final class RecordComparison {
   }
 
   /** Returns what the change does to IDs. */
-  public ReferenceChange references(Engine engine) {
+  public ReferenceChange references(NamespacedMount mount) {
     Optional<ItemPart> before = now.flatMap(StoredItem::main);
     Optional<ItemPart> after = old.flatMap(StoredItem::main);
-    Set<String> idsBefore = ownIds(before, engine);
-    Set<String> idsAfter = new HashSet<>(hasOldCredentials ? ownIds(after, engine) : idsBefore);
-    boolean keepsPresent =
+    Set<String> idsBefore = ownIds(before, mount);
+    Set<String> idsAfter = new HashSet<>(hasOldCredentials ? ownIds(after, mount) : idsBefore);
+    boolean keepsCurrent =
         before.isPresent()
             && before.get().type().form().isStoredById()
             && wanted.containsKey(before.get().source().key());
-    if (keepsPresent) {
+    if (keepsCurrent) {
       idsAfter.addAll(idsBefore);
     }
     return ReferenceChange.between(
             before.map(Ids::in).orElse(Set.of()), after.map(Ids::in).orElse(Set.of()))
         .withOwnIds(idsBefore, idsAfter)
-        .needing(after.map(part -> Dependencies.of(part, engine)).orElse(Set.of()))
+        .needing(after.map(part -> Dependencies.of(part, mount)).orElse(Set.of()))
         .replacing(before.map(part -> Set.of(part.id())).orElse(Set.of()));
   }
 
-  private static Set<String> ownIds(Optional<ItemPart> item, Engine engine) {
-    return item.flatMap(part -> ReferenceIndex.idOf(part, engine)).map(Set::of).orElse(Set.of());
+  private static Set<String> ownIds(Optional<ItemPart> item, NamespacedMount mount) {
+    return item.flatMap(part -> ReferenceIndex.idOf(part, mount)).map(Set::of).orElse(Set.of());
   }
 
   /** Returns whether it would replace a record of another item, such as that of a role ID. */
-  public boolean takesFromOthers(Map<String, byte[]> present) {
+  public boolean takesFromOthers(Map<String, byte[]> current) {
     Set<String> own = now.map(item -> item.records().keySet()).orElse(Set.of());
     return wanted.keySet().stream()
-        .filter(key -> present.containsKey(key) && !own.contains(key))
-        .anyMatch(key -> !Arrays.equals(present.get(key), wanted.get(key)));
+        .filter(key -> current.containsKey(key) && !own.contains(key))
+        .anyMatch(key -> !Arrays.equals(current.get(key), wanted.get(key)));
   }
 
   /** Returns the name that a login gives afterwards, which Vault locks out after failures. */
@@ -204,19 +204,19 @@ public final class RecordComparison {
     if (item.source().type().form() == RecordType.Form.APP_ROLE) {
       return Json.text(item.fields(), "role_id").map(Secret::new);
     }
-    return mount.isLogin() && name.startsWith("user/")
+    return mount.isAuthMethod() && name.startsWith("user/")
         ? Optional.of(new Secret(name.substring("user/".length())))
         : Optional.empty();
   }
 
-  private Difference compare(StoredItem then, StoredItem present) throws IOException {
-    ItemPart presentPart = present.main().orElseThrow();
-    ItemComparison comparison = ItemComparison.backward(then.main().orElseThrow(), presentPart);
-    List<String> credentials = new ArrayList<>(then.credentialsLostIn(present));
-    if (credentials.isEmpty() && hasOldCredentials && isRotated(then, present)) {
+  private Difference compare(StoredItem then, StoredItem current) throws IOException {
+    ItemPart currentPart = current.main().orElseThrow();
+    ItemComparison comparison = ItemComparison.backward(then.main().orElseThrow(), currentPart);
+    List<String> credentials = new ArrayList<>(then.credentialsLostIn(current));
+    if (credentials.isEmpty() && hasOldCredentials && isRotated(then, current)) {
       credentials.add("key material");
     }
-    List<String> bound = hasOldCredentials ? List.of() : boundToPresentPassword(then, present);
+    List<String> bound = hasOldCredentials ? List.of() : boundToCurrentPassword(then, current);
     List<String> boundNames = bound.stream().map(Fields::apiName).toList();
     Set<String> settingNames =
         comparison.settings().stream()
@@ -224,20 +224,20 @@ public final class RecordComparison {
             .filter(name -> !boundNames.contains(name))
             .collect(Collectors.toSet());
     List<FieldDiff> fields =
-        FieldDiffs.between(presentPart.type().fields(), present.fields(), then.fields()).stream()
+        FieldDiffs.between(currentPart.type().fields(), current.fields(), then.fields()).stream()
             .filter(field -> settingNames.contains(field.name()))
             .toList();
     List<Note> changes = new ArrayList<>();
-    if (hasOldCredentials && ItemComparison.isSetBack(then.main().orElseThrow(), presentPart)) {
-      takeOldRecords(then, present);
+    if (hasOldCredentials && ItemComparison.isSetBack(then.main().orElseThrow(), currentPart)) {
+      takeOldRecords(then, current);
       changes.add(SideEffect.ADDS_KEY_VERSIONS.note());
       return replace(fields, changes).marked(Difference.Mark.CREATED_AGAIN);
     }
     Difference result;
-    if (hasOldCredentials || presentPart.type().fields().credentials().isEmpty()) {
-      takeOldRecords(then, present);
-      changes.addAll(describeOldCredentials(then, present, credentials));
-      if (!then.id().equals(present.id())) {
+    if (hasOldCredentials || currentPart.type().fields().credentials().isEmpty()) {
+      takeOldRecords(then, current);
+      changes.addAll(describeOldCredentials(then, current, credentials));
+      if (!then.id().equals(current.id())) {
         changes.add(SideEffect.ORIGINAL_ID.note());
       }
       if (hasOldCredentials && !(fields.isEmpty() && changes.isEmpty()) && isStaticRole(then)) {
@@ -245,9 +245,9 @@ public final class RecordComparison {
       }
       result = replace(fields, changes);
     } else {
-      JsonObject settings = withPresentCredentials(then, present, bound);
+      JsonObject settings = withCurrentCredentials(then, current, bound);
       List<String> erased =
-          presentPart.type().fields().erasedPasswords(then.fields(), present.fields()).stream()
+          currentPart.type().fields().erasedPasswords(then.fields(), current.fields()).stream()
               .map(Fields::apiName)
               .toList();
       if (!erased.isEmpty()) {
@@ -255,10 +255,10 @@ public final class RecordComparison {
         credentials.removeAll(erased);
       }
       List<Note> problems =
-          present.source().isTransitKey()
-              ? TransitRecords.fitVersions(settings, present)
+          current.source().isTransitKey()
+              ? TransitRecords.fitVersions(settings, current)
               : List.of();
-      wanted.putAll(present.records());
+      wanted.putAll(current.records());
       wanted.put(then.source().key(), bytes(settings));
       result = replace(fields, changes).failing(problems);
       if (!bound.isEmpty()) {
@@ -268,75 +268,75 @@ public final class RecordComparison {
       if (result.state() == State.SAME && comparison.isCreatedAgain() && !credentials.isEmpty()) {
         result = result.losing(List.of(SideEffect.RECREATED.note()));
       }
-      result = result.losing(Reason.KEPT_CREDENTIALS.ifAny(credentials));
+      result = result.losing(MergeSkipReason.KEPT_CREDENTIALS.ifAny(credentials));
     }
     return comparison.isCreatedAgain() ? result.createdAgain() : result;
   }
 
   /** Returns the names, addresses and certificates that differ together with their passwords. */
-  private static List<String> boundToPresentPassword(StoredItem then, StoredItem present) {
+  private static List<String> boundToCurrentPassword(StoredItem then, StoredItem current) {
     Fields rules = then.source().type().fields();
     return rules.accounts().stream()
         .filter(account ->
-            !rules.differing(account.password(), then.fields(), present.fields()).isEmpty())
+            !rules.differing(account.password(), then.fields(), current.fields()).isEmpty())
         .flatMap(
-            account -> rules.differing(account.others(), then.fields(), present.fields()).stream())
+            account -> rules.differing(account.others(), then.fields(), current.fields()).stream())
         .distinct()
         .toList();
   }
 
   /** Returns whether credentials differ that the server replaces by itself, and diff leaves out. */
-  private static boolean isRotated(StoredItem then, StoredItem present) {
+  private static boolean isRotated(StoredItem then, StoredItem current) {
     Fields rules = then.source().type().fields();
     return rules.credentials().stream()
         .filter(rules.ignored()::contains)
-        .anyMatch(field -> !Objects.equals(then.fields().get(field), present.fields().get(field)));
+        .anyMatch(field -> !Objects.equals(then.fields().get(field), current.fields().get(field)));
   }
 
   /** What the item has issued since stays, as far as it still belongs to it. */
-  private void takeOldRecords(StoredItem then, StoredItem present) {
+  private void takeOldRecords(StoredItem then, StoredItem current) {
     wanted.putAll(then.records());
     // Secret IDs that could expire or be used up are gone for a good reason.
-    wanted.keySet().removeAll(then.spentUntil(present));
+    wanted.keySet().removeAll(then.spentUntil(current));
     Set<String> kept = new HashSet<>();
-    if (then.secretIdFolder().equals(present.secretIdFolder())) {
-      kept.addAll(present.secretIdKeys(_ -> true));
+    if (then.secretIdFolder().equals(current.secretIdFolder())) {
+      kept.addAll(current.secretIdKeys(_ -> true));
     }
     if (!hasOldCredentials) {
       wanted.keySet().removeAll(then.ownedKeys());
     }
-    if (then.id().equals(present.id())) {
-      present.ownedKeys().stream().filter(key -> !wanted.containsKey(key)).forEach(kept::add);
+    if (then.id().equals(current.id())) {
+      current.ownedKeys().stream().filter(key -> !wanted.containsKey(key)).forEach(kept::add);
     }
-    kept.forEach(key -> wanted.put(key, present.records().get(key)));
+    kept.forEach(key -> wanted.put(key, current.records().get(key)));
   }
 
   private static List<Note> describeOldCredentials(
-      StoredItem then, StoredItem present, List<String> credentials) {
+      StoredItem then, StoredItem current, List<String> credentials) {
     List<Note> remarks = new ArrayList<>();
     if (!credentials.isEmpty()) {
       remarks.add(
-          holdsKey(present)
+          holdsKey(current)
               ? SideEffect.DESTROYS_KEY.note()
               : SideEffect.REPLACES_CREDENTIALS.listing(credentials));
     }
-    if (!then.secretIdFolder().equals(present.secretIdFolder()) && present.secretIdCount() > 0) {
-      remarks.add(SideEffect.INVALIDATES_SECRET_IDS.note(present.secretIdCount()));
+    if (!then.secretIdFolder().equals(current.secretIdFolder()) && current.secretIdCount() > 0) {
+      remarks.add(SideEffect.INVALIDATES_SECRET_IDS.note(current.secretIdCount()));
     }
     return remarks;
   }
 
   /**
-   * Returns the old main record with the present credentials, and the fields that the server sets.
+   * Returns the old main record with the current credentials, and the fields that the server sets.
    */
-  private static JsonObject withPresentCredentials(
-      StoredItem then, StoredItem present, List<String> bound) {
+  private static JsonObject withCurrentCredentials(
+      StoredItem then, StoredItem current, List<String> bound) {
     Fields rules = then.source().type().fields();
     JsonObject fields = then.fields().deepCopy();
     for (Collection<String> kept : List.of(rules.credentials(), rules.ignored(), bound)) {
-      Fields.copy(kept, present.fields().deepCopy(), fields);
+      Fields.copy(kept, current.fields().deepCopy(), fields);
     }
-    Fields.copy(rules.erasedPasswords(then.fields(), present.fields()), then.fields(), fields);
+    Fields.copy(rules.erasedPasswords(then.fields(), current.fields()), then.fields(), fields);
     return rules.unflatten(fields);
   }
 

@@ -21,7 +21,7 @@ public final class ReferenceChange {
   /** The IDs that exist only now. */
   final Set<String> removed;
 
-  /** The present items that it replaces, as {@link ItemPart#id} identifies them. */
+  /** The current items that it replaces, as {@link ItemPart#id} identifies them. */
   final Set<String> replacedItems;
 
   /** Its {@link Dependencies} afterwards. */

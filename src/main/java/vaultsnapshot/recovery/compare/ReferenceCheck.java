@@ -77,7 +77,7 @@ public final class ReferenceCheck {
       throws IOException, InterruptedException {
     return changes.isEmpty()
         ? new Result(Map.of(), Map.of(), Map.of())
-        : run(changes, ids.old()::ownerOf, api.isPresent() ? api.get() : ids.present());
+        : run(changes, ids.old()::ownerOf, api.isPresent() ? api.get() : ids.current());
   }
 
   static Result run(

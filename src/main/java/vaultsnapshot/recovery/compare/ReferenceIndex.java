@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
@@ -35,34 +35,33 @@ public final class ReferenceIndex implements ClusterIds {
   private final Map<String, List<Referrer>> referrers = new HashMap<>();
   private final Set<String> madeByLogins = new HashSet<>();
 
-  public ReferenceIndex(Engines engines) throws IOException {
-    Map<String, Engine> byFolder = new HashMap<>();
-    List<String> searched = new ArrayList<>(engines.workflowFolders());
-    for (Engine engine : engines.all()) {
-      String folder = engines.folderOf(engine);
-      byFolder.put(folder, engine);
-      if (engine.mount().isLogin() && !engine.mount().isHalfRemoved()) {
+  public ReferenceIndex(SnapshotMounts mounts) throws IOException {
+    Map<String, NamespacedMount> byFolder = new HashMap<>();
+    List<String> searched = new ArrayList<>(mounts.workflowFolders());
+    for (NamespacedMount mount : mounts.all()) {
+      String folder = mounts.folderOf(mount);
+      byFolder.put(folder, mount);
+      if (mount.entry().isAuthMethod() && !mount.entry().isHalfRemoved()) {
         owners.put(
-            engine.accessor(),
-            new IdOwner(IdOwner.Kind.LOGIN_METHOD, engine.fullPath(), engine, ""));
+            mount.accessor(), new IdOwner(IdOwner.Kind.LOGIN_METHOD, mount.pathText(), mount, ""));
       }
-      switch (engine.mount().rootType()) {
+      switch (mount.entry().rootType()) {
         case "kv", "generic", "cubbyhole" -> {}
         case "system" -> SYSTEM_FOLDERS.forEach(name -> searched.add(folder + name));
         default -> searched.add(folder);
       }
     }
-    RecordNames names = new RecordNames(engines.snapshot());
-    Instant takenAt = engines.snapshot().takenAt();
-    engines
+    RecordNames names = new RecordNames(mounts.snapshot());
+    Instant takenAt = mounts.snapshot().takenAt();
+    mounts
         .snapshot()
         .scan(
             searched,
             (key, content) -> {
               RecordName name = names.of(key);
-              Engine engine = byFolder.get(name.folder());
-              if (engine != null && isConfiguration(name.type().form())) {
-                RecordReader.read(name, content.read(), takenAt).forEach(item -> add(item, engine));
+              NamespacedMount mount = byFolder.get(name.folder());
+              if (mount != null && isConfiguration(name.type().form())) {
+                RecordReader.read(name, content.read(), takenAt).forEach(item -> add(item, mount));
               }
             });
   }
@@ -75,7 +74,7 @@ public final class ReferenceIndex implements ClusterIds {
         || form == RecordType.Form.APP_ROLE;
   }
 
-  private void add(ItemPart item, Engine engine) {
+  private void add(ItemPart item, NamespacedMount mount) {
     for (String id : Ids.in(item)) {
       referrers
           .computeIfAbsent(id, _ -> new ArrayList<>())
@@ -84,31 +83,31 @@ public final class ReferenceIndex implements ClusterIds {
     if (item.isAutomatic()) {
       madeByLogins.add(item.id());
     }
-    idOf(item, engine).ifPresent(id -> owners.put(id, ownerOf(id, item, engine)));
+    idOf(item, mount).ifPresent(id -> owners.put(id, ownerOf(id, item, mount)));
   }
 
   /** Returns the ID by which other items can name an item. */
-  public static Optional<String> idOf(ItemPart item, Engine engine) {
+  public static Optional<String> idOf(ItemPart item, NamespacedMount mount) {
     String name = item.source().name();
     return switch (item.type().form()) {
       case IDENTITIES -> Optional.of(item.id());
       case NAMED_JSON, MFA_METHOD -> Optional.of(name.substring(name.lastIndexOf('/') + 1));
-      case APP_ROLE -> Json.text(item.fields(), "role_id").map(id -> engine.accessor() + "/" + id);
-      case JSON, OIDC_KEY -> Dependencies.idOf(item, engine);
+      case APP_ROLE -> Json.text(item.fields(), "role_id").map(id -> mount.accessor() + "/" + id);
+      case JSON, OIDC_KEY -> Dependencies.idOf(item, mount);
       default -> Optional.empty();
     };
   }
 
-  private static IdOwner ownerOf(String id, ItemPart item, Engine engine) {
+  private static IdOwner ownerOf(String id, ItemPart item, NamespacedMount mount) {
     RecordName source = item.source();
     return switch (item.type().form()) {
       case IDENTITIES -> {
         String folder = source.name().startsWith("packer/group/") ? "group/id/" : "entity/id/";
-        yield new IdOwner(IdOwner.Kind.IDENTITY, item.path(), engine, folder + id);
+        yield new IdOwner(IdOwner.Kind.IDENTITY, item.path(), mount, folder + id);
       }
       case APP_ROLE ->
-          new IdOwner(IdOwner.Kind.ROLE, item.path(), engine, source.itemName() + "/role-id");
-      default -> new IdOwner(IdOwner.Kind.OTHER, item.path(), engine, source.itemName());
+          new IdOwner(IdOwner.Kind.ROLE, item.path(), mount, source.itemName() + "/role-id");
+      default -> new IdOwner(IdOwner.Kind.OTHER, item.path(), mount, source.itemName());
     };
   }
 
@@ -116,10 +115,10 @@ public final class ReferenceIndex implements ClusterIds {
     return Optional.ofNullable(owners.get(id));
   }
 
-  /** Returns the IDs of an engine and of all its items. */
-  public Set<String> idsIn(Engine engine) {
+  /** Returns the IDs of a mount and of all its items. */
+  public Set<String> idsIn(NamespacedMount mount) {
     return owners.entrySet().stream()
-        .filter(owner -> owner.getValue().engine().uuid().equals(engine.uuid()))
+        .filter(owner -> owner.getValue().mount().uuid().equals(mount.uuid()))
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
   }

@@ -24,15 +24,15 @@ final class TransitRecords {
    * @param key is changed
    * @return what won't work
    */
-  static List<Note> fitVersions(JsonObject key, StoredItem present) throws IOException {
+  static List<Note> fitVersions(JsonObject key, StoredItem current) throws IOException {
     long available = Json.wholeNumber(key, "min_available_version").orElse(0L);
     long wanted = Json.wholeNumber(key, OLDEST_USABLE).orElse(1L);
     long oldest = Math.max(wanted, available);
     key.addProperty(OLDEST_USABLE, oldest);
 
-    RecordName source = present.source();
+    RecordName source = current.source();
     String archiveKey = source.folder() + source.name().replaceFirst("^policy/", "archive/");
-    byte[] archive = present.records().getOrDefault(archiveKey, RecordComparison.bytes(Json.of()));
+    byte[] archive = current.records().getOrDefault(archiveKey, RecordComparison.bytes(Json.of()));
     List<JsonObject> archived = Json.objects(StoredJson.parse(archiveKey, archive), "keys");
     JsonObject versions = Json.objectOrEmpty(key, "keys");
     for (long version = oldest; version - available < archived.size(); version++) {

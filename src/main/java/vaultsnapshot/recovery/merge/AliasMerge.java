@@ -11,19 +11,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 
 /**
  * Merges the aliases of entities and groups, one at a time. An alias has an ID of its own, and
- * links its owner to a login method. No login may belong to two owners: a server that starts with
+ * links its owner to an auth method. No login may belong to two owners: a server that starts with
  * that merges them, and either one can lose its ID.
  */
 final class AliasMerge {
   private final IdentityDraft draft;
-  private final Choice choice;
+  private final UndoSelection selection;
   private final ThreeStates states;
   private final Set<String> returning;
 
@@ -33,10 +33,10 @@ final class AliasMerge {
   private final Map<String, Owned> to;
   private final Map<String, Owned> now;
 
-  /** The login methods of all states by their accessors, each as it was first. */
-  private final Map<String, MountedEngine> methods = new HashMap<>();
+  /** The auth methods of all states by their accessors, each as it was first. */
+  private final Map<String, MountState> methods = new HashMap<>();
 
-  /** The IDs of the present aliases that the accident has added, and that go. */
+  /** The IDs of the current aliases that the incident has added, and that go. */
   private final Set<String> removed = new HashSet<>();
 
   private final Map<String, Owned> goingBack = new LinkedHashMap<>();
@@ -50,7 +50,7 @@ final class AliasMerge {
       return owner.loginKey(alias);
     }
 
-    /** An entity has one alias at each login method, and a group has one in all. */
+    /** An entity has one alias at each auth method, and a group has one in all. */
     String slot() {
       return owner.id() + (owner.isEntity() ? alias.accessor() : "");
     }
@@ -64,11 +64,12 @@ final class AliasMerge {
   }
 
   /**
-   * @param returning the UUIDs of the login methods that come back
+   * @param returning the UUIDs of the auth methods that come back
    */
-  AliasMerge(IdentityDraft draft, Choice choice, ThreeStates states, Set<String> returning) {
+  AliasMerge(
+      IdentityDraft draft, UndoSelection selection, ThreeStates states, Set<String> returning) {
     this.draft = draft;
-    this.choice = choice;
+    this.selection = selection;
     this.states = states;
     this.returning = returning;
     this.from = aliasesIn(draft.from);
@@ -76,24 +77,24 @@ final class AliasMerge {
     this.now = aliasesIn(draft.now);
     for (ClusterState state : List.of(states.from, states.to, states.now)) {
       state
-          .workingEngines()
-          .forEach(method -> methods.putIfAbsent(method.engine().accessor(), method));
+          .workingMounts()
+          .forEach(method -> methods.putIfAbsent(method.mount().accessor(), method));
     }
   }
 
   void run() {
     to.values().stream()
-        .filter(added -> draft.reach.overwrites() && !from.containsKey(added.id()))
+        .filter(added -> draft.scope.overwrites() && !from.containsKey(added.id()))
         .forEach(this::revertAddition);
     from.values().stream().filter(old -> !old.isSame(to.get(old.id()))).forEach(this::revertChange);
     dropBlocked();
     apply();
   }
 
-  /** An entity or group that the accident has added stays, with its aliases. */
+  /** An entity or group that the incident has added stays, with its aliases. */
   private void revertAddition(Owned added) {
-    Owned present = now.get(added.id());
-    if (present == null
+    Owned current = now.get(added.id());
+    if (current == null
         || draft.from.get(added.owner().id()).isEmpty()
         || !wants(added)
         || replacesDeadAlias(added)) {
@@ -101,14 +102,14 @@ final class AliasMerge {
     }
     if (isMethodExcluded(added)) {
       leaveOut(added);
-    } else if (added.isSame(present)) {
+    } else if (added.isSame(current)) {
       removed.add(added.id());
     } else {
-      draft.leave(added.owner().id(), Reason.EDITED_LATER, List.of("aliases"));
+      draft.leave(added.owner().id(), MergeSkipReason.EDITED_LATER, List.of("aliases"));
     }
   }
 
-  /** Its login method has taken the place of one that is gone, so its user needs it. */
+  /** Its auth method has taken the place of one that is gone, so its user needs it. */
   private boolean replacesDeadAlias(Owned added) {
     Identity owner = draft.from.get(added.owner().id()).orElseThrow();
     return owner.aliases().stream()
@@ -118,34 +119,35 @@ final class AliasMerge {
 
   private void revertChange(Owned old) {
     Owned after = to.get(old.id());
-    Owned present = now.get(old.id());
+    Owned current = now.get(old.id());
     String owner = old.owner().id();
-    if (old.isSame(present)
+    if (old.isSame(current)
         || !isChosen(old, after)
-        || ((present == null || !present.isSame(after)) && isRepairedByHand(old))) {
+        || ((current == null || !current.isSame(after)) && isRepairedByHand(old))) {
       return;
     }
     if (draft.get(owner).isEmpty()) {
-      if (after != null && after.isSame(present) && wants(after)) {
+      if (after != null && after.isSame(current) && wants(after)) {
         takeFromNewOwner(old, after);
       }
     } else if (isMethodExcluded(old) || !hasMethodAfterwards(old)) {
       leaveOut(old);
     } else if (after == null
-        ? (present != null || hasDeletedSuccessor(old))
-        : !after.isSame(present)) {
-      draft.leave(owner, Reason.EDITED_LATER, List.of("aliases"));
-    } else if (present != null && !draft.reach.overwrites()) {
-      reportConflict(old, present);
-    } else if (present != null && choice.excludes(draft.refOf(present.owner().id()))) {
-      draft.leave(owner, Reason.LINK_LEFT_OUT, List.of(draft.presentPathOf(present.owner().id())));
+        ? (current != null || hasDeletedSuccessor(old))
+        : !after.isSame(current)) {
+      draft.leave(owner, MergeSkipReason.EDITED_LATER, List.of("aliases"));
+    } else if (current != null && !draft.scope.overwrites()) {
+      reportConflict(old, current);
+    } else if (current != null && selection.excludes(draft.refOf(current.owner().id()))) {
+      draft.leave(
+          owner, MergeSkipReason.LINK_LEFT_OUT, List.of(draft.currentPathOf(current.owner().id())));
     } else {
       goingBack.put(old.id(), old);
     }
   }
 
   /**
-   * The accident has moved an alias, and its old owner doesn't exist afterwards. If that was
+   * The incident has moved an alias, and its old owner doesn't exist afterwards. If that was
    * deleted later, the login mustn't keep the new owner's permissions. Otherwise the alias waits
    * for it.
    */
@@ -153,13 +155,15 @@ final class AliasMerge {
     String owner = old.owner().id();
     if (draft.wasDeleted(owner) || draft.from.get(moved.owner().id()).isEmpty()) {
       draft.leave(
-          moved.owner().id(), Reason.LINK_LEFT_OUT, List.of(draft.refOf(owner).path().text()));
+          moved.owner().id(),
+          MergeSkipReason.LINK_LEFT_OUT,
+          List.of(draft.refOf(owner).path().text()));
     } else {
       removed.add(moved.id());
     }
   }
 
-  /** Returns whether the accident replaced an alias, and somebody has removed that login since. */
+  /** Returns whether the incident replaced an alias, and somebody has removed that login since. */
   private boolean hasDeletedSuccessor(Owned old) {
     return draft.to.get(old.owner().id()).stream()
         .flatMap(owner -> owner.aliases().stream())
@@ -169,24 +173,24 @@ final class AliasMerge {
                 && !now.containsKey(alias.id()));
   }
 
-  /** An alias that the accident has moved belongs to both owners. */
+  /** An alias that the incident has moved belongs to both owners. */
   private boolean isChosen(Owned old, @Nullable Owned after) {
-    if (!draft.reach.overwrites()) {
+    if (!draft.scope.overwrites()) {
       // A local alias is an item of its own, so it can be missing by itself.
       return wants(old)
           && (draft.wasDeleted(old.owner().id())
               ? draft.get(old.owner().id()).isPresent()
               : old.alias().isLocal()
                   && after == null
-                  && refsOf(old).skip(1).anyMatch(choice::wants));
+                  && refsOf(old).skip(1).anyMatch(selection::wants));
     }
     boolean isImplied =
         methodOf(old)
-            .filter(method -> states.to.engine(method.uuid()).isEmpty())
-            .filter(method -> choice.wants(ItemRef.of(method.uuid(), method.path())))
+            .filter(method -> states.to.mount(method.uuid()).isEmpty())
+            .filter(method -> selection.wants(ItemRef.of(method.uuid(), method.path())))
             .isPresent();
     return (wants(old) || isImplied || (after != null && wants(after)))
-        && refsOf(old).noneMatch(choice::excludes);
+        && refsOf(old).noneMatch(selection::excludes);
   }
 
   private boolean isRepairedByHand(Owned old) {
@@ -216,8 +220,8 @@ final class AliasMerge {
   private void reportConflict(Owned old, Owned blocker) {
     draft.leave(
         old.owner().id(),
-        Reason.ALIAS_TAKEN,
-        List.of(draft.presentPathOf(blocker.owner().id()), methodPathOf(blocker)));
+        MergeSkipReason.ALIAS_TAKEN,
+        List.of(draft.currentPathOf(blocker.owner().id()), methodPathOf(blocker)));
   }
 
   private void apply() {
@@ -231,16 +235,16 @@ final class AliasMerge {
         }
       }
     }
-    for (Owned present : now.values()) {
-      if (removed.contains(present.id()) || goingBack.containsKey(present.id())) {
-        draft.change(present.owner().id(), owner -> owner.withoutAlias(present.id()));
+    for (Owned current : now.values()) {
+      if (removed.contains(current.id()) || goingBack.containsKey(current.id())) {
+        draft.change(current.owner().id(), owner -> owner.withoutAlias(current.id()));
       }
-      Owned old = goingBack.get(present.id());
+      Owned old = goingBack.get(current.id());
       if (old != null) {
         // Otherwise the server would take the entity for a part of the one that it was merged into.
-        List<String> merged = new ArrayList<>(present.owner().mergedIds());
+        List<String> merged = new ArrayList<>(current.owner().mergedIds());
         if (merged.remove(old.owner().id())) {
-          draft.change(present.owner().id(), owner -> owner.withMergedIds(merged));
+          draft.change(current.owner().id(), owner -> owner.withMergedIds(merged));
         }
       }
     }
@@ -251,12 +255,12 @@ final class AliasMerge {
 
   private Map<String, Owned> stayingByLoginAndSlot() {
     Map<String, Owned> staying = new HashMap<>();
-    for (Owned present : now.values()) {
-      if (!removed.contains(present.id())
-          && !goingBack.containsKey(present.id())
-          && !draft.isRemoved(present.owner().id())) {
-        staying.put(present.login(), present);
-        staying.put(present.slot(), present);
+    for (Owned current : now.values()) {
+      if (!removed.contains(current.id())
+          && !goingBack.containsKey(current.id())
+          && !draft.isRemoved(current.owner().id())) {
+        staying.put(current.login(), current);
+        staying.put(current.slot(), current);
       }
     }
     return staying;
@@ -267,19 +271,19 @@ final class AliasMerge {
   }
 
   /**
-   * Returns whether an alias is the work of a login or of the accident, and nobody has built on it.
+   * Returns whether an alias is the work of a login or of the incident, and nobody has built on it.
    * If an entity from a login was disabled, taking its alias away would let the user in again.
    */
   private boolean givesWay(Owned rival) {
     String owner = rival.owner().id();
-    if (choice.excludes(draft.refOf(owner))) {
+    if (selection.excludes(draft.refOf(owner))) {
       return false;
     }
     if (isOnlyFromLogin(rival.owner())) {
       return true;
     }
     boolean hasNewOwner = draft.from.get(owner).isEmpty();
-    return draft.reach.overwrites()
+    return draft.scope.overwrites()
         && !from.containsKey(rival.id())
         && rival.isSame(to.get(rival.id()))
         && !(hasNewOwner
@@ -297,7 +301,7 @@ final class AliasMerge {
   }
 
   private void leaveOut(Owned owned) {
-    draft.leave(owned.owner().id(), Reason.LINK_LEFT_OUT, List.of(methodPathOf(owned)));
+    draft.leave(owned.owner().id(), MergeSkipReason.LINK_LEFT_OUT, List.of(methodPathOf(owned)));
   }
 
   private String methodPathOf(Owned owned) {
@@ -306,26 +310,26 @@ final class AliasMerge {
 
   private boolean isMethodExcluded(Owned owned) {
     return methodOf(owned)
-        .filter(method -> choice.excludes(ItemRef.of(method.uuid(), method.path())))
+        .filter(method -> selection.excludes(ItemRef.of(method.uuid(), method.path())))
         .isPresent();
   }
 
   private boolean hasMethodAfterwards(Owned owned) {
     return methodOf(owned)
-        .map(MountedEngine::uuid)
-        .filter(uuid -> returning.contains(uuid) || states.now.engine(uuid).isPresent())
+        .map(MountState::uuid)
+        .filter(uuid -> returning.contains(uuid) || states.now.mount(uuid).isPresent())
         .isPresent();
   }
 
-  private Optional<MountedEngine> methodOf(Owned owned) {
+  private Optional<MountState> methodOf(Owned owned) {
     return Optional.ofNullable(methods.get(owned.alias().accessor()));
   }
 
   private boolean wants(Owned owned) {
-    return refsOf(owned).anyMatch(choice::wants) && refsOf(owned).noneMatch(choice::excludes);
+    return refsOf(owned).anyMatch(selection::wants) && refsOf(owned).noneMatch(selection::excludes);
   }
 
-  /** {@code diff} shows the alias of a local login method as an item of its own. */
+  /** {@code diff} shows the alias of a local auth method as an item of its own. */
   private Stream<ItemRef> refsOf(Owned owned) {
     ItemRef owner = draft.refOf(owned.owner().id());
     return owned.alias().isLocal()

@@ -115,20 +115,20 @@ public final class CaRecords {
     }
     String certificate = Json.text(issuer.fields(), "certificate").orElse("");
     for (StoredItem other : old.values()) {
-      StoredItem present = now.get(other.id());
-      if (present != null
+      StoredItem current = now.get(other.id());
+      if (current != null
           && isIssuer(other)
           && other.source().folder().equals(issuer.source().folder())
           && Json.texts(other.fields(), "ca_chain").contains(certificate)) {
-        JsonObject record = present.json();
+        JsonObject record = current.json();
         record.add("ca_chain", other.fields().get("ca_chain"));
-        String key = present.source().key();
+        String key = current.source().key();
         changes.add(
             new RecordChange(
                 path,
                 engineId,
                 key,
-                Optional.ofNullable(present.records().get(key)),
+                Optional.ofNullable(current.records().get(key)),
                 Optional.of(record.toString().getBytes(UTF_8))));
       }
     }

@@ -9,18 +9,18 @@ import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /**
- * A cluster at one time: all its engines, and those items that an accident has touched.
+ * A cluster at one time: all its mounts, and those items that an incident has touched.
  *
- * @param engines by their UUIDs
+ * @param mounts by their UUIDs
  * @param namespaces the paths of all namespaces except the root namespace, by their folders
  * @param items roles, users, keys, policies and the like, by their IDs
  * @param parts by their IDs: what is stored in another way, such as autopilot and audit devices
  * @param secrets by their IDs
- * @param identities by the folders of the engines {@code identity/}
+ * @param identities by the folders of the {@code identity/} mounts
  * @param quotaPaths what each quota limits, by the quota's path. Only a running server knows that
  */
 public record ClusterState(
-    Map<String, MountedEngine> engines,
+    Map<String, MountState> mounts,
     Map<String, FullPath> namespaces,
     Map<String, StoredItem> items,
     Map<String, ItemPart> parts,
@@ -29,21 +29,21 @@ public record ClusterState(
     Map<String, FullPath> quotaPaths) {
 
   public ClusterState withSecrets(Map<String, SecretState> others) {
-    return new ClusterState(engines, namespaces, items, parts, others, identities, quotaPaths);
+    return new ClusterState(mounts, namespaces, items, parts, others, identities, quotaPaths);
   }
 
-  /** Returns an engine, unless the server has begun to disable it. */
-  public Optional<MountedEngine> engine(String uuid) {
-    return Optional.ofNullable(engines.get(uuid))
-        .filter(found -> !found.engine().mount().isHalfRemoved());
+  /** Returns a mount, unless the server has begun to disable it. */
+  public Optional<MountState> mount(String uuid) {
+    return Optional.ofNullable(mounts.get(uuid))
+        .filter(found -> !found.mount().entry().isHalfRemoved());
   }
 
-  List<MountedEngine> workingEngines() {
-    return engines.keySet().stream().flatMap(uuid -> engine(uuid).stream()).toList();
+  List<MountState> workingMounts() {
+    return mounts.keySet().stream().flatMap(uuid -> mount(uuid).stream()).toList();
   }
 
-  boolean hasNamespaceOf(MountedEngine engine) {
-    return engine.namespaceFolder().isEmpty() || namespaces.containsKey(engine.namespaceFolder());
+  boolean hasNamespaceOf(MountState mount) {
+    return mount.namespaceFolder().isEmpty() || namespaces.containsKey(mount.namespaceFolder());
   }
 
   Optional<StoredItem> item(String id) {

@@ -16,14 +16,14 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
 /**
- * Takes an accident's changes out of one item, as {@code git revert} does with the lines of a file.
+ * Takes an incident's changes out of one item, as {@code git revert} does with the lines of a file.
  *
  * <table>
  *   <caption>The rule for each field</caption>
- *   <tr><th>the accident<th>now the field is<th>result
+ *   <tr><th>the incident<th>now the field is<th>result
  *   <tr><td>didn't change it<td>anything<td>untouched
- *   <tr><td>changed it<td>as before the accident<td>already done
- *   <tr><td>changed it<td>as the accident left it<td>goes back
+ *   <tr><td>changed it<td>as before the incident<td>already done
+ *   <tr><td>changed it<td>as the incident left it<td>goes back
  *   <tr><td>changed it<td>something else<td>a conflict: it stays
  * </table>
  *
@@ -51,7 +51,7 @@ public final class FieldMerge {
           "default_ttl", "max_ttl",
           "config.default_lease_ttl", "config.max_lease_ttl");
 
-  /** Login methods store these under a former name too, and use that if the new one is empty. */
+  /** Auth methods store these under a former name too, and use that if the new one is empty. */
   private static final Map<String, List<String>> FORMER_NAMES =
       Map.of(
           "token_policies", List.of("policies", "Policies"),
@@ -72,8 +72,8 @@ public final class FieldMerge {
    * What becomes of an item.
    *
    * @param fields all its fields afterwards
-   * @param writes whether these differ from the present ones
-   * @param conflicts the fields that stay, although the accident has changed them
+   * @param writes whether these differ from the current ones
+   * @param conflicts the fields that stay, although the incident has changed them
    * @param editedBeside the other fields that were edited later, and count as one with those
    * @param boundToPassword the names and addresses that stay, because their password has changed
    * @param boundToSettings the settings because of which a login keeps its policies
@@ -101,14 +101,14 @@ public final class FieldMerge {
     this.rules = rules;
     // A record from before Vault 1.2 has only the former names, until it is written again.
     boolean hasTwoNames = Stream.of(from, to, now).anyMatch(state -> state.has("token_policies"));
-    this.from = hasTwoNames ? withPresentNames(from) : from.deepCopy();
-    this.to = hasTwoNames ? withPresentNames(to) : to.deepCopy();
-    this.now = hasTwoNames ? withPresentNames(now) : now.deepCopy();
+    this.from = hasTwoNames ? withCurrentNames(from) : from.deepCopy();
+    this.to = hasTwoNames ? withCurrentNames(to) : to.deepCopy();
+    this.now = hasTwoNames ? withCurrentNames(now) : now.deepCopy();
     this.merged = this.now.deepCopy();
   }
 
   /**
-   * Merges the fields of an item before the accident, after it, and now.
+   * Merges the fields of an item before the incident, after it, and now.
    *
    * @param oldCredentials whether its passwords and keys go back too, with all that belongs to them
    */
@@ -118,7 +118,7 @@ public final class FieldMerge {
   }
 
   /**
-   * Like {@link #of}, for a user, a role or a login method. Its policies go back only together with
+   * Like {@link #of}, for a user, a role or an auth method. Its policies go back only together with
    * its settings, which say who may log in.
    */
   static Result ofLogin(
@@ -242,7 +242,7 @@ public final class FieldMerge {
   }
 
   /** Returns a copy with one field for each setting that has two names. */
-  private static JsonObject withPresentNames(JsonObject stored) {
+  private static JsonObject withCurrentNames(JsonObject stored) {
     JsonObject fields = stored.deepCopy();
 
     FORMER_NAMES.forEach((name, formerNames) -> {

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
@@ -21,14 +21,14 @@ final class IdentityDraft {
   final IdentityStore from;
   final IdentityStore to;
   final IdentityStore now;
-  final Reach reach;
+  final IdentityScope scope;
 
   /** The IDs of the copies that stand for their originals, by the IDs of those. */
   private final Map<String, String> copies;
 
   private final Set<String> copyIds;
   private final Set<String> withFailures = new HashSet<>();
-  private final MountedEngine engine;
+  private final MountState mount;
 
   /** What differs from {@link #now}, by the IDs. An empty value means that it is removed. */
   private final Map<String, Optional<Identity>> changed = new LinkedHashMap<>();
@@ -40,16 +40,17 @@ final class IdentityDraft {
   private final Set<Leftover> leftovers = new LinkedHashSet<>();
 
   /** The earlier states get the IDs of the copies, so that all other rules need only IDs. */
-  IdentityDraft(ThreeStates states, MountedEngine engine, Reach reach, Map<String, String> copies) {
+  IdentityDraft(
+      ThreeStates states, MountState mount, IdentityScope scope, Map<String, String> copies) {
     UnaryOperator<Identity> asCopy =
         each -> copies.isEmpty() ? each : each.withIds(id -> copies.getOrDefault(id, id));
-    this.engine = engine;
-    this.reach = reach;
+    this.mount = mount;
+    this.scope = scope;
     this.copies = copies;
     this.copyIds = Set.copyOf(copies.values());
-    this.from = states.from.identitiesIn(engine.folder()).map(asCopy);
-    this.to = states.to.identitiesIn(engine.folder()).map(asCopy);
-    this.now = states.now.identitiesIn(engine.folder());
+    this.from = states.from.identitiesIn(mount.folder()).map(asCopy);
+    this.to = states.to.identitiesIn(mount.folder()).map(asCopy);
+    this.now = states.now.identitiesIn(mount.folder());
   }
 
   boolean isCopy(String id) {
@@ -114,18 +115,18 @@ final class IdentityDraft {
   }
 
   FullPath pathOf(String name) {
-    return engine.path().resolve(name);
+    return mount.path().resolve(name);
   }
 
   /** Returns its path in the running cluster, if it exists there. */
-  String presentPathOf(String id) {
+  String currentPathOf(String id) {
     return now.get(id)
-        .map(present -> pathOf(present.path()))
+        .map(current -> pathOf(current.path()))
         .orElseGet(() -> refOf(id).path())
         .text();
   }
 
-  void leave(String id, Reason reason, List<String> details) {
+  void leave(String id, MergeSkipReason reason, List<String> details) {
     Leftover leftover = new Leftover(refOf(id), reason, details);
     leftovers.add(leftover);
     if (leftover.isFailure()) {
@@ -138,7 +139,7 @@ final class IdentityDraft {
   }
 
   MergedIdentities result() {
-    List<Wanted> wanted = new ArrayList<>();
+    List<Revert> wanted = new ArrayList<>();
     changed.forEach((id, after) -> {
       Optional<Identity> before = now.get(id);
       if (before.isEmpty()
@@ -146,7 +147,7 @@ final class IdentityDraft {
           || !before.get().compareWithLater(after.get()).isSame()) {
         ItemRef item = ItemRef.of(id, refOf(replacedBy.getOrDefault(id, id)).path());
         wanted.add(
-            new Wanted.EntityOrGroup(item, engine, before, after, withOldMfaSecrets.contains(id)));
+            new Revert.EntityOrGroup(item, mount, before, after, withOldMfaSecrets.contains(id)));
       }
     });
     return new MergedIdentities(

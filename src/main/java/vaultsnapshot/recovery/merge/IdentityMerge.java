@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 
 /**
  * Merges the entities and groups of a namespace. Each is known by its ID, so a namesake gets
- * nothing of the original. Only its true {@link Copies copy} can stand for it. This class decides
- * which ones exist, and their names, policies and metadata. The links between them follow in {@link
- * MembershipMerge} and {@link AliasMerge}.
+ * nothing of the original. Only its true {@link RecreatedIdentities copy} can stand for it. This
+ * class decides which ones exist, and their names, policies and metadata. The links between them
+ * follow in {@link MembershipMerge} and {@link AliasMerge}.
  */
 public final class IdentityMerge {
   private static final Fields RULES = Fields.ofApi().shows("policies");
@@ -27,33 +27,38 @@ public final class IdentityMerge {
   private static final List<String> NAME_AND_DISABLED = List.of("name", "disabled");
 
   private final IdentityDraft draft;
-  private final Choice choice;
+  private final UndoSelection selection;
 
-  private IdentityMerge(IdentityDraft draft, Choice choice) {
+  private IdentityMerge(IdentityDraft draft, UndoSelection selection) {
     this.draft = draft;
-    this.choice = choice;
+    this.selection = selection;
   }
 
   /**
-   * Merges those of one engine {@code identity/}.
+   * Merges those of one {@code identity/} mount.
    *
-   * @param returning the UUIDs of the login methods that come back
+   * @param returning the UUIDs of the auth methods that come back
    */
   public static MergedIdentities of(
-      ThreeStates states, MountedEngine engine, Choice choice, Reach reach, Set<String> returning) {
-    IdentityDraft byIds = new IdentityDraft(states, engine, reach, Map.of());
-    Map<String, String> copies = findStandingCopies(states, byIds, byIds.now, choice);
+      ThreeStates states,
+      MountState mount,
+      UndoSelection selection,
+      IdentityScope scope,
+      Set<String> returning) {
+    IdentityDraft byIds = new IdentityDraft(states, mount, scope, Map.of());
+    Map<String, String> copies = findStandingCopies(states, byIds, byIds.now, selection);
     while (true) {
       MergedIdentities merged =
           withCopies(
               states,
-              new IdentityDraft(states, engine, reach, Map.copyOf(copies)),
-              engine,
-              choice,
+              new IdentityDraft(states, mount, scope, Map.copyOf(copies)),
+              mount,
+              selection,
               returning);
       // A namesake can lose what tells it from a copy. Otherwise only the next run would link it.
       int before = copies.size();
-      findStandingCopies(states, byIds, merged.afterwards(), choice).forEach(copies::putIfAbsent);
+      findStandingCopies(states, byIds, merged.afterwards(), selection)
+          .forEach(copies::putIfAbsent);
       if (copies.size() == before) {
         return merged;
       }
@@ -63,41 +68,42 @@ public final class IdentityMerge {
   private static MergedIdentities withCopies(
       ThreeStates states,
       IdentityDraft draft,
-      MountedEngine engine,
-      Choice choice,
+      MountState mount,
+      UndoSelection selection,
       Set<String> returning) {
-    if (states.now.hasNamespaceOf(engine)) {
-      new IdentityMerge(draft, choice).run();
-      new MembershipMerge(draft, choice).run();
-      new AliasMerge(draft, choice, states, returning).run();
+    if (states.now.hasNamespaceOf(mount)) {
+      new IdentityMerge(draft, selection).run();
+      new MembershipMerge(draft, selection).run();
+      new AliasMerge(draft, selection, states, returning).run();
     } else {
       draft.from.all().stream()
           .map(Identity::id)
-          .filter(id -> choice.wants(draft.refOf(id)))
-          .forEach(id -> draft.leave(id, Reason.NAMESPACE_DELETED, List.of()));
+          .filter(id -> selection.wants(draft.refOf(id)))
+          .forEach(id -> draft.leave(id, MergeSkipReason.NAMESPACE_DELETED, List.of()));
     }
     return draft.result();
   }
 
   /** A copy stands for its original, unless that is excluded, or is to come back itself. */
   private static Map<String, String> findStandingCopies(
-      ThreeStates states, IdentityDraft byIds, IdentityStore present, Choice choice) {
-    Reach reach = byIds.reach;
+      ThreeStates states, IdentityDraft byIds, IdentityStore current, UndoSelection selection) {
+    IdentityScope scope = byIds.scope;
     Set<String> methods =
-        states.now.workingEngines().stream()
-            .map(method -> method.engine().accessor())
+        states.now.workingMounts().stream()
+            .map(method -> method.mount().accessor())
             .collect(Collectors.toSet());
     Map<String, String> copies =
         new HashMap<>(
-            Copies.find(byIds.from, present, reach, alias -> methods.contains(alias.accessor())));
+            RecreatedIdentities.find(
+                byIds.from, current, scope, alias -> methods.contains(alias.accessor())));
     copies
         .entrySet()
         .removeIf(copy -> {
           ItemRef original = byIds.refOf(copy.getKey());
           // If both have existed at the same time, they are two.
-          return choice.excludes(original)
+          return selection.excludes(original)
               || (byIds.wasDeleted(original.id())
-                  ? reach.replacesNamesakes() && choice.wants(original)
+                  ? scope.replacesNamesakes() && selection.wants(original)
                   : byIds.to.get(copy.getValue()).isPresent());
         });
     return copies;
@@ -105,11 +111,11 @@ public final class IdentityMerge {
 
   private void run() {
     for (Identity old : draft.from.all()) {
-      if (!choice.wants(draft.refOf(old.id()))) {
+      if (!selection.wants(draft.refOf(old.id()))) {
         continue;
       }
       Optional<Identity> after = draft.to.get(old.id());
-      if (after.isPresent() && draft.reach.overwrites()) {
+      if (after.isPresent() && draft.scope.overwrites()) {
         revertEdit(old, after.get());
       } else if (after.isEmpty() && draft.now.get(old.id()).isEmpty()) {
         revertDeletion(old);
@@ -122,8 +128,8 @@ public final class IdentityMerge {
     Optional<Identity> now = draft.now.get(old.id());
     boolean hasOtherSettings = !RULES.differing(old.settings(), after.settings()).isEmpty();
     if (now.isEmpty()) {
-      if (hasOtherSettings || !linksAfterAccident(old).equals(linksAfterAccident(after))) {
-        draft.leave(old.id(), Reason.DELETED_LATER, List.of());
+      if (hasOtherSettings || !linksAfterIncident(old).equals(linksAfterIncident(after))) {
+        draft.leave(old.id(), MergeSkipReason.DELETED_LATER, List.of());
       }
       return;
     }
@@ -134,7 +140,7 @@ public final class IdentityMerge {
         draft.put(now.get().withSettings(result.fields(), old));
       }
       if (!result.conflicts().isEmpty()) {
-        draft.leave(old.id(), Reason.EDITED_LATER, result.conflicts());
+        draft.leave(old.id(), MergeSkipReason.EDITED_LATER, result.conflicts());
       }
     }
     if (old.hasLostMfaSecretsIn(after) && old.hasLostMfaSecretsIn(now.get())) {
@@ -143,37 +149,37 @@ public final class IdentityMerge {
   }
 
   /** Returns a group's members and parents. Deleting one of those is no edit of the group. */
-  private Set<Membership> linksAfterAccident(Identity group) {
+  private Set<Membership> linksAfterIncident(Identity group) {
     return Membership.storedIn(group)
         .filter(link -> draft.to.get(link.other()).isPresent())
         .collect(Collectors.toSet());
   }
 
   private void mergeMfaSecrets(Identity old) {
-    if (!choice.wantsOldCredentials(draft.refOf(old.id()))) {
-      draft.leave(old.id(), Reason.KEPT_CREDENTIALS, List.of("MFA secret"));
+    if (!selection.wantsOldCredentials(draft.refOf(old.id()))) {
+      draft.leave(old.id(), MergeSkipReason.KEPT_CREDENTIALS, List.of("MFA secret"));
       return;
     }
     draft.giveOldMfaSecrets(old.id());
     draft.change(
         old.id(),
-        present -> {
+        current -> {
           Map<String, Identity> sources = new TreeMap<>();
-          present.mfaMethods().forEach(method -> sources.put(method, present));
+          current.mfaMethods().forEach(method -> sources.put(method, current));
           old.mfaMethods().forEach(method -> sources.put(method, old));
-          return present.withMfaSecrets(sources);
+          return current.withMfaSecrets(sources);
         });
   }
 
   private void revertDeletion(Identity old) {
     Optional<Identity> successor = draft.to.namesakeOf(old).filter(this::isNew);
     Optional<Identity> namesake = draft.now.namesakeOf(old).filter(this::isNew);
-    Optional<Reason> conflict = findConflict(successor, namesake);
+    Optional<MergeSkipReason> conflict = findConflict(successor, namesake);
     if (conflict.isPresent()) {
       draft.leave(old.id(), conflict.get(), List.of());
       return;
     }
-    if (namesake.isPresent() && choice.excludes(draft.refOf(namesake.get().id()))) {
+    if (namesake.isPresent() && selection.excludes(draft.refOf(namesake.get().id()))) {
       return; // That one is excluded, or the plan has refused to remove it.
     }
     namesake.ifPresent(other -> draft.remove(other.id(), old.id()));
@@ -181,26 +187,27 @@ public final class IdentityMerge {
     draft.giveOldMfaSecrets(old.id());
   }
 
-  private Optional<Reason> findConflict(Optional<Identity> successor, Optional<Identity> namesake) {
+  private Optional<MergeSkipReason> findConflict(
+      Optional<Identity> successor, Optional<Identity> namesake) {
     if (namesake.isEmpty()) {
       return successor
           .filter(then -> draft.now.get(then.id()).isEmpty())
-          .map(_ -> Reason.DELETED_LATER);
+          .map(_ -> MergeSkipReason.DELETED_LATER);
     }
-    if (!draft.reach.replacesNamesakes()
+    if (!draft.scope.replacesNamesakes()
         || !successor.map(Identity::id).equals(namesake.map(Identity::id))) {
-      return Optional.of(Reason.CREATED_AGAIN);
+      return Optional.of(MergeSkipReason.CREATED_AGAIN);
     }
     return namesake
         .filter(other -> isEditedLater(draft, other.id()))
-        .map(_ -> Reason.SUCCESSOR_EDITED);
+        .map(_ -> MergeSkipReason.SUCCESSOR_EDITED);
   }
 
   private boolean isNew(Identity identity) {
     return draft.from.get(identity.id()).isEmpty();
   }
 
-  /** Returns whether its settings, aliases or memberships have changed since the accident. */
+  /** Returns whether its settings, aliases or memberships have changed since the incident. */
   static boolean isEditedLater(IdentityDraft draft, String id) {
     Identity after = draft.to.get(id).orElseThrow();
     Identity now = draft.now.get(id).orElseThrow();
@@ -220,17 +227,17 @@ public final class IdentityMerge {
     return store.linkedTo(identity).stream().map(Identity::id).collect(Collectors.toSet());
   }
 
-  /** One that keeps its present name can block the old name of the next one. */
+  /** One that keeps its current name can block the old name of the next one. */
   private void keepNamesUnique() {
     for (boolean hasChanged = true; hasChanged; ) {
       hasChanged = false;
       Map<String, List<Identity>> byName =
           draft.all().stream().collect(Collectors.groupingBy(Identity::nameKey));
       for (List<Identity> namesakes : byName.values()) {
-        Optional<Identity> holder = namesakes.stream().filter(this::hasItsPresentName).findFirst();
+        Optional<Identity> holder = namesakes.stream().filter(this::hasItsCurrentName).findFirst();
         for (Identity other : namesakes) {
-          if (holder.isPresent() && !hasItsPresentName(other)) {
-            keepPresentName(other, holder.get());
+          if (holder.isPresent() && !hasItsCurrentName(other)) {
+            keepCurrentName(other, holder.get());
             hasChanged = true;
           }
         }
@@ -238,7 +245,7 @@ public final class IdentityMerge {
     }
   }
 
-  private boolean hasItsPresentName(Identity identity) {
+  private boolean hasItsCurrentName(Identity identity) {
     return draft
         .now
         .get(identity.id())
@@ -246,7 +253,7 @@ public final class IdentityMerge {
         .equals(Optional.of(identity.nameKey()));
   }
 
-  private void keepPresentName(Identity merged, Identity holder) {
+  private void keepCurrentName(Identity merged, Identity holder) {
     Optional<Identity> now = draft.now.get(merged.id());
     if (now.isEmpty()) {
       draft.reset(merged.id());
@@ -255,6 +262,6 @@ public final class IdentityMerge {
       Fields.copy(NAME_AND_DISABLED, now.get().settings(), settings);
       draft.put(merged.withSettings(settings, now.get()));
     }
-    draft.leave(merged.id(), Reason.NAME_TAKEN, List.of(draft.presentPathOf(holder.id())));
+    draft.leave(merged.id(), MergeSkipReason.NAME_TAKEN, List.of(draft.currentPathOf(holder.id())));
   }
 }

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.Reason;
-import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
 /** Merges roles, users, keys, CAs, policies and all other items that have records of their own. */
 final class ItemMerge {
   private final ThreeStates states;
-  private final Choice choice;
+  private final UndoSelection selection;
 
   private final Successors successorsThen;
   private final Successors successorsNow;
@@ -29,9 +29,9 @@ final class ItemMerge {
   /** The IDs of the keys and settings without which a chosen CA doesn't work. */
   private final Set<String> implied = new HashSet<>();
 
-  ItemMerge(ThreeStates states, Choice choice) {
+  ItemMerge(ThreeStates states, UndoSelection selection) {
     this.states = states;
-    this.choice = choice;
+    this.selection = selection;
     this.successorsThen = new Successors(states.from.items(), states.to.items());
     this.successorsNow = new Successors(states.from.items(), states.now.items());
     CaRecords cas = new CaRecords(states.from.items(), states.to.items());
@@ -54,8 +54,8 @@ final class ItemMerge {
   }
 
   private Merge merge(StoredItem stored) {
-    Optional<MountedEngine> engine = states.oldEngineIn(stored.source().folder());
-    if (engine.isEmpty() || !isChosen(stored)) {
+    Optional<MountState> mount = states.oldMountIn(stored.source().folder());
+    if (mount.isEmpty() || !isChosen(stored)) {
       return Merge.NOTHING;
     }
     ItemRef item = refOf(stored);
@@ -64,29 +64,29 @@ final class ItemMerge {
       Optional<StoredItem> from = states.from.item(stored.id());
       return rulesOf(stored).differing(fieldsOf(from), fieldsOf(to)).isEmpty()
           ? Merge.NOTHING
-          : states.inEngine(engine.get(), item, present -> mergeSettings(item, present, stored));
+          : states.inMount(mount.get(), item, current -> mergeSettings(item, current, stored));
     }
     if (to.filter(stored::isSameItemAs).isEmpty()) {
-      return states.inEngine(engine.get(), item, present -> revertDeletion(item, present, stored));
+      return states.inMount(mount.get(), item, current -> revertDeletion(item, current, stored));
     }
     if (isSameSettings(stored, to.get()) && stored.credentialsLostIn(to.get()).isEmpty()) {
       return Merge.NOTHING;
     }
-    return states.inEngine(
-        engine.get(),
+    return states.inMount(
+        mount.get(),
         item,
-        present ->
+        current ->
             stored.source().isTransitKey()
-                ? revertEditOfKey(item, present, stored, to.get())
-                : revertEdit(item, present, withoutLaterLosses(stored, to.get()), to.get()));
+                ? revertEditOfKey(item, current, stored, to.get())
+                : revertEdit(item, current, withoutLaterLosses(stored, to.get()), to.get()));
   }
 
   private boolean isChosen(StoredItem stored) {
     ItemRef item = refOf(stored);
-    return (implied.contains(stored.id()) && !choice.excludes(item))
+    return (implied.contains(stored.id()) && !selection.excludes(item))
         || states
-            .oldEngineIn(stored.source().folder())
-            .filter(engine -> states.isChosen(choice, engine, item))
+            .oldMountIn(stored.source().folder())
+            .filter(mount -> states.isChosen(selection, mount, item))
             .isPresent();
   }
 
@@ -95,24 +95,24 @@ final class ItemMerge {
         .alsoAt(states.to.item(stored.id()).map(after -> new FullPath(after.path())));
   }
 
-  private Merge mergeSettings(ItemRef item, Engine engine, StoredItem stored) {
+  private Merge mergeSettings(ItemRef item, NamespacedMount mount, StoredItem stored) {
     Optional<StoredItem> from = states.from.item(stored.id());
     Optional<StoredItem> now = states.now.item(stored.id());
     Fields rules = rulesOf(stored);
     FieldMerge.Result result =
         FieldMerge.of(
             rules, fieldsOf(from), fieldsOf(states.to.item(stored.id())), fieldsOf(now), false);
-    // Without a record of its own, the engine would read the missing fields as empty.
+    // Without a record of its own, the mount would read the missing fields as empty.
     JsonObject fields = rules.defaults();
     fields.asMap().putAll(result.fields().asMap());
     Optional<StoredItem> wanted =
         rules.differing(fields, fieldsOf(from)).isEmpty()
             ? from
             : Optional.of(stored.withFields(fields));
-    return Merge.ofFields(item, result, () -> new Wanted.Item(item, engine, now, wanted, false));
+    return Merge.ofFields(item, result, () -> new Revert.Item(item, mount, now, wanted, false));
   }
 
-  /** A secret ID that has vanished after the accident was revoked on purpose, or is used up. */
+  /** A secret ID that has vanished after the incident was revoked on purpose, or is used up. */
   private StoredItem withoutLaterLosses(StoredItem old, StoredItem to) {
     Set<String> lost = new HashSet<>(to.secretIdKeys(_ -> true));
     states.now.item(old.id()).ifPresent(now -> lost.removeAll(now.records().keySet()));
@@ -123,8 +123,9 @@ final class ItemMerge {
     return Json.objectOrEmpty(revocationList, "serials").keySet();
   }
 
-  /** Nothing proves that trimmed versions belong to the present key, so they never join it. */
-  private Merge revertEditOfKey(ItemRef item, Engine engine, StoredItem old, StoredItem to) {
+  /** Nothing proves that trimmed versions belong to the current key, so they never join it. */
+  private Merge revertEditOfKey(
+      ItemRef item, NamespacedMount mount, StoredItem old, StoredItem to) {
     long oldest =
         states
             .now
@@ -133,17 +134,17 @@ final class ItemMerge {
             .map(TransitVersions::oldestStored)
             .orElse(1L);
     boolean isWholeKeyWanted =
-        choice.wantsOldCredentials(item) && !old.credentialsLostIn(to).isEmpty();
+        selection.wantsOldCredentials(item) && !old.credentialsLostIn(to).isEmpty();
     if (isWholeKeyWanted) {
-      return revertEdit(item, engine, old, to);
+      return revertEdit(item, mount, old, to);
     }
     if (TransitVersions.hasLostAny(old, to, oldest)) {
       return withoutKeptCredentials(
-              revertEdit(item, engine, TransitVersions.usableFrom(oldest, old), to))
-          .noting(item, Reason.TRIMMED, List.of(Long.toString(oldest)));
+              revertEdit(item, mount, TransitVersions.usableFrom(oldest, old), to))
+          .noting(item, MergeSkipReason.TRIMMED, List.of(Long.toString(oldest)));
     }
     // Switching versions off also takes them out of the key's record, but they come back.
-    Merge merge = revertEdit(item, engine, old, to);
+    Merge merge = revertEdit(item, mount, old, to);
     return TransitVersions.wasRotatedByHand(old, to) ? merge : withoutKeptCredentials(merge);
   }
 
@@ -151,25 +152,26 @@ final class ItemMerge {
     return new Merge(
         merge.wanted(),
         merge.leftovers().stream()
-            .filter(each -> each.reason() != Reason.KEPT_CREDENTIALS)
+            .filter(each -> each.reason() != MergeSkipReason.KEPT_CREDENTIALS)
             .toList());
   }
 
-  /** Merges an item that the accident has edited. */
-  private Merge revertEdit(ItemRef item, Engine engine, StoredItem old, StoredItem to) {
+  /** Merges an item that the incident has edited. */
+  private Merge revertEdit(ItemRef item, NamespacedMount mount, StoredItem old, StoredItem to) {
     Optional<StoredItem> now = states.now.item(old.id());
     if (now.filter(old::isSameItemAs).isEmpty()) {
       return isSameSettings(old, to)
           ? Merge.NOTHING
-          : Merge.leaving(item, now.isEmpty() ? Reason.DELETED_LATER : Reason.CREATED_AGAIN);
+          : Merge.leaving(
+              item, now.isEmpty() ? MergeSkipReason.DELETED_LATER : MergeSkipReason.CREATED_AGAIN);
     }
     if (old.source().type().form() == RecordType.Form.UNKNOWN
-        && !choice.names(item)
+        && !selection.names(item)
         && !isSameSettings(old, now.get())) {
-      return Merge.leaving(item, Reason.UNKNOWN_RECORD);
+      return Merge.leaving(item, MergeSkipReason.UNKNOWN_RECORD);
     }
     if (CaRecords.isRevokedSince(old, to)) {
-      return Merge.leaving(item, Reason.REVOKED);
+      return Merge.leaving(item, MergeSkipReason.REVOKED);
     }
     boolean touchedCredentials = !old.credentialsLostIn(to).isEmpty();
     boolean touchedAccount =
@@ -177,22 +179,22 @@ final class ItemMerge {
             .anyMatch(account ->
                 !rulesOf(old).differing(account.others(), old.fields(), to.fields()).isEmpty());
     boolean oldCredentials =
-        choice.wantsOldCredentials(item) && (touchedCredentials || touchedAccount);
+        selection.wantsOldCredentials(item) && (touchedCredentials || touchedAccount);
     FieldMerge.Result result =
-        old.source().isOfLoginMethod()
+        old.source().isOfAuthMethod()
             ? FieldMerge.ofLogin(
                 rulesOf(old), old.fields(), to.fields(), now.get().fields(), oldCredentials)
             : FieldMerge.of(
                 rulesOf(old), old.fields(), to.fields(), now.get().fields(), oldCredentials);
     if (old.source().isRevocationList()
         && !serialsIn(result.fields()).containsAll(serialsIn(now.get().fields()))) {
-      return Merge.leaving(item, Reason.LIFTS_REVOCATION);
+      return Merge.leaving(item, MergeSkipReason.LIFTS_REVOCATION);
     }
     List<String> lost = new ArrayList<>(old.credentialsLostIn(now.get()));
     lost.retainAll(old.credentialsLostIn(to));
     if (oldCredentials && !lost.isEmpty() && old.source().type().isKey()) {
-      // Its present settings can name versions that the old key lacks.
-      return Merge.writing(new Wanted.Item(item, engine, now, Optional.of(old), true));
+      // Its current settings can name versions that the old key lacks.
+      return Merge.writing(new Revert.Item(item, mount, now, Optional.of(old), true));
     }
     List<String> kept = new ArrayList<>(lost);
     kept.removeAll(Merge.apiNames(rulesOf(old).differing(result.fields(), now.get().fields())));
@@ -202,19 +204,19 @@ final class ItemMerge {
             item,
             ofAllRecords,
             () ->
-                new Wanted.Item(
+                new Revert.Item(
                     item,
-                    engine,
+                    mount,
                     now,
                     Optional.of(withFields(old, result.fields())),
                     oldCredentials))
         .noting(item, keptCredentialsOf(old), oldCredentials ? List.of() : kept);
   }
 
-  private static Reason keptCredentialsOf(StoredItem item) {
+  private static MergeSkipReason keptCredentialsOf(StoredItem item) {
     return item.source().type().form() == RecordType.Form.OIDC_KEY
-        ? Reason.KEPT_SIGNING_KEYS
-        : Reason.KEPT_CREDENTIALS;
+        ? MergeSkipReason.KEPT_SIGNING_KEYS
+        : MergeSkipReason.KEPT_CREDENTIALS;
   }
 
   /** Only records in JSON have fields that are merged alone. All others go back as they were. */
@@ -222,44 +224,45 @@ final class ItemMerge {
     return old.source().type().form().isJson() ? old.withFields(fields) : old;
   }
 
-  /** Merges an item that the accident has deleted, and maybe created again. */
-  private Merge revertDeletion(ItemRef item, Engine engine, StoredItem old) {
+  /** Merges an item that the incident has deleted, and maybe created again. */
+  private Merge revertDeletion(ItemRef item, NamespacedMount mount, StoredItem old) {
     Optional<StoredItem> successor = successorsThen.inPlaceOf(old);
     Optional<StoredItem> now = successorsNow.inPlaceOf(old);
     if (now.isPresent() && old.isSameItemAs(now.get())) {
-      return mergeWithNamesake(item, engine, old, now.get());
+      return mergeWithNamesake(item, mount, old, now.get());
     }
     if (successor.isPresent() && now.isEmpty()) {
-      return Merge.leaving(item, Reason.DELETED_LATER);
+      return Merge.leaving(item, MergeSkipReason.DELETED_LATER);
     }
     if (now.isPresent() && successor.filter(then -> then.isSameItemAs(now.get())).isEmpty()) {
-      return Merge.leaving(item, Reason.CREATED_AGAIN);
+      return Merge.leaving(item, MergeSkipReason.CREATED_AGAIN);
     }
     if (now.isPresent() && !isSameSettings(successor.orElseThrow(), now.get())) {
-      return Merge.leaving(item, Reason.SUCCESSOR_EDITED);
+      return Merge.leaving(item, MergeSkipReason.SUCCESSOR_EDITED);
     }
     if (now.isPresent()
         && CaRecords.haveSameMaterial(old, now.get())
         && CaRecords.isRevokedSince(old, now.get())) {
-      return Merge.leaving(item, Reason.REVOKED);
+      return Merge.leaving(item, MergeSkipReason.REVOKED);
     }
-    return Merge.writing(new Wanted.Item(item, engine, now, Optional.of(old), true));
+    return Merge.writing(new Revert.Item(item, mount, now, Optional.of(old), true));
   }
 
   /**
    * A deleted item exists again. Without an ID, only its settings show whether it is the original,
    * or a repair by hand, or something new.
    */
-  private Merge mergeWithNamesake(ItemRef item, Engine engine, StoredItem old, StoredItem now) {
+  private Merge mergeWithNamesake(
+      ItemRef item, NamespacedMount mount, StoredItem old, StoredItem now) {
     if (old.source().type().hasId()) {
       return Merge.NOTHING;
     }
     if (!isSameSettings(old, now)) {
-      return Merge.leaving(item, Reason.CREATED_AGAIN);
+      return Merge.leaving(item, MergeSkipReason.CREATED_AGAIN);
     }
     List<String> lost = old.credentialsLostIn(now);
-    return choice.wantsOldCredentials(item) && !lost.isEmpty()
-        ? Merge.writing(new Wanted.Item(item, engine, Optional.of(now), Optional.of(old), true))
+    return selection.wantsOldCredentials(item) && !lost.isEmpty()
+        ? Merge.writing(new Revert.Item(item, mount, Optional.of(now), Optional.of(old), true))
         : Merge.NOTHING.noting(item, keptCredentialsOf(old), lost);
   }
 
@@ -268,37 +271,38 @@ final class ItemMerge {
     Map<String, StoredItem> staying = new HashMap<>(states.now.items());
     itemsOf(merge).forEach(write -> write.expected().ifPresent(item -> staying.remove(item.id())));
     Successors holders = new Successors(Map.of(), staying);
-    for (Wanted.Item write : itemsOf(merge).toList()) {
+    for (Revert.Item write : itemsOf(merge).toList()) {
       Optional<StoredItem> holder = holders.namesakeOf(write.inEitherState());
       if (holder.isPresent()) {
-        return withUniqueNames(replace(merge, write, Reason.NAME_TAKEN, holder.get().path()));
+        return withUniqueNames(
+            replace(merge, write, MergeSkipReason.NAME_TAKEN, holder.get().path()));
       }
     }
     return merge;
   }
 
-  /** The default CA or key of an engine is a link to it. */
+  /** The default CA or key of a mount is a link to it. */
   private Merge withoutDeadDefaults(Merge merge) {
     Set<String> existing = new HashSet<>(states.now.items().keySet());
     itemsOf(merge).forEach(write -> existing.add(write.inEitherState().id()));
     Merge rest = merge;
-    for (Wanted.Item write : itemsOf(merge).toList()) {
+    for (Revert.Item write : itemsOf(merge).toList()) {
       Optional<StoredItem> linked =
           write.wanted().flatMap(CaRecords::defaultOf).flatMap(states.from::item);
       if (linked.isPresent() && !existing.contains(linked.get().id())) {
-        rest = replace(rest, write, Reason.LINK_LEFT_OUT, linked.get().path());
+        rest = replace(rest, write, MergeSkipReason.LINK_LEFT_OUT, linked.get().path());
       }
     }
     return rest;
   }
 
-  private static Merge replace(Merge merge, Wanted write, Reason reason, String detail) {
-    List<Wanted> others = merge.wanted().stream().filter(other -> !other.equals(write)).toList();
+  private static Merge replace(Merge merge, Revert write, MergeSkipReason reason, String detail) {
+    List<Revert> others = merge.wanted().stream().filter(other -> !other.equals(write)).toList();
     return new Merge(others, merge.leftovers()).noting(write.item(), reason, List.of(detail));
   }
 
-  private static Stream<Wanted.Item> itemsOf(Merge merge) {
-    return merge.wanted().stream().map(Wanted.Item.class::cast);
+  private static Stream<Revert.Item> itemsOf(Merge merge) {
+    return merge.wanted().stream().map(Revert.Item.class::cast);
   }
 
   private static boolean isSameSettings(StoredItem one, StoredItem other) {

@@ -7,12 +7,12 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 
 /**
- * Says which item or engine is meant.
+ * Says which item or mount is meant.
  *
  * @param id identifies it, also after it was moved or renamed. Another one with its name has
  *     another ID, where the server gives it one
- * @param path its path before the accident. It is only for people, who choose and read by it
- * @param otherPaths further paths by which people can choose it, such as that after the accident
+ * @param path its path before the incident. It is only for people, who choose and read by it
+ * @param otherPaths further paths by which people can choose it, such as that after the incident
  */
 public record ItemRef(String id, FullPath path, List<FullPath> otherPaths) {
   public static ItemRef of(String id, FullPath path) {

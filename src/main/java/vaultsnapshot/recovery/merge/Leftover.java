@@ -1,19 +1,19 @@
 package vaultsnapshot.recovery.merge;
 
 import java.util.List;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * A change of the accident that stays. It contains no secret.
+ * A change of the incident that stays. It contains no secret.
  *
- * @param details each {@link Reason} says what they are. Paths are complete
+ * @param details each {@link MergeSkipReason} says what they are. Paths are complete
  */
-public record Leftover(ItemRef item, Reason reason, List<String> details) {
+public record Leftover(ItemRef item, MergeSkipReason reason, List<String> details) {
   public boolean isFailure() {
-    return reason.kind() != Reason.Kind.NOTE;
+    return reason.kind() != MergeSkipReason.Kind.NOTE;
   }
 
   public Note asNote() {

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 
 /**
@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
  */
 final class MembershipMerge {
   private final IdentityDraft draft;
-  private final Choice choice;
+  private final UndoSelection selection;
 
   /** The new members of each group, and its new parents. A group can have thousands. */
   private final Map<String, Set<String>> members = new HashMap<>();
@@ -30,9 +30,9 @@ final class MembershipMerge {
   /** The memberships that the cluster has now, without those that the merge takes out. */
   private final Set<Membership> staying;
 
-  MembershipMerge(IdentityDraft draft, Choice choice) {
+  MembershipMerge(IdentityDraft draft, UndoSelection selection) {
     this.draft = draft;
-    this.choice = choice;
+    this.selection = selection;
     this.staying = Membership.allIn(draft.now);
   }
 
@@ -42,7 +42,7 @@ final class MembershipMerge {
     Set<Membership> now = new LinkedHashSet<>(staying);
     forgetDeletedParents();
     for (Membership link : now) {
-      if (draft.reach.overwrites() && to.contains(link) && !from.contains(link)) {
+      if (draft.scope.overwrites() && to.contains(link) && !from.contains(link)) {
         revertAddition(link);
       }
     }
@@ -68,11 +68,11 @@ final class MembershipMerge {
     }
   }
 
-  /** Takes out a membership that the accident has added. */
+  /** Takes out a membership that the incident has added. */
   private void revertAddition(Membership link) {
     boolean hasOldGroup = draft.from.get(link.group()).isPresent();
     boolean hasOldHolder = draft.from.get(link.holder()).isPresent();
-    // A group that the accident has added stays, with its entities.
+    // A group that the incident has added stays, with its entities.
     if ((!hasOldGroup && !hasOldHolder) || draft.isRemoved(link.holder())) {
       return;
     }
@@ -80,7 +80,7 @@ final class MembershipMerge {
         wants(link.holder())
             || (hasOldGroup && wants(link.group()))
             || draft.isRemoved(link.other());
-    if (!isChosen || choice.excludes(draft.refOf(link.holder()))) {
+    if (!isChosen || selection.excludes(draft.refOf(link.holder()))) {
       return;
     }
     if (forbids(link.other())) {
@@ -91,7 +91,7 @@ final class MembershipMerge {
     }
   }
 
-  /** Puts back a membership that the accident has removed. What comes back implies its own. */
+  /** Puts back a membership that the incident has removed. What comes back implies its own. */
   private void revertRemoval(Membership link) {
     boolean isOfHolder = isChosenAndExists(link.holder());
     String own = isOfHolder ? link.holder() : link.other();
@@ -100,7 +100,7 @@ final class MembershipMerge {
       return;
     }
     boolean isAsked =
-        (isOfHolder && draft.reach.overwrites()) || impliesLinks(own) || impliesLinks(end);
+        (isOfHolder && draft.scope.overwrites()) || impliesLinks(own) || impliesLinks(end);
     // The conflict of an original explains why it is missing.
     Optional<Identity> namesake =
         draft.get(end).isPresent() || forbids(end) || draft.hasFailure(end)
@@ -113,18 +113,18 @@ final class MembershipMerge {
         leaveOut(own, end);
       }
     } else if (isAsked && link.isNested() && isInside(link.group(), link.member())) {
-      draft.leave(link.member(), Reason.CYCLE, List.of(draft.presentPathOf(link.group())));
+      draft.leave(link.member(), MergeSkipReason.CYCLE, List.of(draft.currentPathOf(link.group())));
     } else if (isAsked) {
       linksOf(link).add(link.other());
       if (draft.isCopy(end)) {
-        draft.leave(own, Reason.LINKED_TO_COPY, List.of(draft.presentPathOf(end)));
+        draft.leave(own, MergeSkipReason.LINKED_TO_COPY, List.of(draft.currentPathOf(end)));
       }
     }
   }
 
   /** A run that was interrupted can have left a copy without its memberships. */
   private boolean impliesLinks(String id) {
-    return wants(id) && (draft.wasDeleted(id) || (draft.isCopy(id) && draft.reach.overwrites()));
+    return wants(id) && (draft.wasDeleted(id) || (draft.isCopy(id) && draft.scope.overwrites()));
   }
 
   private boolean isChosenAndExists(String id) {
@@ -137,7 +137,7 @@ final class MembershipMerge {
       String namesake = own.equals(link.group()) ? link.member() : link.group();
       draft.leave(
           own,
-          Reason.LINK_TO_NAMESAKE,
+          MergeSkipReason.LINK_TO_NAMESAKE,
           Stream.of(namesake, link.group(), link.member())
               .map(id -> draft.pathOf(draft.get(id).orElseThrow().path()).text())
               .toList());
@@ -145,7 +145,7 @@ final class MembershipMerge {
   }
 
   private void leaveOut(String id, String otherEnd) {
-    draft.leave(id, Reason.LINK_LEFT_OUT, List.of(draft.refOf(otherEnd).path().text()));
+    draft.leave(id, MergeSkipReason.LINK_LEFT_OUT, List.of(draft.refOf(otherEnd).path().text()));
   }
 
   /** Returns whether a group is another one, or a member of it through any groups between. */
@@ -174,10 +174,10 @@ final class MembershipMerge {
   }
 
   private boolean wants(String id) {
-    return choice.wants(draft.refOf(id));
+    return selection.wants(draft.refOf(id));
   }
 
   private boolean forbids(String id) {
-    return choice.forbids(draft.refOf(id));
+    return selection.forbids(draft.refOf(id));
   }
 }

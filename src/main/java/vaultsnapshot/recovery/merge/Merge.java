@@ -6,59 +6,60 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
 /**
- * What is left to do to take back an accident, and what can't be done without losing later work.
+ * What is left to do to take back an incident, and what can't be done without losing later work.
  * The plan is this merge before the writing, and the verdict is the same merge afterwards.
  *
- * <p>Items that the accident added stay. What it deleted and created again gives way to the
+ * <p>Items that the incident added stay. What it deleted and created again gives way to the
  * original, unless that successor was edited afterwards.
  */
-public record Merge(List<Wanted> wanted, List<Leftover> leftovers) {
+public record Merge(List<Revert> wanted, List<Leftover> leftovers) {
   static final Merge NOTHING = new Merge(List.of(), List.of());
 
-  /** Merges the cluster before the accident, after it, and now. */
-  public static Merge of(ThreeStates states, Choice choice) {
-    Merge engines = new EngineMerge(states, choice).run();
-    // Quotas and aliases belong to engines, so they must know which ones come back.
+  /** Merges the cluster before the incident, after it, and now. */
+  public static Merge of(ThreeStates states, UndoSelection selection) {
+    Merge mounts = new MountMerge(states, selection).run();
+    // Quotas and aliases belong to mounts, so they must know which ones come back.
     Set<String> returning =
-        engines.wanted().stream()
-            .filter(Wanted.WholeEngine.class::isInstance)
-            .map(engine -> engine.item().id())
+        mounts.wanted().stream()
+            .filter(Revert.WholeMount.class::isInstance)
+            .map(mount -> mount.item().id())
             .collect(Collectors.toSet());
     return join(Stream.of(
-            engines,
-            new SettingsMerge(states, choice).run(),
-            new QuotaMerge(states, choice, returning).run(),
-            new ItemMerge(states, choice).run(),
-            new SecretMerge(states, choice).run(),
+            mounts,
+            new SettingsMerge(states, selection).run(),
+            new QuotaMerge(states, selection, returning).run(),
+            new ItemMerge(states, selection).run(),
+            new SecretMerge(states, selection).run(),
             join(
                 states.from.identities().keySet().stream()
-                    .map(folder -> states.oldEngineIn(folder).orElseThrow())
-                    .map(engine ->
-                        IdentityMerge.of(states, engine, choice, Reach.UNDO, returning).merge()))))
+                    .map(folder -> states.oldMountIn(folder).orElseThrow())
+                    .map(mount ->
+                        IdentityMerge.of(states, mount, selection, IdentityScope.UNDO, returning)
+                            .merge()))))
         .withOneLeftoverPerDeletedNamespace();
   }
 
   private Merge withOneLeftoverPerDeletedNamespace() {
     Set<FullPath> named =
         leftovers.stream()
-            .filter(leftover -> leftover.reason() == Reason.NAMESPACE_DELETED)
+            .filter(leftover -> leftover.reason() == MergeSkipReason.NAMESPACE_DELETED)
             .flatMap(namespace -> namespace.details().stream())
             .map(FullPath::new)
             .collect(Collectors.toSet());
     List<Leftover> rest = new ArrayList<>(leftovers);
     rest.removeIf(leftover ->
-        leftover.reason() == Reason.NAMESPACE_DELETED
+        leftover.reason() == MergeSkipReason.NAMESPACE_DELETED
             && leftover.item().path().withFolders().stream().anyMatch(named::contains));
     return new Merge(wanted, List.copyOf(rest));
   }
 
   public static Merge join(Stream<Merge> parts) {
-    List<Wanted> wanted = new ArrayList<>();
+    List<Revert> wanted = new ArrayList<>();
     List<Leftover> leftovers = new ArrayList<>();
     parts.forEachOrdered(part -> {
       wanted.addAll(part.wanted);
@@ -67,21 +68,21 @@ public record Merge(List<Wanted> wanted, List<Leftover> leftovers) {
     return new Merge(List.copyOf(wanted), List.copyOf(leftovers));
   }
 
-  static Merge writing(Wanted write) {
+  static Merge writing(Revert write) {
     return new Merge(List.of(write), List.of());
   }
 
-  static Merge leaving(ItemRef item, Reason reason, String... details) {
+  static Merge leaving(ItemRef item, MergeSkipReason reason, String... details) {
     return new Merge(List.of(), List.of(new Leftover(item, reason, List.of(details))));
   }
 
   /** Returns the write and the conflicts that follow from the merge of an item's fields. */
-  static Merge ofFields(ItemRef item, FieldMerge.Result result, Supplier<Wanted> write) {
+  static Merge ofFields(ItemRef item, FieldMerge.Result result, Supplier<Revert> write) {
     return (result.writes() ? writing(write.get()) : NOTHING)
-        .noting(item, Reason.EDITED_LATER, apiNames(result.conflicts()))
-        .noting(item, Reason.EDITED_BESIDE, apiNames(result.editedBeside()))
-        .noting(item, Reason.BOUND_TO_PASSWORD, apiNames(result.boundToPassword()))
-        .noting(item, Reason.BOUND_TO_SETTINGS, apiNames(result.boundToSettings()));
+        .noting(item, MergeSkipReason.EDITED_LATER, apiNames(result.conflicts()))
+        .noting(item, MergeSkipReason.EDITED_BESIDE, apiNames(result.editedBeside()))
+        .noting(item, MergeSkipReason.BOUND_TO_PASSWORD, apiNames(result.boundToPassword()))
+        .noting(item, MergeSkipReason.BOUND_TO_SETTINGS, apiNames(result.boundToSettings()));
   }
 
   static List<String> apiNames(List<String> fields) {
@@ -89,7 +90,7 @@ public record Merge(List<Wanted> wanted, List<Leftover> leftovers) {
   }
 
   /** Adds a leftover, if there are any details. */
-  Merge noting(ItemRef item, Reason reason, List<String> details) {
+  Merge noting(ItemRef item, MergeSkipReason reason, List<String> details) {
     return details.isEmpty() ? this : plus(List.of(new Leftover(item, reason, details)));
   }
 

@@ -30,12 +30,12 @@ public record MergedIdentities(
     return afterwards.get(idOf(original));
   }
 
-  public List<Wanted.EntityOrGroup> writes() {
-    return merge.wanted().stream().map(Wanted.EntityOrGroup.class::cast).toList();
+  public List<Revert.EntityOrGroup> writes() {
+    return merge.wanted().stream().map(Revert.EntityOrGroup.class::cast).toList();
   }
 
   /** Returns the writes by the IDs of their items. A removal belongs to the original. */
-  public Map<String, List<Wanted.EntityOrGroup>> writesByOriginal() {
+  public Map<String, List<Revert.EntityOrGroup>> writesByOriginal() {
     return writes().stream()
         .collect(
             Collectors.groupingBy(

@@ -8,33 +8,33 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.Reason;
-import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /**
- * Merges rate limit quotas. One that limits an engine stores that engine's path, but it belongs to
- * the engine itself: it moves with it, and is deleted with it.
+ * Merges rate limit quotas. One that limits a mount stores that mount's path, but it belongs to the
+ * mount itself: it moves with it, and is deleted with it.
  */
 final class QuotaMerge {
-  /** The field that has the UUID of the limited engine, in the place of its path. */
+  /** The field that has the UUID of the limited mount, in the place of its path. */
   private static final String ENGINE = "path";
 
   private static final List<String> PATH = List.of("namespace_path", "mount_path");
 
   private final ThreeStates states;
-  private final Choice choice;
+  private final UndoSelection selection;
   private final Set<String> returning;
 
   /**
-   * @param returning the UUIDs of the engines that come back
+   * @param returning the UUIDs of the mounts that come back
    */
-  QuotaMerge(ThreeStates states, Choice choice, Set<String> returning) {
+  QuotaMerge(ThreeStates states, UndoSelection selection, Set<String> returning) {
     this.states = states;
-    this.choice = choice;
+    this.selection = selection;
     this.returning = returning;
   }
 
@@ -47,65 +47,65 @@ final class QuotaMerge {
 
   private Merge merge(StoredItem old) {
     ItemRef item = ItemRef.of(old.main().orElseThrow());
-    Optional<MountedEngine> engine = engineAt(old, states.from);
+    Optional<MountState> mount = mountAt(old, states.from);
     Optional<JsonObject> to = fieldsIn(states.to, old);
     Optional<JsonObject> now = fieldsIn(states.now, old);
-    JsonObject from = comparable(old, engine);
+    JsonObject from = comparable(old, mount);
     Fields rules = old.source().type().fields();
-    if (!isChosen(item, engine) || isSame(rules, from, to) || isSame(rules, from, now)) {
+    if (!isChosen(item, mount) || isSame(rules, from, to) || isSame(rules, from, now)) {
       return Merge.NOTHING;
     }
-    if (engine.isPresent() && !existsAfterwards(engine.get().uuid())) {
-      // One that the accident has given another engine goes on limiting that.
-      boolean limitsAnother = now.isPresent() && states.to.engine(engine.get().uuid()).isPresent();
+    if (mount.isPresent() && !existsAfterwards(mount.get().uuid())) {
+      // One that the incident has given another mount goes on limiting that.
+      boolean limitsAnother = now.isPresent() && states.to.mount(mount.get().uuid()).isPresent();
       return Merge.leaving(
           item,
-          limitsAnother ? Reason.ENGINE_DISABLED : Reason.LINK_LEFT_OUT,
-          engine.get().path().text());
+          limitsAnother ? MergeSkipReason.ENGINE_DISABLED : MergeSkipReason.LINK_LEFT_OUT,
+          mount.get().path().text());
     }
-    Optional<StoredItem> present = states.now.item(old.id());
-    Optional<Engine> limited = engine.map(MountedEngine::engine);
+    Optional<StoredItem> current = states.now.item(old.id());
+    Optional<NamespacedMount> limited = mount.map(MountState::mount);
     if (now.isEmpty()) {
-      // Disabling an engine's successor to make room for the original deletes its quotas too.
+      // Disabling a mount's successor to make room for the original deletes its quotas too.
       boolean wasDeletedLater =
           to.filter(after -> Json.text(after, ENGINE).map(this::existsAfterwards).orElse(true))
               .isPresent();
       return wasDeletedLater
-          ? Merge.leaving(item, Reason.DELETED_LATER)
-          : Merge.writing(new Wanted.Quota(item, present, old, limited));
+          ? Merge.leaving(item, MergeSkipReason.DELETED_LATER)
+          : Merge.writing(new Revert.Quota(item, current, old, limited));
     }
     if (to.isEmpty()) {
-      return Merge.leaving(item, Reason.CREATED_AGAIN);
+      return Merge.leaving(item, MergeSkipReason.CREATED_AGAIN);
     }
     // All fields of a quota count as one, so it gets all its old ones.
     FieldMerge.Result result = FieldMerge.of(rules, from, to.get(), now.get(), false);
-    return Merge.ofFields(item, result, () -> new Wanted.Quota(item, present, old, limited));
+    return Merge.ofFields(item, result, () -> new Revert.Quota(item, current, old, limited));
   }
 
-  /** An engine that comes back implies its quotas. */
-  private boolean isChosen(ItemRef item, Optional<MountedEngine> engine) {
+  /** A mount that comes back implies its quotas. */
+  private boolean isChosen(ItemRef item, Optional<MountState> mount) {
     boolean isImplied =
-        engine.isPresent()
-            && states.to.engine(engine.get().uuid()).isEmpty()
-            && (choice.wants(ItemRef.of(engine.get().uuid(), engine.get().path()))
-                || choice.wantsPartOf(engine.get().path()));
-    return choice.wants(item) || (isImplied && !choice.excludes(item));
+        mount.isPresent()
+            && states.to.mount(mount.get().uuid()).isEmpty()
+            && (selection.wants(ItemRef.of(mount.get().uuid(), mount.get().path()))
+                || selection.wantsPartOf(mount.get().path()));
+    return selection.wants(item) || (isImplied && !selection.excludes(item));
   }
 
   private boolean existsAfterwards(String uuid) {
-    return returning.contains(uuid) || states.now.engine(uuid).isPresent();
+    return returning.contains(uuid) || states.now.mount(uuid).isPresent();
   }
 
   private Optional<JsonObject> fieldsIn(ClusterState state, StoredItem old) {
-    return state.item(old.id()).map(quota -> comparable(quota, engineOf(quota, state, old)));
+    return state.item(old.id()).map(quota -> comparable(quota, mountOf(quota, state, old)));
   }
 
-  private static JsonObject comparable(StoredItem quota, Optional<MountedEngine> engine) {
+  private static JsonObject comparable(StoredItem quota, Optional<MountState> mount) {
     JsonObject fields = quota.fields().deepCopy();
-    if (engine.isPresent()) {
+    if (mount.isPresent()) {
       PATH.forEach(fields::remove);
-      fields.addProperty(ENGINE, engine.get().uuid());
-      // It means nothing for an engine, and differs with the way in which the quota was written.
+      fields.addProperty(ENGINE, mount.get().uuid());
+      // It means nothing for a mount, and differs with the way in which the quota was written.
       fields.remove("inheritable");
     }
     // A move stores this default as an empty text.
@@ -114,33 +114,33 @@ final class QuotaMerge {
   }
 
   /**
-   * When a server moves an engine, it changes the quota in its memory, but stores the path from
+   * When a server moves a mount, it changes the quota in its memory, but stores the path from
    * before the move. So a stored path is only the last of several signs of what a quota limits.
    */
-  private Optional<MountedEngine> engineOf(StoredItem quota, ClusterState state, StoredItem old) {
-    Optional<MountedEngine> oldEngine = engineAt(old, states.from);
-    if (oldEngine.isEmpty() && pathOf(quota).equals(pathOf(old))) {
-      return Optional.empty(); // It limits no engine, or its path was already outdated.
+  private Optional<MountState> mountOf(StoredItem quota, ClusterState state, StoredItem old) {
+    Optional<MountState> oldMount = mountAt(old, states.from);
+    if (oldMount.isEmpty() && pathOf(quota).equals(pathOf(old))) {
+      return Optional.empty(); // It limits no mount, or its path was already outdated.
     }
     if (state.quotaPaths().containsKey(quota.path())) {
-      return liveEngineOf(quota);
+      return liveMountOf(quota);
     }
     boolean isAsNow =
         states.now.item(quota.id()).filter(now -> hasSameLink(quota, now)).isPresent();
     return Stream.of(
-            liveEngineOf(quota).filter(_ -> isAsNow),
-            oldEngine.filter(_ -> hasSameLink(quota, old)),
-            engineAt(quota, state),
-            engineAt(quota, states.from),
-            oldEngine.filter(_ -> pathOf(quota).isPresent()))
-        .flatMap(sign -> sign.flatMap(engine -> state.engine(engine.uuid())).stream())
+            liveMountOf(quota).filter(_ -> isAsNow),
+            oldMount.filter(_ -> hasSameLink(quota, old)),
+            mountAt(quota, state),
+            mountAt(quota, states.from),
+            oldMount.filter(_ -> pathOf(quota).isPresent()))
+        .flatMap(sign -> sign.flatMap(mount -> state.mount(mount.uuid())).stream())
         .findFirst();
   }
 
-  private Optional<MountedEngine> liveEngineOf(StoredItem quota) {
+  private Optional<MountState> liveMountOf(StoredItem quota) {
     FullPath live = states.now.quotaPaths().getOrDefault(quota.path(), new FullPath(""));
-    return states.now.workingEngines().stream()
-        .filter(engine -> engine.path().contains(live))
+    return states.now.workingMounts().stream()
+        .filter(mount -> mount.path().contains(live))
         .findFirst();
   }
 
@@ -149,17 +149,17 @@ final class QuotaMerge {
         && pathOf(one).equals(pathOf(other));
   }
 
-  private static Optional<MountedEngine> engineAt(StoredItem quota, ClusterState state) {
+  private static Optional<MountState> mountAt(StoredItem quota, ClusterState state) {
     Optional<FullPath> path = pathOf(quota);
-    return state.workingEngines().stream()
-        .filter(engine -> path.equals(Optional.of(engine.path())))
+    return state.workingMounts().stream()
+        .filter(mount -> path.equals(Optional.of(mount.path())))
         .findFirst();
   }
 
   private static Optional<FullPath> pathOf(StoredItem quota) {
     return Json.text(quota.fields(), "mount_path")
         .filter(path -> !path.isEmpty())
-        .map(_ -> new FullPath(Quotas.enginePathOf(quota.fields())));
+        .map(_ -> new FullPath(Quotas.mountPathOf(quota.fields())));
   }
 
   private static boolean isSame(Fields rules, JsonObject one, Optional<JsonObject> other) {

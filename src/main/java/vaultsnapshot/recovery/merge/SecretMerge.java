@@ -4,8 +4,8 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.Reason;
-import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
 /**
  * Merges KV secrets. A secret is known by its engine and its name. Its value is one field, and the
@@ -13,11 +13,11 @@ import vaultsnapshot.recovery.snapshot.Engine;
  */
 final class SecretMerge {
   private final ThreeStates states;
-  private final Choice choice;
+  private final UndoSelection selection;
 
-  SecretMerge(ThreeStates states, Choice choice) {
+  SecretMerge(ThreeStates states, UndoSelection selection) {
     this.states = states;
-    this.choice = choice;
+    this.selection = selection;
   }
 
   Merge run() {
@@ -26,55 +26,59 @@ final class SecretMerge {
   }
 
   private Merge merge(String id, SecretState old) {
-    MountedEngine engine = states.from.engine(old.engine()).orElseThrow();
+    MountState engine = states.from.mount(old.engine()).orElseThrow();
     ItemRef item =
         ItemRef.of(id, engine.path().resolve(old.name()))
-            .alsoAt(states.to.engine(old.engine()).map(after -> after.path().resolve(old.name())));
+            .alsoAt(states.to.mount(old.engine()).map(after -> after.path().resolve(old.name())));
     Optional<SecretState> to = states.to.secret(id);
     Optional<SecretState> now = states.now.secret(id);
-    if (!states.isChosen(choice, engine, item)) {
+    if (!states.isChosen(selection, engine, item)) {
       return Merge.NOTHING;
     }
     if (old.hash().isEmpty() && old.version() > 0 && to.isEmpty()) {
       // People delete secrets on purpose too.
       return states.hasComeBack(engine)
           ? Merge.NOTHING
-          : Merge.leaving(item, Reason.ALREADY_DELETED);
+          : Merge.leaving(item, MergeSkipReason.ALREADY_DELETED);
     }
     Merge merge = Merge.NOTHING;
     if (to.isEmpty()) {
-      merge = states.inEngine(engine, item, present -> revertDeletion(item, present, old, now));
+      merge = states.inMount(engine, item, current -> revertDeletion(item, current, old, now));
     } else if (gotAnEnd(old, to.get())
         || !SecretState.FIELDS.differing(old.fields(), to.get().fields()).isEmpty()) {
       merge =
-          states.inEngine(engine, item, present -> revertEdit(item, present, old, to.get(), now));
+          states.inMount(engine, item, current -> revertEdit(item, current, old, to.get(), now));
     }
     List<String> destroyed =
         to.map(SecretState::destroyed).orElse(List.of()).stream()
             .filter(number -> Long.parseLong(number) < old.version())
             .filter(number -> !old.destroyed().contains(number))
             .toList();
-    return merge.noting(item, Reason.DESTROYED_VERSIONS, destroyed);
+    return merge.noting(item, MergeSkipReason.DESTROYED_VERSIONS, destroyed);
   }
 
   /** Somebody can have put the old value back by hand, but without the secret's settings. */
   private static Merge revertDeletion(
-      ItemRef item, Engine engine, SecretState old, Optional<SecretState> now) {
+      ItemRef item, NamespacedMount engine, SecretState old, Optional<SecretState> now) {
     if (now.isEmpty()) {
       return Merge.writing(
-          new Wanted.KvSecret(item, engine, now, old, old.hash().isPresent(), old.settings()));
+          new Revert.KvSecret(item, engine, now, old, old.hash().isPresent(), old.settings()));
     }
     FieldMerge.Result result =
         FieldMerge.of(SecretState.FIELDS, old.fields(), Json.of(), now.get().fields(), false);
     return result.conflicts().isEmpty()
         ? Merge.ofFields(item, result, () -> write(item, engine, old, now.get(), result, false))
-        : Merge.leaving(item, Reason.CREATED_AGAIN);
+        : Merge.leaving(item, MergeSkipReason.CREATED_AGAIN);
   }
 
   private static Merge revertEdit(
-      ItemRef item, Engine engine, SecretState old, SecretState to, Optional<SecretState> now) {
+      ItemRef item,
+      NamespacedMount engine,
+      SecretState old,
+      SecretState to,
+      Optional<SecretState> now) {
     if (now.isEmpty()) {
-      return Merge.leaving(item, Reason.DELETED_LATER);
+      return Merge.leaving(item, MergeSkipReason.DELETED_LATER);
     }
     FieldMerge.Result result =
         FieldMerge.of(SecretState.FIELDS, old.fields(), to.fields(), now.get().fields(), false);
@@ -82,7 +86,7 @@ final class SecretMerge {
     if (now.get().destroyed().contains(version)
         && !to.destroyed().contains(version)
         && !Json.text(result.fields(), FieldMerge.VALUE).equals(now.get().hash())) {
-      return Merge.leaving(item, Reason.DESTROYED_LATER, version);
+      return Merge.leaving(item, MergeSkipReason.DESTROYED_LATER, version);
     }
     boolean needsVersion =
         gotAnEnd(old, to)
@@ -99,9 +103,9 @@ final class SecretMerge {
     return old.hash().isPresent() && !old.hasEnd() && to.hash().isPresent() && to.hasEnd();
   }
 
-  private static Wanted write(
+  private static Revert write(
       ItemRef item,
-      Engine engine,
+      NamespacedMount engine,
       SecretState old,
       SecretState now,
       FieldMerge.Result result,
@@ -110,6 +114,6 @@ final class SecretMerge {
     settings.remove(FieldMerge.VALUE);
     boolean getsOldValue =
         needsVersion || !Json.text(result.fields(), FieldMerge.VALUE).equals(now.hash());
-    return new Wanted.KvSecret(item, engine, Optional.of(now), old, getsOldValue, settings);
+    return new Revert.KvSecret(item, engine, Optional.of(now), old, getsOldValue, settings);
   }
 }

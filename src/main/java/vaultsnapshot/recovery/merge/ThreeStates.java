@@ -4,55 +4,58 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import vaultsnapshot.recovery.plan.Reason;
-import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
-/** The three states that are merged: before the accident, after it, and now. */
+/** The three states that are merged: before the incident, after it, and now. */
 public final class ThreeStates {
   public final ClusterState from;
   public final ClusterState to;
   public final ClusterState now;
-  private final Map<String, MountedEngine> oldByFolder = new HashMap<>();
+  private final Map<String, MountState> oldByFolder = new HashMap<>();
 
   public ThreeStates(ClusterState from, ClusterState to, ClusterState now) {
     this.from = from;
     this.to = to;
     this.now = now;
-    from.workingEngines().forEach(engine -> oldByFolder.put(engine.folder(), engine));
+    from.workingMounts().forEach(mount -> oldByFolder.put(mount.folder(), mount));
   }
 
-  /** Returns the engine that had the records in a folder before the accident. */
-  Optional<MountedEngine> oldEngineIn(String folder) {
+  /** Returns the mount that had the records in a folder before the incident. */
+  Optional<MountState> oldMountIn(String folder) {
     return Optional.ofNullable(oldByFolder.get(folder));
   }
 
-  /** Returns whether the accident deleted an engine, which exists again. */
-  boolean hasComeBack(MountedEngine old) {
-    return to.engine(old.uuid()).isEmpty() && now.engine(old.uuid()).isPresent();
+  /** Returns whether the incident deleted a mount, which exists again. */
+  boolean hasComeBack(MountState old) {
+    return to.mount(old.uuid()).isEmpty() && now.mount(old.uuid()).isPresent();
   }
 
-  boolean isChosen(Choice choice, MountedEngine old, ItemRef item) {
-    return to.engine(old.uuid()).isEmpty()
-        ? choice.wantsWith(old.path(), item)
-        : choice.wants(item);
+  boolean isChosen(UndoSelection selection, MountState old, ItemRef item) {
+    return to.mount(old.uuid()).isEmpty()
+        ? selection.wantsWith(old.path(), item)
+        : selection.wants(item);
   }
 
-  /** Merges an item in an engine, or says why the cluster has no place for it. */
-  Merge inEngine(MountedEngine old, ItemRef item, Function<Engine, Merge> merge) {
-    Optional<MountedEngine> present = now.engine(old.uuid());
-    if (present.isPresent() && present.get().folder().equals(old.folder())) {
-      Merge merged = merge.apply(present.get().engine());
+  /** Merges an item in a mount, or says why the cluster has no place for it. */
+  Merge inMount(MountState old, ItemRef item, Function<NamespacedMount, Merge> merge) {
+    Optional<MountState> current = now.mount(old.uuid());
+    if (current.isPresent() && current.get().folder().equals(old.folder())) {
+      Merge merged = merge.apply(current.get().mount());
       boolean wasElsewhere =
-          to.engine(old.uuid()).filter(after -> !after.folder().equals(old.folder())).isPresent();
-      return wasElsewhere && !merged.isDone() ? Merge.leaving(item, Reason.NOT_COMPARED) : merged;
+          to.mount(old.uuid()).filter(after -> !after.folder().equals(old.folder())).isPresent();
+      return wasElsewhere && !merged.isDone()
+          ? Merge.leaving(item, MergeSkipReason.NOT_COMPARED)
+          : merged;
     }
     if (!now.hasNamespaceOf(old)) {
-      return Merge.leaving(item, Reason.NAMESPACE_DELETED);
+      return Merge.leaving(item, MergeSkipReason.NAMESPACE_DELETED);
     }
-    if (to.engine(old.uuid()).filter(after -> after.folder().equals(old.folder())).isEmpty()) {
-      return Merge.NOTHING; // It comes back with its engine.
+    if (to.mount(old.uuid()).filter(after -> after.folder().equals(old.folder())).isEmpty()) {
+      return Merge.NOTHING; // It comes back with its mount.
     }
-    Reason reason = present.isEmpty() ? Reason.ENGINE_DISABLED : Reason.ENGINE_ELSEWHERE;
+    MergeSkipReason reason =
+        current.isEmpty() ? MergeSkipReason.ENGINE_DISABLED : MergeSkipReason.ENGINE_ELSEWHERE;
     return Merge.leaving(item, reason, old.path().text());
   }
 }

@@ -17,7 +17,7 @@ final class TransitVersions {
   }
 
   /**
-   * Returns whether versions are gone that the accident has trimmed or switched off.
+   * Returns whether versions are gone that the incident has trimmed or switched off.
    *
    * @param oldestNow the first version that the key still has
    */

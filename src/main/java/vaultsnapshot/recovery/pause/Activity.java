@@ -10,14 +10,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Amounts;
-import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
 /**
  * What the cluster has done between the snapshot of a pause and the last look at it. The restore
  * takes all of that back. Users have chosen the paths in it.
  *
  * @param unknownWrites the writes that only the Raft index shows. They can be expiries
- * @param writes what may have written, each with its engine or login method
+ * @param writes what may have written, each with its mount
  * @param requests the requests that were still running
  * @param revoking the engines whose leases have expired. Vault revokes those again
  */
@@ -44,7 +44,7 @@ public record Activity(
    */
   static Activity ofCounters(
       Map<String, Long> counts,
-      List<Engine> engines,
+      List<NamespacedMount> mounts,
       List<String> rotations,
       List<String> requests) {
     Map<String, Long> written = new TreeMap<>();
@@ -53,7 +53,8 @@ public record Activity(
     counts.forEach((name, count) -> {
       Matcher route = ROUTE.matcher(name);
       if (route.matches()) {
-        List<Engine> owners = engines.stream().filter(each -> has(each, route.group(2))).toList();
+        List<NamespacedMount> owners =
+            mounts.stream().filter(each -> has(each, route.group(2))).toList();
         String path = owners.isEmpty() ? route.group(2) : paths(owners);
         boolean hasLeases = owners.isEmpty() || owners.stream().anyMatch(Activity::hasLeases);
         String operation = route.group(1);
@@ -74,8 +75,8 @@ public record Activity(
     addIfCounted(writes, "auth/token/", counts.getOrDefault("token.create", 0L), "new token");
     addIfCounted(
         writes, "auth/token/", counts.getOrDefault("expire.lazy-revoke", 0L), "revocation");
-    List<Engine> databases =
-        engines.stream().filter(each -> each.mount().type().equals("database")).toList();
+    List<NamespacedMount> databases =
+        mounts.stream().filter(each -> each.entry().type().equals("database")).toList();
     addIfCounted(
         writes, paths(databases), counts.getOrDefault("database.UpdateUser", 0L), "changed user");
     writes.addAll(describe(rotations));
@@ -88,16 +89,16 @@ public record Activity(
   }
 
   /** A metric has dashes for the slashes of a path, so several engines can share one. */
-  private static boolean has(Engine engine, String metric) {
-    return engine.fullPath().replace('/', '-').replace(' ', '_').equals(metric);
+  private static boolean has(NamespacedMount mount, String metric) {
+    return mount.pathText().replace('/', '-').replace(' ', '_').equals(metric);
   }
 
-  private static boolean hasLeases(Engine engine) {
-    return !engine.mount().isLogin() && !WITHOUT_LEASES.contains(engine.mount().rootType());
+  private static boolean hasLeases(NamespacedMount mount) {
+    return !mount.entry().isAuthMethod() && !WITHOUT_LEASES.contains(mount.entry().rootType());
   }
 
-  private static String paths(List<Engine> engines) {
-    return engines.stream().map(Engine::fullPath).collect(Collectors.joining(" or "));
+  private static String paths(List<NamespacedMount> mounts) {
+    return mounts.stream().map(NamespacedMount::pathText).collect(Collectors.joining(" or "));
   }
 
   private static void addIfCounted(List<String> writes, String path, long count, String noun) {

@@ -7,9 +7,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
@@ -22,17 +22,17 @@ import vaultsnapshot.recovery.snapshot.items.RecordType;
 /**
  * An item that Vault's API must show after a pause.
  *
- * @param owner the path of the {@link MergedItem}, or the complete path of a whole engine
+ * @param owner the path of the {@link MergedItem}, or the complete path of a whole mount
  * @param apiPath with its namespace. Reading it changes nothing, and issues no credentials
  * @param wasMissing whether the cluster's snapshot didn't have its record before the pause
  */
 public record ExpectedItem(String owner, String apiPath, boolean wasMissing) {
 
-  /** Returns the items that have an API. Of a whole engine, it returns one of each kind. */
-  static List<ExpectedItem> allOf(PauseContent content, OpenSnapshot older, Engines present)
+  /** Returns the items that have an API. Of a whole mount, it returns one of each kind. */
+  static List<ExpectedItem> allOf(PauseContent content, OpenSnapshot older, SnapshotMounts current)
       throws IOException {
     List<ExpectedItem> expected = new ArrayList<>();
-    RecordNames names = new RecordNames(present.snapshot());
+    RecordNames names = new RecordNames(current.snapshot());
     for (MergedItem item : content.items()) {
       for (RecordChange record : item.records()) {
         RecordName name = names.of(record.key());
@@ -46,25 +46,25 @@ public record ExpectedItem(String owner, String apiPath, boolean wasMissing) {
       for (IdentityChange change : item.identities()) {
         change
             .after()
-            .map(identity -> item.engine().fullPath() + identity.idPath())
+            .map(identity -> item.mount().pathText() + identity.idPath())
             .map(path -> new ExpectedItem(item.path(), path, change.before().isEmpty()))
             .ifPresent(expected::add);
       }
     }
-    Engines oldEngines = new Engines(older);
-    for (Engine engine : content.engines()) {
-      for (String path : oneOfEachKind(oldEngines, engine, content.leftOut())) {
-        expected.add(new ExpectedItem(engine.fullPath(), path, false));
+    SnapshotMounts oldMounts = new SnapshotMounts(older);
+    for (NamespacedMount mount : content.mounts()) {
+      for (String path : oneOfEachKind(oldMounts, mount, content.leftOut())) {
+        expected.add(new ExpectedItem(mount.pathText(), path, false));
       }
     }
     return expected;
   }
 
-  /** An engine can have millions of items, but all of one kind are at the same place. */
-  private static List<String> oneOfEachKind(Engines older, Engine engine, Set<String> leftOut)
-      throws IOException {
-    String folder = older.folderOf(engine);
-    String kind = ItemTable.kindOf(engine.mount());
+  /** A mount can have millions of items, but all of one kind are at the same place. */
+  private static List<String> oneOfEachKind(
+      SnapshotMounts older, NamespacedMount mount, Set<String> leftOut) throws IOException {
+    String folder = older.folderOf(mount);
+    String kind = ItemTable.kindOf(mount.entry());
     Set<RecordType> seen = new HashSet<>();
     List<String> paths = new ArrayList<>();
     older
@@ -76,7 +76,7 @@ public record ExpectedItem(String owner, String apiPath, boolean wasMissing) {
               RecordType row = ItemTable.find(kind, rest);
               if (!leftOut.contains(key) && seen.add(row) && hasApi(row)) {
                 RecordName name =
-                    new RecordName(row, engine.namespacePrefix(), engine.fullPath(), folder, rest);
+                    new RecordName(row, mount.namespacePrefix(), mount.pathText(), folder, rest);
                 apiPath(name, content.read()).ifPresent(paths::add);
               }
             });
@@ -90,7 +90,7 @@ public record ExpectedItem(String owner, String apiPath, boolean wasMissing) {
     ItemPart item = RecordReader.read(name, stored, Instant.EPOCH).getFirst();
     String path =
         name.type().form() == RecordType.Form.KV_METADATA
-            ? name.enginePath() + "metadata/" + item.path().substring(name.enginePath().length())
+            ? name.mountPath() + "metadata/" + item.path().substring(name.mountPath().length())
             : item.path();
     // A record in another form than its row says counts as unknown.
     return hasApi(item.type()) ? Optional.of(path) : Optional.empty();

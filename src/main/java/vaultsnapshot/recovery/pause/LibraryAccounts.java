@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.StalePasswords;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * The accounts that a pause returns to LDAP libraries. Removing an account from its library deletes
  * its check-out record, and without that record every check-out fails.
  */
-public record LibraryAccounts(PauseContent pause, Engines cluster) {
+public record LibraryAccounts(PauseContent pause, SnapshotMounts cluster) {
   private static final Pattern MANAGERS = Pattern.compile("(library|static-role)/.+");
 
   /** Returns the missing check-out records, held for {@link LibraryCheckIn}. */
@@ -29,12 +29,12 @@ public record LibraryAccounts(PauseContent pause, Engines cluster) {
     Map<String, RecordChange> holds = new HashMap<>();
     for (MergedItem library : libraries()) {
       for (String account : accountsAfter(library)) {
-        String key = cluster.folderOf(library.engine()) + StalePasswords.CHECK_OUTS + account;
+        String key = cluster.folderOf(library.mount()) + StalePasswords.CHECK_OUTS + account;
         holds.put(
             key,
             new RecordChange(
                 library.path(),
-                library.engine().uuid(),
+                library.mount().uuid(),
                 key,
                 Optional.empty(),
                 Optional.of(StalePasswords.heldCheckOut())));
@@ -52,10 +52,10 @@ public record LibraryAccounts(PauseContent pause, Engines cluster) {
     Map<String, FullPath> conflicts = new HashMap<>();
     for (MergedItem library : libraries()) {
       List<String> own = accountsAfter(library);
-      managersAfter(library.engine())
+      managersAfter(library.mount())
           .forEach((name, accounts) -> {
             if (!name.equals(library.name()) && !Collections.disjoint(own, accounts)) {
-              conflicts.put(library.path(), library.engine().path().resolve(name));
+              conflicts.put(library.path(), library.mount().path().resolve(name));
             }
           });
     }
@@ -66,14 +66,14 @@ public record LibraryAccounts(PauseContent pause, Engines cluster) {
     return pause.items().stream().filter(MergedItem::isLibrary).toList();
   }
 
-  private Map<String, List<String>> managersAfter(Engine engine) throws IOException {
+  private Map<String, List<String>> managersAfter(NamespacedMount engine) throws IOException {
     Map<String, List<String>> managers = new TreeMap<>();
     cluster
         .home(engine)
-        .entries(engine.mount(), MANAGERS)
+        .entries(engine.entry(), MANAGERS)
         .forEach((name, stored) -> managers.put(name, accountsOf(stored)));
     for (MergedItem item : pause.items()) {
-      if (item.engine().uuid().equals(engine.uuid()) && MANAGERS.matcher(item.name()).matches()) {
+      if (item.mount().uuid().equals(engine.uuid()) && MANAGERS.matcher(item.name()).matches()) {
         managers.put(item.name(), accountsAfter(item));
       }
     }

@@ -10,8 +10,8 @@ import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.UrlPaths;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.compare.RecordComparison;
-import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.StalePasswords;
@@ -21,15 +21,15 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
  * An item whose records come back during the pause.
  *
  * @param path with its namespace
- * @param engine as it is now
- * @param name its main record's name below the engine
+ * @param mount as it is now
+ * @param name its main record's name below the mount
  * @param login the user's name or the role ID, which Vault locks out after failed logins
  * @param hasOldCredentials whether other systems may no longer accept its password
  * @param identities the entity or group itself, and the others that change with it
  */
 public record MergedItem(
     String path,
-    Engine engine,
+    NamespacedMount mount,
     String name,
     Optional<Secret> login,
     boolean hasOldCredentials,
@@ -38,17 +38,17 @@ public record MergedItem(
 
   /** Returns an item that gets the records of a comparison. */
   public static MergedItem of(
-      String path, Engine engine, StoredItem item, RecordComparison records) {
-    List<RecordChange> changes = records.changes(path, engine.uuid());
+      String path, NamespacedMount mount, StoredItem item, RecordComparison records) {
+    List<RecordChange> changes = records.changes(path, mount.uuid());
     boolean hasStalePassword =
         records.hasOldCredentials()
-            && StalePasswords.hasStaticRoles(engine.mount())
+            && StalePasswords.hasStaticRoles(mount.entry())
             && item.source().name().startsWith(StalePasswords.STATIC_ROLES);
     return new MergedItem(
         path,
-        engine,
+        mount,
         item.source().name(),
-        records.login(engine.mount()),
+        records.login(mount.entry()),
         records.hasOldCredentials(),
         hasStalePassword ? changes.stream().map(MergedItem::markStale).toList() : changes,
         List.of());
@@ -57,18 +57,18 @@ public record MergedItem(
   private static RecordChange markStale(RecordChange role) {
     return new RecordChange(
         role.item(),
-        role.engineId(),
+        role.mountId(),
         role.key(),
         role.before(),
         role.after().map(StalePasswords::markRole));
   }
 
   boolean isPolicy() {
-    return engine.mount().rootType().equals("system") && name.startsWith("policy/");
+    return mount.entry().rootType().equals("system") && name.startsWith("policy/");
   }
 
   boolean isLibrary() {
-    return StalePasswords.hasLibraries(engine.mount()) && name.startsWith(StalePasswords.LIBRARIES);
+    return StalePasswords.hasLibraries(mount.entry()) && name.startsWith(StalePasswords.LIBRARIES);
   }
 
   /**
@@ -79,7 +79,7 @@ public record MergedItem(
     if (!identities.isEmpty()) {
       return identities.stream().anyMatch(change -> change.after().isEmpty());
     }
-    return engine.mount().hasUserData()
+    return mount.entry().hasUserData()
         ? !name.matches("(?s)(roles?|static-role|user|key)/.*")
         : !isPolicy();
   }
@@ -98,36 +98,36 @@ public record MergedItem(
    * what doesn't work yet, and what to do about it.
    */
   public List<String> activate(DataApi api) throws InterruptedException {
-    Mount mount = engine.mount();
+    Mount entry = mount.entry();
     String last = name.substring(name.indexOf('/') + 1);
     if (login.isPresent()) {
-      return unlock(api, mount).stream().toList();
+      return unlock(api, entry).stream().toList();
     }
     if (isLibrary()) {
-      return LibraryCheckIn.run(api, mount.path(), last).stream().toList();
+      return LibraryCheckIn.run(api, entry.path(), last).stream().toList();
     }
     if (needsRotation()) {
-      return RestoredMount.rotate(api, mount.path(), last).stream().toList();
+      return RestoredMount.rotate(api, entry.path(), last).stream().toList();
     }
-    if (mount.type().equals("pki") && name.startsWith("config/issuer/")) {
-      return RestoredMount.buildRevocationLists(api, mount.path()).stream().toList();
+    if (entry.type().equals("pki") && name.startsWith("config/issuer/")) {
+      return RestoredMount.buildRevocationLists(api, entry.path()).stream().toList();
     }
-    return hasOldCredentials && mount.type().equals("database") && name.startsWith("config/")
-        ? RestoredMount.connect(api, mount.path(), last).stream().toList()
+    return hasOldCredentials && entry.type().equals("database") && name.startsWith("config/")
+        ? RestoredMount.connect(api, entry.path(), last).stream().toList()
         : List.of();
   }
 
   /**
    * Returns the manual command if this fails: a second run can't tell it from a legitimate lockout.
    */
-  public Optional<String> unlock(DataApi api, Mount mount) throws InterruptedException {
-    String endpoint = "sys/locked-users/%s/unlock/".formatted(engine.accessor());
+  public Optional<String> unlock(DataApi api, Mount entry) throws InterruptedException {
+    String endpoint = "sys/locked-users/%s/unlock/".formatted(mount.accessor());
     try {
       // Vault 1.12 and earlier have no lockouts.
       Optional<JsonObject> locked =
           login.isPresent() ? api.read("sys/locked-users") : Optional.empty();
       if (locked.isPresent() && !UrlPaths.worksInCommand(endpoint + login.get().value())) {
-        boolean mountHasLockouts = locked.get().toString().contains(engine.accessor());
+        boolean mountHasLockouts = locked.get().toString().contains(mount.accessor());
         return mountHasLockouts
             ? Optional.of(
                 "%s was recovered, but may be locked out after failed logins. Vault can't unlock a name or role ID that doesn't fit in a URL, so wait until the lockout ends."
@@ -146,7 +146,7 @@ public record MergedItem(
               ? api.arguments(endpoint + name.substring("user/".length()))
               : "%s\"$(vault read -field=role_id %s)\""
                   .formatted(
-                      api.arguments(endpoint), api.arguments(mount.path() + name + "/role-id"));
+                      api.arguments(endpoint), api.arguments(entry.path() + name + "/role-id"));
       return Optional.of(
           "%s was recovered, but its login lockout couldn't be cleared: %s If failed logins have locked it out, run: vault write -force %s"
               .formatted(path, Failures.sentence(failure), arguments));

@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.Standbys;
-import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
@@ -41,28 +41,27 @@ public record PauseCheck(
     Map<String, List<String>> problems = new LinkedHashMap<>();
     Set<Standbys.Expected> expected = new LinkedHashSet<>();
     for (MergedItem policy : plan.items().stream().filter(MergedItem::isPolicy).toList()) {
-      announcePolicy(cluster.data(policy.engine().namespace()), policy).ifPresent(expected::add);
+      announcePolicy(cluster.data(policy.mount().namespace()), policy).ifPresent(expected::add);
     }
     // Users are unlocked before mounts are announced. A new mount can make a standby of OpenBao
     // load everything again,
     // and then it keeps the lockouts that it finds.
     for (MergedItem item : plan.items()) {
-      problems.put(item.path(), item.activate(cluster.data(item.engine().namespace())));
-      expected.add(Standbys.Expected.of(item.engine()));
+      problems.put(item.path(), item.activate(cluster.data(item.mount().namespace())));
+      expected.add(Standbys.Expected.of(item.mount()));
     }
     // A standby must first learn that the old path is free.
-    for (Engine engine : plan.merge().movedAside()) {
-      List<String> found = RestoredMount.announce(cluster.data(engine.namespace()), engine.mount());
+    for (NamespacedMount mount : plan.merge().movedAside()) {
+      List<String> found = RestoredMount.announce(cluster.data(mount.namespace()), mount.entry());
       if (!found.isEmpty()) {
-        problems.put(engine.fullPath(), found);
+        problems.put(mount.pathText(), found);
       }
-      expected.add(Standbys.Expected.of(engine));
+      expected.add(Standbys.Expected.of(mount));
     }
-    for (Engine engine : plan.mounts()) {
+    for (NamespacedMount mount : plan.mounts()) {
       problems.put(
-          engine.fullPath(),
-          RestoredMount.activate(cluster.data(engine.namespace()), engine.mount()));
-      expected.add(Standbys.Expected.of(engine));
+          mount.pathText(), RestoredMount.activate(cluster.data(mount.namespace()), mount.entry()));
+      expected.add(Standbys.Expected.of(mount));
     }
 
     ItemReadBack.Result read = readBack.finish(cluster);
@@ -92,10 +91,10 @@ public record PauseCheck(
           Optional<Identity> identity =
               change.after().filter(after -> after.isEntity() == entities);
           if (identity.isPresent()) {
-            String path = item.engine().mount().path() + identity.get().idPath();
+            String path = item.mount().entry().path() + identity.get().idPath();
             JsonObject unchanged = entities ? Json.of() : Json.of("type", identity.get().type());
-            announce(() -> cluster.data(item.engine().namespace()).write(path, unchanged));
-            expected.add(new Standbys.Expected(item.engine().namespace(), path, "id", change.id()));
+            announce(() -> cluster.data(item.mount().namespace()).write(path, unchanged));
+            expected.add(new Standbys.Expected(item.mount().namespace(), path, "id", change.id()));
           }
         }
       }
@@ -123,7 +122,7 @@ public record PauseCheck(
     return text.map(wanted -> new Standbys.Expected(api.namespace(), path, "policy", wanted));
   }
 
-  private static void announce(Step write) throws IOException, InterruptedException {
+  private static void announce(IoRunnable write) throws IOException, InterruptedException {
     try {
       write.run();
     } catch (VaultException failure) {

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.access.SecretId;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
@@ -19,14 +19,14 @@ import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 /**
  * What comes back while the clients are paused.
  *
- * @param engines the engines and login methods that come back as a whole
+ * @param mounts those that come back as a whole
  * @param leftOut the keys of those of their records that don't come back
- * @param movedAside the new paths of the present engines that give way to these, by their UUIDs
+ * @param movedAside the new paths of the current mounts that give way to these, by their UUIDs
  * @param items the single items
  * @param alongside changes of further records. An item's own change of the same record wins
  */
 public record PauseContent(
-    List<Engine> engines,
+    List<NamespacedMount> mounts,
     Set<String> leftOut,
     Map<String, String> movedAside,
     List<MergedItem> items,
@@ -44,7 +44,7 @@ public record PauseContent(
     Map<String, String> movedAside = new HashMap<>();
     parts.forEach(part -> movedAside.putAll(part.movedAside));
     return new PauseContent(
-        parts.stream().flatMap(part -> part.engines.stream()).toList(),
+        parts.stream().flatMap(part -> part.mounts.stream()).toList(),
         parts.stream().flatMap(part -> part.leftOut.stream()).collect(Collectors.toSet()),
         movedAside,
         parts.stream().flatMap(part -> part.items.stream()).toList(),
@@ -53,22 +53,22 @@ public record PauseContent(
 
   /** Returns the secrets engines and auth methods that get records. */
   public List<String> mountPaths() {
-    return Stream.concat(engines.stream(), items.stream().map(MergedItem::engine))
-        .filter(engine -> engine.mount().hasUserData())
-        .map(Engine::fullPath)
+    return Stream.concat(mounts.stream(), items.stream().map(MergedItem::mount))
+        .filter(mount -> mount.entry().hasUserData())
+        .map(NamespacedMount::pathText)
         .distinct()
         .toList();
   }
 
   public boolean isEmpty() {
-    return engines.isEmpty() && items.isEmpty();
+    return mounts.isEmpty() && items.isEmpty();
   }
 
   /** Returns what the merged snapshot gets. */
-  SnapshotMerge.Changes changes(Engines cluster) throws IOException {
+  SnapshotMerge.Changes changes(SnapshotMounts cluster) throws IOException {
     List<RecordChange> all = new ArrayList<>(records());
     all.addAll(new LibraryAccounts(this, cluster).missingCheckOuts());
-    return new SnapshotMerge.Changes(engines, leftOut, movedAside, all, identities());
+    return new SnapshotMerge.Changes(mounts, leftOut, movedAside, all, identities());
   }
 
   List<RecordChange> records() {
@@ -88,28 +88,28 @@ public record PauseContent(
   }
 
   /** Returns the secret IDs that it brings back from an older snapshot. */
-  public List<SecretId> secretIdsFrom(Engines older) throws IOException {
+  public List<SecretId> secretIdsFrom(SnapshotMounts older) throws IOException {
     Set<String> written =
         records().stream()
             .filter(record -> record.after().isPresent())
             .map(RecordChange::key)
             .collect(Collectors.toSet());
-    Set<String> whole = appRoleFolders(older, engines.stream());
+    Set<String> whole = appRoleFolders(older, mounts.stream());
     return SecretId.in(
         older.snapshot(),
         List.copyOf(
             appRoleFolders(
-                older, Stream.concat(engines.stream(), items.stream().map(MergedItem::engine)))),
+                older, Stream.concat(mounts.stream(), items.stream().map(MergedItem::mount)))),
         key ->
             written.contains(key)
                 || (whole.stream().anyMatch(key::startsWith) && !leftOut.contains(key)),
         Instant.now());
   }
 
-  private static Set<String> appRoleFolders(Engines older, Stream<Engine> engines) {
-    return engines
-        .filter(engine -> engine.mount().type().equals("approle"))
-        .flatMap(engine -> older.byUuid(engine.uuid()).stream())
+  private static Set<String> appRoleFolders(SnapshotMounts older, Stream<NamespacedMount> mounts) {
+    return mounts
+        .filter(mount -> mount.entry().type().equals("approle"))
+        .flatMap(mount -> older.byUuid(mount.uuid()).stream())
         .map(older::folderOf)
         .collect(Collectors.toSet());
   }

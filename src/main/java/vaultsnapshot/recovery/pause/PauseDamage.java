@@ -5,7 +5,7 @@ import java.util.function.Predicate;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.restore.RestoreDamage;
-import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 
@@ -14,7 +14,7 @@ public final class PauseDamage {
   private PauseDamage() {}
 
   /** A pause restores the cluster's own data, so the active node loads all of it again. */
-  static void requireSafe(PresentCluster cluster) throws ExplainedException {
+  static void requireSafe(CurrentCluster cluster) throws ExplainedException {
     List<DamagedRecord> dangerous = KnownDamage.behind(cluster.snapshot()).dangerous();
     if (dangerous.isEmpty()) {
       return;
@@ -36,9 +36,9 @@ public final class PauseDamage {
    *     it
    */
   public static void requireIntactMounts(
-      Engines older, PauseContent content, Predicate<String> isWanted)
+      SnapshotMounts older, PauseContent content, Predicate<String> isWanted)
       throws DamagedArchiveException {
-    List<String> folders = content.engines().stream().map(older::folderOf).toList();
+    List<String> folders = content.mounts().stream().map(older::folderOf).toList();
     List<DamagedRecord> written =
         KnownDamage.behind(older.snapshot()).records().stream()
             .filter(record -> folders.stream().anyMatch(record.key()::startsWith))

@@ -11,12 +11,12 @@ import vaultsnapshot.recovery.cluster.RunningRequests;
 import vaultsnapshot.recovery.cluster.SealableNamespace;
 import vaultsnapshot.recovery.cluster.Standbys;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.restore.Incoming;
+import vaultsnapshot.recovery.restore.IncomingSnapshot;
 import vaultsnapshot.recovery.restore.TargetCheck;
 import vaultsnapshot.recovery.restore.TargetWarning;
 import vaultsnapshot.recovery.restore.UploadCheck;
-import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.edit.AuditDevices;
@@ -26,7 +26,7 @@ import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
 /**
  * What {@code recover} will do while the clients are paused. Computing it changes no data.
  *
- * @param mounts the engines and login methods that come back as a whole
+ * @param mounts those that come back as a whole
  * @param items the single items
  * @param expected what the API must show afterwards
  * @param seesRequests whether the active node shows its running requests
@@ -34,8 +34,8 @@ import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
  * @param silentStandbys the nodes that can't be asked now
  */
 public record PausePlan(
-    PresentCluster cluster,
-    List<Engine> mounts,
+    CurrentCluster cluster,
+    List<NamespacedMount> mounts,
     List<MergedItem> items,
     List<ExpectedItem> expected,
     SnapshotMerge merge,
@@ -46,26 +46,26 @@ public record PausePlan(
     List<TargetWarning> warnings,
     PauseSchedule schedule) {
   /** Checks that the data fits into the cluster. */
-  public static PausePlan of(PresentCluster cluster, OpenSnapshot older, PauseContent content)
+  public static PausePlan of(CurrentCluster cluster, OpenSnapshot older, PauseContent content)
       throws IOException, InterruptedException {
     return of(cluster, older, content, Polling.REAL_TIME);
   }
 
   static PausePlan of(
-      PresentCluster cluster, OpenSnapshot older, PauseContent content, Polling time)
+      CurrentCluster cluster, OpenSnapshot older, PauseContent content, Polling time)
       throws IOException, InterruptedException {
     PauseDamage.requireSafe(cluster);
-    List<Engine> mounts = content.engines();
+    List<NamespacedMount> mounts = content.mounts();
     SnapshotMerge merge =
-        new SnapshotMerge(cluster.snapshot(), older, content.changes(cluster.engines()));
-    List<Mount> added = mounts.stream().map(Engine::mount).toList();
+        new SnapshotMerge(cluster.snapshot(), older, content.changes(cluster.mounts()));
+    List<Mount> added = mounts.stream().map(NamespacedMount::entry).toList();
     VaultSession active = ActiveNodeRoute.forPause(cluster.session(), cluster.target());
     List<TargetWarning> warnings =
         new ArrayList<>(
             TargetCheck.runAll(
                 active,
                 cluster.target(),
-                new Incoming.MadeForTarget(
+                new IncomingSnapshot.MadeForTarget(
                     ServerVersion.of(older),
                     MountTableSize.with(cluster.snapshot(), added),
                     cluster.snapshot())));
@@ -77,7 +77,7 @@ public record PausePlan(
         cluster,
         mounts,
         content.items(),
-        ExpectedItem.allOf(content, older, cluster.engines()),
+        ExpectedItem.allOf(content, older, cluster.mounts()),
         merge,
         new RunningRequests(active, time).areVisible(),
         AuditDevices.describe(cluster.snapshot()),

@@ -59,10 +59,10 @@ public record PauseSchedule(
   /** How long the command waits for a better moment, beyond the length of the pause. */
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  static PauseSchedule of(PresentCluster cluster, VaultSession active, Link link, Polling time)
+  static PauseSchedule of(CurrentCluster cluster, VaultSession active, Link link, Polling time)
       throws IOException, InterruptedException {
     Expiries expiries = Expiries.of(cluster.snapshot());
-    List<Rotation> rotations = Rotation.findAll(cluster.snapshot(), cluster.engines());
+    List<Rotation> rotations = Rotation.findAll(cluster.snapshot(), cluster.mounts());
     Polling serverTime = ServerClock.rough(active, time);
     Instant now = serverTime.clock().instant();
     Duration download = cluster.downloadTime();

@@ -17,8 +17,8 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.stream.ProgressInputStream;
 import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.tasks.ParallelCalls;
-import vaultsnapshot.core.tasks.Step;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
@@ -43,13 +43,13 @@ import vaultsnapshot.recovery.snapshot.SealedSnapshot;
  *
  * <p>The restore undoes all writes since the snapshot, and the pause doesn't stop every write. But
  * Vault ignores a snapshot without the checksums at its end. So the end is only sent if no request
- * is running, and the cluster has written nothing but expiries. See {@link LastLook}.
+ * is running, and the cluster has written nothing but expiries. See {@link LateWriteCheck}.
  */
 public final class PausedRestore {
   /** A node that has received a whole snapshot stops answering its clients in this time. */
   private static final Duration RESTORE_START = Duration.ofSeconds(5);
 
-  /** The upload, the last look and the reader of the counters run at the same time. */
+  /** The upload, the check for late writes and the reader of the counters run at the same time. */
   private static final int CONNECTIONS = 3;
 
   /** For what the cluster has written since the plan, and for what comes back. */
@@ -75,7 +75,10 @@ public final class PausedRestore {
   private final Polling time;
   private Effect effect = Effect.UNCHANGED;
 
-  /** The last look at the cluster. Volatile, because the HTTP client has a thread of its own. */
+  /**
+   * What the last check for late writes saw. Volatile, because the HTTP client has a thread of its
+   * own.
+   */
   private volatile Activity activity = Activity.NONE;
 
   /**
@@ -124,7 +127,7 @@ public final class PausedRestore {
             serverTime.clock(),
             duration -> {
               tick.run();
-              time.pause().pause(duration);
+              time.sleeper().sleep(duration);
             });
     Optional<Exception> failure = Optional.empty();
     try {
@@ -193,14 +196,14 @@ public final class PausedRestore {
     Instant start = plan.schedule().start(now);
     if (start.isAfter(now)) {
       listener.postponed(Duration.between(now, start));
-      time.pause().pause(Duration.between(now, start));
+      time.sleeper().sleep(Duration.between(now, start));
       checkCluster(beforePause);
     }
     if (plan.schedule().counts(1, start)) {
       // Counting starts with an interval, and clients shouldn't have to wait for that.
       serverTime = ServerClock.exact(beforePause, time);
       Duration lead = plan.schedule().lead();
-      time.pause().pause(MetricsInterval.untilNext(serverTime.clock().instant().plus(lead)));
+      time.sleeper().sleep(MetricsInterval.untilNext(serverTime.clock().instant().plus(lead)));
       requirePlannedLimits(beforePause);
     }
     return serverTime;
@@ -242,20 +245,20 @@ public final class PausedRestore {
       Restore restore =
           new Restore(cluster, plan.target(), schedule.link(), listener::reached, serverTime);
       try (StagedFile merged = StagedFile.createIn(options.temporaryFolder());
-          LastLook look =
-              new LastLook(
-                  cluster, serverTime, guard, schedule.link(), plan.cluster().engines().all())) {
+          LateWriteCheck look =
+              new LateWriteCheck(
+                  cluster, serverTime, guard, schedule.link(), plan.cluster().mounts().all())) {
         if (schedule.counts(attempt, serverTime.clock().instant())) {
           look.startCounting();
         }
-        LastLook.Baseline snapshot = takeSnapshot(cluster, options, merged, tick);
+        LateWriteCheck.Baseline snapshot = takeSnapshot(cluster, options, merged, tick);
         pause.requireIntact(cluster.data("").within(ANSWER_LIMIT));
-        Step lastLook = () -> requireQuiet(look.since(snapshot), despiteWrites);
+        IoRunnable lateWriteCheck = () -> requireQuiet(look.since(snapshot), despiteWrites);
         restore.apply(
             () -> new ProgressInputStream(merged.open(), _ -> tick.run()),
             merged.sizeBytes(),
             false,
-            lastLook);
+            lateWriteCheck);
         restore.requireActiveNode();
         return;
       } catch (NotQuietException refused) {
@@ -269,7 +272,7 @@ public final class PausedRestore {
   }
 
   /** Writes the backup and the merged snapshot. */
-  private LastLook.Baseline takeSnapshot(
+  private LateWriteCheck.Baseline takeSnapshot(
       VaultSession cluster, Options options, StagedFile merged, Runnable tick)
       throws IOException, InterruptedException {
     try (StagedFile fresh = StagedFile.createIn(options.temporaryFolder())) {
@@ -281,8 +284,8 @@ public final class PausedRestore {
           calls.add(() -> writeBackup(paused, options.backup()));
           calls.add(() -> plan.merge().writeMerged(paused, merged, merged::open));
         });
-        return new LastLook.Baseline(
-            content.raftIndex(), Rotation.findAll(paused, plan.cluster().engines()));
+        return new LateWriteCheck.Baseline(
+            content.raftIndex(), Rotation.findAll(paused, plan.cluster().mounts()));
       }
     }
   }
@@ -320,7 +323,7 @@ public final class PausedRestore {
     boolean reported = false;
     while (time.clock().instant().isBefore(limit)) {
       try {
-        polling.pause().pause(wait);
+        polling.sleeper().sleep(wait);
         // The pause exempts these requests, but the restore brings back the cluster's own quotas.
         VaultSession limited = anyNode.with(RateLimitWait.upTo(ANSWER_LIMIT));
         ActiveNode active =

@@ -16,9 +16,9 @@ import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
 import vaultsnapshot.recovery.snapshot.items.StalePasswords;
 
-/** Makes sure that an engine or login method works after the restore that brings it back. */
+/** Makes sure that a mount works after the restore that brings it back. */
 public final class RestoredMount {
-  /** Where engines list the roles whose passwords they rotate. */
+  /** Where mounts list the roles whose passwords they rotate. */
   private static final Map<String, String> STATIC_ROLES =
       Map.of("database", "static-roles", "ldap", "static-role", "openldap", "static-role");
 
@@ -100,49 +100,49 @@ public final class RestoredMount {
   }
 
   /** Gives a static role a password that the other system accepts. */
-  public static Optional<String> rotate(DataApi api, String engine, String role)
+  public static Optional<String> rotate(DataApi api, String mount, String role)
       throws InterruptedException {
-    String path = engine + "rotate-role/" + role;
+    String path = mount + "rotate-role/" + role;
     try {
       api.write(path, Json.of());
       return Optional.empty();
     } catch (VaultException failure) {
       return Optional.of(
           "The static role %s in the mount %s may return an old password, because it couldn't be rotated: %s. Once Vault can connect to the database or directory server, run: vault write -force %s"
-              .formatted(role, engine, failure.getMessage(), api.arguments(path)));
+              .formatted(role, mount, failure.getMessage(), api.arguments(path)));
     }
   }
 
   /** An issuer's revocation list was deleted with it. */
-  public static Optional<String> buildRevocationLists(DataApi api, String engine)
+  public static Optional<String> buildRevocationLists(DataApi api, String mount)
       throws InterruptedException {
     try {
-      api.read(engine + "crl/rotate");
+      api.read(mount + "crl/rotate");
       return Optional.empty();
     } catch (VaultException failure) {
       return Optional.of(
           "The CRLs of %s couldn't be built. Fix the following error, then read the mount's crl/rotate endpoint to rebuild them: %s"
-              .formatted(engine, failure.getMessage()));
+              .formatted(mount, failure.getMessage()));
     }
   }
 
-  private static List<String> connect(DataApi api, String engine)
+  private static List<String> connect(DataApi api, String mount)
       throws VaultException, InterruptedException {
     List<String> problems = new ArrayList<>();
-    for (String name : api.list(engine + "config")) {
-      connect(api, engine, name).ifPresent(problems::add);
+    for (String name : api.list(mount + "config")) {
+      connect(api, mount, name).ifPresent(problems::add);
     }
     return problems;
   }
 
   /** Only the database knows whether the password in the snapshot is still valid. */
-  static Optional<String> connect(DataApi api, String engine, String name)
+  static Optional<String> connect(DataApi api, String mount, String name)
       throws InterruptedException {
     try {
-      api.write(engine + "reset/" + name, new JsonObject());
+      api.write(mount + "reset/" + name, new JsonObject());
       return Optional.empty();
     } catch (VaultException failure) {
-      String path = engine + "config/" + name;
+      String path = mount + "config/" + name;
       return Optional.of(
           "%s can't connect to its database: %s. If the database password has changed since the snapshot, give Vault the current password: vault write %s password=-"
               .formatted(path, failure.getMessage(), api.arguments(path)));

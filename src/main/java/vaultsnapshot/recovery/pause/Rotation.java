@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Content;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
@@ -40,17 +40,17 @@ public record Rotation(String path, Optional<Instant> due, Duration period, Dura
 
   private record Kind(String storedIn, String apiFolder, Duration delay) {}
 
-  /** Reads the rotations of these engines from a snapshot of the same cluster. */
-  static List<Rotation> findAll(OpenSnapshot snapshot, Engines engines) throws IOException {
+  /** Reads the rotations of these mounts from a snapshot of the same cluster. */
+  static List<Rotation> findAll(OpenSnapshot snapshot, SnapshotMounts mounts) throws IOException {
     List<Rotation> all = new ArrayList<>();
-    for (Engine engine : engines.all()) {
-      Kind kind = KINDS.get(engine.mount().type());
-      if (kind != null && !engine.mount().isLogin()) {
-        String folder = engines.folderOf(engine) + kind.storedIn();
+    for (NamespacedMount mount : mounts.all()) {
+      Kind kind = KINDS.get(mount.entry().type());
+      if (kind != null && !mount.entry().isAuthMethod()) {
+        String folder = mounts.folderOf(mount) + kind.storedIn();
         snapshot.scan(
             List.of(folder),
             (key, content) -> {
-              String path = engine.fullPath() + kind.apiFolder() + key.substring(folder.length());
+              String path = mount.pathText() + kind.apiFolder() + key.substring(folder.length());
               all.add(read(path, content, kind.delay()));
             });
       }

@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.snapshot.items.Fields;
  * can contain a password.
  */
 public final class FieldDiffs {
-  /** The settings that are safe in every built-in engine, beyond those that {@code diff} shows. */
+  /** The settings that are safe in every built-in mount, beyond those that {@code diff} shows. */
   private static final Pattern SAFE =
       Pattern.compile(
           String.join(

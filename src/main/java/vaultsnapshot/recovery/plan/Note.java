@@ -15,7 +15,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 public record Note(Code code, List<FullPath> paths, List<String> values) {
 
   /** The names of the constants appear in the JSON output, so scripts depend on them. */
-  public sealed interface Code permits SideEffect, Omission, Problem, Notice, Reason {
+  public sealed interface Code permits SideEffect, Omission, Problem, Notice, MergeSkipReason {
     String name();
 
     default Note note(Object... values) {

@@ -1,7 +1,7 @@
 package vaultsnapshot.recovery.plan;
 
 import java.util.List;
-import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
 /** A caveat about a mount, or about a whole plan or result. */
 public enum Notice implements Note.Code {
@@ -47,11 +47,11 @@ public enum Notice implements Note.Code {
   CLUSTER_NEEDS_ATTENTION;
 
   /** Returns the caveats of recovering these mounts as a whole. */
-  public static List<Note> ofWholeMounts(List<Engine> engines) {
-    if (engines.isEmpty()) {
+  public static List<Note> ofWholeMounts(List<NamespacedMount> mounts) {
+    if (mounts.isEmpty()) {
       return List.of();
     }
-    return engines.stream().anyMatch(engine -> engine.mount().type().equals("database"))
+    return mounts.stream().anyMatch(mount -> mount.entry().type().equals("database"))
         ? List.of(WHOLE_MOUNTS.note(), DATABASE_PASSWORDS.note())
         : List.of(WHOLE_MOUNTS.note());
   }

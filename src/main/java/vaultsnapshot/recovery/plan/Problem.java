@@ -1,7 +1,8 @@
 package vaultsnapshot.recovery.plan;
 
 /**
- * Why an item can't be written, or won't work afterwards. The merge's own are in {@link Reason}.
+ * Why an item can't be written, or won't work afterwards. The merge's own are in {@link
+ * MergeSkipReason}.
  */
 public enum Problem implements Note.Code {
   /** Value: the message of an error, from Vault or from reading a snapshot. */

@@ -8,26 +8,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Plan;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.WantedPath;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.Folders;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.write.api.LiveEngine;
-import vaultsnapshot.recovery.write.api.LiveEngines;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.LiveMounts;
 
 /**
  * Finds the typed paths that a plan doesn't list, because the cluster matches the snapshot there.
  */
 final class MatchingPaths {
-  private final Engines older;
-  private final LiveEngines live;
+  private final SnapshotMounts older;
+  private final LiveMounts live;
 
   /** The paths that the plan lists, and the same with all prefixes above them. */
   private final Set<String> listed = new HashSet<>();
@@ -37,7 +37,7 @@ final class MatchingPaths {
   /** Where each mount is now, by its UUID. */
   private final Map<String, String> currentPaths = new HashMap<>();
 
-  MatchingPaths(Engines older, LiveEngines live, Plan plan, PathsLeftOut withheld) {
+  MatchingPaths(SnapshotMounts older, LiveMounts live, Plan plan, PathsLeftOut withheld) {
     this.older = older;
     this.live = live;
     plan.changes().forEach(change -> add(change.path()));
@@ -45,7 +45,7 @@ final class MatchingPaths {
         .filter(skip ->
             skip.category() != Skip.Category.OMITTED
                 || skip.has(Omission.UNCOMPARED)
-                || skip.has(Reason.KEPT_CREDENTIALS))
+                || skip.has(MergeSkipReason.KEPT_CREDENTIALS))
         .forEach(skip -> add(skip.path()));
     withheld.excluded().forEach(this::add);
     withheld.unlisted().forEach(this::add);
@@ -70,33 +70,33 @@ final class MatchingPaths {
   }
 
   private boolean isListed(WantedPath path) throws IOException, InterruptedException {
-    Optional<Engine> owner = older.owning(path.path());
+    Optional<NamespacedMount> owner = older.owning(path.path());
     if (owner.isEmpty()
         || withPrefixes.contains(path.target())
-        || listed.contains(owner.get().fullPath())) {
+        || listed.contains(owner.get().pathText())) {
       return true;
     }
-    Engine engine = owner.get();
-    String name = path.path().substring(engine.fullPath().length());
-    if (name.isEmpty() && listed.contains(engine.tuningPath().text())) {
+    NamespacedMount mount = owner.get();
+    String name = path.path().substring(mount.pathText().length());
+    if (name.isEmpty() && listed.contains(mount.tuningPath().text())) {
       return true;
     }
-    if (!engine.mount().hasUserData()) {
+    if (!mount.entry().hasUserData()) {
       // The line of an entity includes its local aliases.
       return listed.contains(path.stripped().path())
-          || (name.startsWith("entity-alias/") && withPrefixes.contains(engine.fullPath()));
+          || (name.startsWith("entity-alias/") && withPrefixes.contains(mount.pathText()));
     }
-    WantedPath current = WantedPath.of(currentPathOf(engine) + name);
+    WantedPath current = WantedPath.of(currentPathOf(mount) + name);
     return withPrefixes.contains(current.path())
         || listed.contains(current.stripped().path())
-        || withPrefixes.contains(Planner.respell(path, engine).path());
+        || withPrefixes.contains(RecoverPlanner.respell(path, mount).path());
   }
 
-  private String currentPathOf(Engine engine) throws IOException, InterruptedException {
-    String path = currentPaths.get(engine.uuid());
+  private String currentPathOf(NamespacedMount mount) throws IOException, InterruptedException {
+    String path = currentPaths.get(mount.uuid());
     if (path == null) {
-      path = live.find(engine).map(LiveEngine::fullPath).orElse(engine.fullPath());
-      currentPaths.put(engine.uuid(), path);
+      path = live.find(mount).map(LiveMount::fullPath).orElse(mount.pathText());
+      currentPaths.put(mount.uuid(), path);
     }
     return path;
   }

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.recover.model.Findings;
 import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
-import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems.Unreadable;
@@ -17,18 +17,18 @@ import vaultsnapshot.recovery.snapshot.damage.UnreadableItems.Unreadable;
  * Refuses the selected items that are unreadable, which the planners would take for absent ones.
  */
 record RecoverDamage(UnreadableItems items) {
-  static RecoverDamage of(Engines older, Optional<Engines> fresh) throws IOException {
+  static RecoverDamage of(SnapshotMounts older, Optional<SnapshotMounts> fresh) throws IOException {
     return new RecoverDamage(
         new UnreadableItems(
             older.snapshot(),
-            fresh.stream().map(Engines::snapshot).map(KnownDamage::behind).toList()));
+            fresh.stream().map(SnapshotMounts::snapshot).map(KnownDamage::behind).toList()));
   }
 
   Optional<Route> refusalOf(WantedPath path) {
     return items.all().stream()
         .filter(item -> item.covers(path.path()))
         .findFirst()
-        .map(item -> new Route.Refused(Reason.of(item).note()));
+        .map(item -> new Route.Refused(MergeSkipReason.of(item).note()));
   }
 
   /**
@@ -45,7 +45,7 @@ record RecoverDamage(UnreadableItems items) {
       if (findings.wants(selection, item.path())) {
         refused.add(item.path());
       }
-      refused.forEach(path -> findings.refuse(path, Reason.of(item).note()));
+      refused.forEach(path -> findings.refuse(path, MergeSkipReason.of(item).note()));
       selection.pathsOf(item.path()).forEach(absent::remove);
     }
   }

@@ -9,8 +9,8 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.recovery.apply.PlannedRun;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.pause.PausePlan;
-import vaultsnapshot.recovery.pause.PresentClusterReader;
 import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
@@ -41,7 +41,7 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
    */
   public record Inputs(
       OpenSnapshot snapshot,
-      PresentClusterReader cluster,
+      CurrentClusterReader cluster,
       boolean hasAllPaths,
       Listener listener) {}
 
@@ -115,8 +115,9 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
       OpenSnapshot source)
       throws IOException, InterruptedException {
     try {
-      Planner planner =
-          new Planner(request, withheld, source, inputs.cluster(), inputs.listener().comparing());
+      RecoverPlanner planner =
+          new RecoverPlanner(
+              request, withheld, source, inputs.cluster(), inputs.listener().comparing());
       return new RecoverRun(
           inputs, request, withheld, notices, source, planner.plan(inputs.hasAllPaths()));
     } finally {

@@ -17,16 +17,16 @@ import vaultsnapshot.recovery.access.PolicyHolders;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.Difference;
-import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.merge.Revert;
+import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.pause.PauseContent;
-import vaultsnapshot.recovery.pause.PresentCluster;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.recovery.recover.api.OnlinePlanner;
+import vaultsnapshot.recovery.recover.api.ApiPlanner;
 import vaultsnapshot.recovery.recover.identity.PlannedIdentities;
 import vaultsnapshot.recovery.recover.model.Decision;
 import vaultsnapshot.recovery.recover.model.Findings;
@@ -34,9 +34,9 @@ import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.pause.PausePlanner;
 import vaultsnapshot.recovery.recover.pause.PoliciesInPause;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.write.LiveRights;
 import vaultsnapshot.recovery.write.Obstacles;
 import vaultsnapshot.recovery.write.OwnToken;
@@ -47,17 +47,17 @@ import vaultsnapshot.recovery.write.roles.RoleWrites;
 /** Turns the planner's final findings into the steps of a {@link WritePlan}. */
 record RecoverySteps(
     RecoveryRequest request,
-    Engines older,
+    SnapshotMounts older,
     Findings findings,
     PausePlanner pausePlanner,
-    OnlinePlanner online,
+    ApiPlanner apiPlanner,
     List<PlannedIdentities> identities) {
 
   /**
    * @param absent the paths that the snapshot doesn't have
    * @param ofRoutes notices about the ways that the paths take
    */
-  WritePlan build(List<Wanted.Repair> repairs, List<Skip> absent, List<Note> ofRoutes)
+  WritePlan build(List<Revert.Repair> repairs, List<Skip> absent, List<Note> ofRoutes)
       throws IOException, InterruptedException {
     RoleWrites roles = settlePause();
     skipMovesThatMayRevokeOwnToken();
@@ -74,13 +74,13 @@ record RecoverySteps(
     } else {
       withRecords.forEach(role -> steps.addAll(roles.steps(role)));
     }
-    for (Wanted.Repair repair : repairs) {
+    for (Revert.Repair repair : repairs) {
       PlannedChange change =
           Repairs.describe(repair).asChange(repair.item().path(), Optional.empty(), false);
       steps.add(Repairs.step(repair, change, request::api));
     }
     Task<OwnAccess> own = Task.once(() -> OwnAccess.read(request.api()));
-    steps.addAll(online.steps().build(findings, changes, own));
+    steps.addAll(apiPlanner.steps().build(findings, changes, own));
     for (PlannedIdentities each : identities) {
       if (!each.writes().isEmpty() && !each.isInPause(findings)) {
         steps.addAll(each.steps(changes, own.run(), request.api()));
@@ -103,14 +103,14 @@ record RecoverySteps(
     if (findings.pause().isEmpty()) {
       return RoleWrites.NONE;
     }
-    PresentCluster cluster = pausePlanner.present();
+    CurrentCluster cluster = pausePlanner.current();
     RoleWrites roles =
         request.may(Permission.EXACT)
             ? RoleWrites.NONE
             : RoleWrites.insteadOf(findings.pauseParts(), cluster, older, this::differenceToWrite);
     if (roles.isEmpty() && cluster.takesAccessInPause(older.snapshot())) {
       // Each keeps the difference that the API has shown, on which the MACs of saved plans depend.
-      new PoliciesInPause(older, cluster.engines())
+      new PoliciesInPause(older, cluster.mounts())
           .inPause(writtenPaths())
           .forEach((path, content) -> findings.putInPause(path.text(), content, true));
       for (PlannedIdentities each : identities) {
@@ -129,7 +129,7 @@ record RecoverySteps(
 
   private List<Skip> findSkipped(List<Skip> absent, PauseContent pause, RoleWrites roles)
       throws IOException, InterruptedException {
-    List<Skip> skipped = new ArrayList<>(online.skipped());
+    List<Skip> skipped = new ArrayList<>(apiPlanner.skipped());
     findings
         .decisions()
         .forEach((key, decision) -> skipped.addAll(decision.skipsAt(Findings.pathOf(key))));
@@ -143,8 +143,8 @@ record RecoverySteps(
 
   private List<String> movedAuthMethods() {
     return older.all().stream()
-        .filter(engine -> engine.mount().isLogin())
-        .map(Engine::fullPath)
+        .filter(mount -> mount.entry().isAuthMethod())
+        .map(NamespacedMount::pathText)
         .filter(path ->
             findings.writes(path) && findings.differenceOf(path).has(SideEffect.MOVES_MOUNT))
         .toList();
@@ -171,8 +171,8 @@ record RecoverySteps(
 
   private List<Note> notices(List<Note> ofRoutes, PauseContent pause) {
     List<Note> notices = new ArrayList<>(ofRoutes);
-    notices.addAll(online.notices(findings));
-    notices.addAll(Notice.ofWholeMounts(pause.engines()));
+    notices.addAll(apiPlanner.notices(findings));
+    notices.addAll(Notice.ofWholeMounts(pause.mounts()));
     if (findings.decisions().values().stream()
         .anyMatch(each -> each.writes() && each.difference().has(SideEffect.NEW_ID))) {
       notices.add(Notice.NEW_IDS.note());
@@ -206,16 +206,16 @@ record RecoverySteps(
 
   private PolicyHolders policyHoldersIn(String namespace) throws IOException, InterruptedException {
     if (pausePlanner.hasReadCluster() || request.may(Permission.EXACT)) {
-      return PolicyHolders.in(pausePlanner.presentEngines(), namespace);
+      return PolicyHolders.in(pausePlanner.currentMounts(), namespace);
     }
     return LiveHolders.read(request.api().in(namespace));
   }
 
   private List<Skip> findObstacles(PauseContent content) throws IOException, InterruptedException {
     // Moving or replacing an auth method revokes its tokens.
-    Predicate<Engine> losesTokens =
-        method -> findings.writes(older.byUuid(method.uuid()).orElse(method).fullPath());
-    PresentCluster cluster = pausePlanner.present();
+    Predicate<NamespacedMount> losesTokens =
+        method -> findings.writes(older.byUuid(method.uuid()).orElse(method).pathText());
+    CurrentCluster cluster = pausePlanner.current();
     OwnToken token = new OwnToken(cluster, content.identities(), losesTokens);
     return Obstacles.find(cluster, content, token, this::isReplaced);
   }

@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.recover;
 
 import java.util.List;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
 /** The way by which a typed path comes back. {@link Router} chooses it once for each path. */
 sealed interface Route {
@@ -10,23 +10,23 @@ sealed interface Route {
    * Through Vault's API, while the clients go on working. The pause may take its place if another
    * path needs one, or with {@code --exact}.
    *
-   * @param mayBeWhole whether the pause then takes the whole engine, if that was disabled
+   * @param mayBeWhole whether the pause then takes the whole mount, if that was disabled
    * @param mayBeRecords whether it then takes the items that the API can't write exactly
    */
-  record Online(Engine engine, boolean mayBeWhole, boolean mayBeRecords) implements Route {}
+  record Api(NamespacedMount mount, boolean mayBeWhole, boolean mayBeRecords) implements Route {}
 
   /** As the stored records of its items, in a pause. */
-  record Records(Engine engine) implements Route {}
+  record Records(NamespacedMount mount) implements Route {}
 
-  /** With all records of its engine, in a pause. */
-  record WholeEngine(Engine engine) implements Route {}
+  /** With all records of its mount, in a pause. */
+  record WholeMount(NamespacedMount mount) implements Route {}
 
   /** Not at all. No other snapshot would help. */
   record Refused(Note reason) implements Route {}
 
   /**
-   * Not from this snapshot, which lacks the engine or its data. An older one may have it. The other
-   * routes find out while they read that the engine lacks a single item.
+   * Not from this snapshot, which lacks the mount or its data. An older one may have it. The other
+   * routes find out while they read that the mount lacks a single item.
    */
   record Absent(List<Note> reasons) implements Route {}
 }

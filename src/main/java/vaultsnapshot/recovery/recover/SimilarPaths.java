@@ -19,16 +19,16 @@ import java.util.stream.Stream;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.recover.model.WantedPath;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 
 /** Finds the items that people mean if they don't type their paths as {@code diff} prints them. */
-record SimilarPaths(Engines older) {
+record SimilarPaths(SnapshotMounts older) {
   private static final int MAX_SUGGESTED = 5;
 
   /** Rating all names takes long, and nobody reads more lists than these. */
@@ -46,20 +46,20 @@ record SimilarPaths(Engines older) {
    */
   Map<String, String> resolve(Collection<String> typed) throws IOException {
     Map<String, String> byLowerCase = new HashMap<>();
-    Set<Engine> engines = new HashSet<>();
+    Set<NamespacedMount> mounts = new HashSet<>();
     for (String path : typed) {
       older
           .owning(path)
-          .filter(engine -> mayHaveOtherSpelling(engine, path))
-          .ifPresent(engine -> {
-            engines.add(engine);
+          .filter(mount -> mayHaveOtherSpelling(mount, path))
+          .ifPresent(mount -> {
+            mounts.add(mount);
             byLowerCase.put(path.toLowerCase(Locale.ROOT), path);
           });
     }
     Map<String, String> resolved = new HashMap<>();
     Set<String> exact = new HashSet<>();
     search(
-        engines,
+        mounts,
         (path, id) -> {
           String folder =
               path.substring(0, path.lastIndexOf('/') + 1)
@@ -76,18 +76,18 @@ record SimilarPaths(Engines older) {
     return resolved;
   }
 
-  /** Login methods store names in lower case, except the token roles. */
-  private static boolean mayHaveOtherSpelling(Engine engine, String path) {
-    if (path.endsWith("/") || path.length() < engine.fullPath().length()) {
+  /** Auth methods store names in lower case, except the token roles. */
+  private static boolean mayHaveOtherSpelling(NamespacedMount mount, String path) {
+    if (path.endsWith("/") || path.length() < mount.pathText().length()) {
       return false;
     }
-    String name = path.substring(engine.fullPath().length());
-    if (engine.mount().isLogin()) {
-      return !engine.mount().isPermanent() && !name.equals(name.toLowerCase(Locale.ROOT));
+    String name = path.substring(mount.pathText().length());
+    if (mount.entry().isAuthMethod()) {
+      return !mount.entry().isPermanent() && !name.equals(name.toLowerCase(Locale.ROOT));
     }
-    return engine.mount().rootType().equals("identity")
+    return mount.entry().rootType().equals("identity")
         ? name.matches("(?s)(entity|group)/.+")
-        : engine.mount().type().matches("pki|ssh") && name.matches("(issuer|key)/[0-9a-f-]{36}");
+        : mount.entry().type().matches("pki|ssh") && name.matches("(issuer|key)/[0-9a-f-]{36}");
   }
 
   /** Adds suggestions to the reasons why the snapshot lacks some paths. */
@@ -102,11 +102,10 @@ record SimilarPaths(Engines older) {
     absent.keySet().stream()
         .limit(MAX_LISTS)
         .forEach(path -> lists.put(path.path(), new NearestNames(path.path())));
-    Map<String, String> engines = new HashMap<>();
+    Map<String, String> mounts = new HashMap<>();
     lists
         .keySet()
-        .forEach(
-            path -> older.owning(path).ifPresent(engine -> engines.put(path, engine.fullPath())));
+        .forEach(path -> older.owning(path).ifPresent(mount -> mounts.put(path, mount.pathText())));
     search(
         absent.isEmpty() ? List.of() : older.all(),
         (path, _) -> {
@@ -114,8 +113,8 @@ record SimilarPaths(Engines older) {
           if (parents.contains(path) || lists.containsKey(path)) {
             items.add(path);
           }
-          engines.forEach((wanted, engine) -> {
-            if (path.startsWith(engine)) {
+          mounts.forEach((wanted, mount) -> {
+            if (path.startsWith(mount)) {
               Objects.requireNonNull(lists.get(wanted)).add(path);
             }
           });
@@ -151,18 +150,18 @@ record SimilarPaths(Engines older) {
     return Optional.of(parentOf(path))
         .filter(items::contains)
         .filter(item ->
-            !older.owning(item).orElseThrow().mount().rootType().matches("kv|generic|identity"))
+            !older.owning(item).orElseThrow().entry().rootType().matches("kv|generic|identity"))
         .map(item -> Problem.PART_OF_ITEM.about(new FullPath(item)));
   }
 
-  private void search(Collection<Engine> engines, Items receiver) throws IOException {
-    if (engines.isEmpty()) {
+  private void search(Collection<NamespacedMount> mounts, Items receiver) throws IOException {
+    if (mounts.isEmpty()) {
       return;
     }
     RecordNames names = new RecordNames(older.snapshot());
     Instant takenAt = older.snapshot().takenAt();
     List<String> folders =
-        Stream.concat(engines.stream().map(older::folderOf), older.workflowFolders().stream())
+        Stream.concat(mounts.stream().map(older::folderOf), older.workflowFolders().stream())
             .toList();
     older
         .snapshot()

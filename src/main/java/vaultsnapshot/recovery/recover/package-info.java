@@ -2,7 +2,8 @@
  * Plans how each path is recovered from a snapshot. Start reading at {@code RecoverRun}.
  *
  * <ol>
- *   <li>{@code Planner} lists the steps. {@code Router} gives each typed path its {@code Route}.
+ *   <li>{@code RecoverPlanner} lists the steps. {@code Router} gives each typed path its {@code
+ *       Route}.
  *   <li>The package {@code recover.pause} compares what comes back in a pause, and {@code api} what
  *       Vault's API writes. {@code identity} has entities and groups. All put their decisions into
  *       the types of {@code model}.

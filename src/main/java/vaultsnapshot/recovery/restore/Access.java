@@ -28,7 +28,7 @@ import vaultsnapshot.recovery.snapshot.edit.RootTokens;
  * @param ownAccessor of the token with which the command runs
  * @param keepsKeys whether the target has unseal or recovery keys, and they stay valid
  * @param tokenEnds whether the token with which the command runs ends
- * @param logins the snapshot's login methods and root tokens. They are only read if that token ends
+ * @param logins the snapshot's auth methods and root tokens. They are only read if that token ends
  */
 public record Access(
     boolean keepsRootTokens,
@@ -51,7 +51,7 @@ public record Access(
       Optional<Instant> takenAt,
       List<Lease> expiring)
       throws IOException {
-    Optional<OpenSnapshot> kept = data.present().filter(_ -> rewritten);
+    Optional<OpenSnapshot> kept = data.current().filter(_ -> rewritten);
     boolean ends =
         token.isPresent()
             && !(rewritten && token.get().policies().equals(List.of("root")))
@@ -117,7 +117,7 @@ public record Access(
   private static List<String> logins(OpenSnapshot snapshot) throws IOException {
     List<String> logins = new ArrayList<>();
     for (Mount mount : snapshot.namespace("").mounts()) {
-      if (mount.isLogin() && !mount.isBuiltIn()) {
+      if (mount.isAuthMethod() && !mount.isBuiltIn()) {
         logins.add("%s (%s)".formatted(mount.path(), mount.type()));
       }
     }

@@ -13,10 +13,10 @@ import vaultsnapshot.recovery.snapshot.Lease;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /**
- * What a restore means for databases, ciphertexts and clients, which stay in the present. It
- * contains no secret.
+ * What a restore means for databases, ciphertexts and clients, which it doesn't revert. It contains
+ * no secret.
  *
- * @param items empty without present data. The rest then has only what the snapshot itself shows
+ * @param items empty without current data. The rest then has only what the snapshot itself shows
  * @param mayUnsealOthers whether the snapshot has a transit key, which can be another Vault's seal
  */
 public record Consequences(
@@ -28,15 +28,15 @@ public record Consequences(
     boolean mayUnsealOthers) {
 
   /**
-   * @param present a fresh snapshot of the target, if that has the same data at a later time
+   * @param current a fresh snapshot of the target, if that has the same data at a later time
    */
-  static Consequences of(OpenSnapshot snapshot, Optional<OpenSnapshot> present, Instant now)
+  static Consequences of(OpenSnapshot snapshot, Optional<OpenSnapshot> current, Instant now)
       throws IOException, InterruptedException {
     SharedSecrets secrets = SharedSecrets.read(snapshot);
-    SecretIds secretIds = SecretIds.of(snapshot, present, now);
+    SecretIds secretIds = SecretIds.of(snapshot, current, now);
     boolean hasTransitKey =
         secrets.keys().values().stream().anyMatch(key -> key.source().isTransitKey());
-    if (present.isEmpty()) {
+    if (current.isEmpty()) {
       return new Consequences(
           Optional.empty(),
           List.of(),
@@ -45,12 +45,12 @@ public record Consequences(
           secretIds,
           hasTransitKey);
     }
-    SnapshotDiff diff = SnapshotDiff.between(snapshot, present.get(), Scope.EVERYTHING);
+    SnapshotDiff diff = SnapshotDiff.between(snapshot, current.get(), Scope.EVERYTHING);
     return new Consequences(
         Optional.of(ItemChanges.of(diff)),
-        RestoredAccess.of(snapshot, present.get(), diff, secretIds.revived()),
-        Rotations.between(secrets, SharedSecrets.read(present.get()), now),
-        LeaseChanges.between(snapshot, present.get(), now),
+        RestoredAccess.of(snapshot, current.get(), diff, secretIds.revived()),
+        Rotations.between(secrets, SharedSecrets.read(current.get()), now),
+        LeaseChanges.between(snapshot, current.get(), now),
         secretIds,
         hasTransitKey);
   }

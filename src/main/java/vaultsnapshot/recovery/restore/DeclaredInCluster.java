@@ -19,13 +19,13 @@ final class DeclaredInCluster {
 
   /** Returns nothing if there is no fresh snapshot, and the token may not ask for them. */
   static Optional<Declarations> read(
-      DataApi api, TargetCluster target, Optional<OpenSnapshot> present)
+      DataApi api, TargetCluster target, Optional<OpenSnapshot> current)
       throws IOException, InterruptedException {
     if (!target.openBao()) {
       return Optional.of(Declarations.NONE);
     }
-    if (present.isPresent()) {
-      return Optional.of(Declarations.in(present.get()));
+    if (current.isPresent()) {
+      return Optional.of(Declarations.in(current.get()));
     }
     return Task.unlessRefused(() -> new Declarations(devices(api), plugins(api)));
   }

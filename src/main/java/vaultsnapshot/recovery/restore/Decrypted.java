@@ -6,13 +6,13 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 /**
  * What the plan of a restore can read. A plain restore needs no keys, so each part can be missing.
  *
- * @param present a fresh snapshot of the target
+ * @param current a fresh snapshot of the target
  * @param problem why something is missing that the plan could use
  */
 public record Decrypted(
-    Optional<OpenSnapshot> snapshot, Optional<OpenSnapshot> present, Optional<String> problem) {
+    Optional<OpenSnapshot> snapshot, Optional<OpenSnapshot> current, Optional<String> problem) {
 
-  public static Decrypted both(OpenSnapshot snapshot, OpenSnapshot present) {
-    return new Decrypted(Optional.of(snapshot), Optional.of(present), Optional.empty());
+  public static Decrypted both(OpenSnapshot snapshot, OpenSnapshot current) {
+    return new Decrypted(Optional.of(snapshot), Optional.of(current), Optional.empty());
   }
 }

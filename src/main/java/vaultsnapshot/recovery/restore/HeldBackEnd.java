@@ -4,18 +4,18 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import vaultsnapshot.core.stream.BulkReadInputStream;
-import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.vault.RaftApi;
 
 /** Reads an archive, and runs a step before it returns the end, without which Vault ignores it. */
 final class HeldBackEnd extends BulkReadInputStream {
   private final InputStream archive;
-  private final Step beforeEnd;
+  private final IoRunnable beforeEnd;
   private long bytesUntilEnd;
   private boolean released;
 
   /** The caller closes {@code archive}. */
-  HeldBackEnd(InputStream archive, long sizeBytes, Step beforeEnd) {
+  HeldBackEnd(InputStream archive, long sizeBytes, IoRunnable beforeEnd) {
     this.archive = archive;
     this.bytesUntilEnd = sizeBytes - RaftApi.END_BYTES;
     this.beforeEnd = beforeEnd;

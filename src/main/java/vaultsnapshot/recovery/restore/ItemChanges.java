@@ -7,14 +7,14 @@ import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 /**
  * What has happened to items since a snapshot, and what a restore therefore takes back.
  *
- * @param added an engine counts with its entries, as it does among the {@code deleted}
+ * @param added a mount counts with its entries, as it does among the {@code deleted}
  * @param insideMounts how many of the items are such entries, which {@code diff} doesn't count
  * @param unread the namespaces that have changed, but have their own unseal keys
  */
 public record ItemChanges(
     long added, long changed, long deleted, long insideMounts, List<String> unread) {
 
-  /** Takes the differences from the snapshot to the present data. */
+  /** Takes the differences from the snapshot to the current data. */
   static ItemChanges of(SnapshotDiff diff) {
     return new ItemChanges(
         count(diff, Change.Kind.ADDED),

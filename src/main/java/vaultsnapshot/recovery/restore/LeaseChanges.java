@@ -41,15 +41,15 @@ public record LeaseChanges(
         all.stream().filter(ending::contains).toList(), List.of(), List.of(), List.of());
   }
 
-  static LeaseChanges between(OpenSnapshot snapshot, OpenSnapshot present, Instant now)
+  static LeaseChanges between(OpenSnapshot snapshot, OpenSnapshot current, Instant now)
       throws IOException {
     Map<String, Lease> unmatched = read(snapshot);
     Set<Lease> ending = endingAtOnce(snapshot, unmatched.values(), now);
-    List<Instant> rootTokens = revivedRootTokens(snapshot, present, unmatched.values());
+    List<Instant> rootTokens = revivedRootTokens(snapshot, current, unmatched.values());
     List<Lease> expiring = new ArrayList<>();
     List<Lease> forgotten = new ArrayList<>();
     Leases.forEach(
-        present,
+        current,
         lease -> {
           Lease old = unmatched.remove(lease.namespace() + lease.id());
           if (old == null) {
@@ -119,10 +119,10 @@ public record LeaseChanges(
 
   /** The root tokens of {@code operator init} and {@code generate-root} have no lease. */
   private static List<Instant> revivedRootTokens(
-      OpenSnapshot snapshot, OpenSnapshot present, Collection<Lease> leases) throws IOException {
+      OpenSnapshot snapshot, OpenSnapshot current, Collection<Lease> leases) throws IOException {
     Map<String, RootTokens.Token> tokens = new HashMap<>(RootTokens.in(snapshot));
     leases.forEach(lease -> tokens.remove("sys/token/id/" + storedName(lease.id())));
-    tokens.keySet().removeAll(present.getAll(tokens.keySet()).keySet());
+    tokens.keySet().removeAll(current.getAll(tokens.keySet()).keySet());
     return tokens.values().stream().map(RootTokens.Token::createdAt).sorted().toList();
   }
 }

@@ -23,7 +23,8 @@ final class MountTableCheck {
 
   private MountTableCheck() {}
 
-  static Optional<TargetWarning> run(VaultSession cluster, TargetCluster target, Incoming incoming)
+  static Optional<TargetWarning> run(
+      VaultSession cluster, TargetCluster target, IncomingSnapshot incoming)
       throws IOException, InterruptedException {
     if (target.openBao()) {
       // OpenBao has an entry for each mount.
@@ -31,8 +32,8 @@ final class MountTableCheck {
     }
     MountTableSize table =
         switch (incoming) {
-          case Incoming.Unchanged plain -> plain.mountTable().run();
-          case Incoming.MadeForTarget made -> made.mountTable();
+          case IncomingSnapshot.Unchanged plain -> plain.mountTable().run();
+          case IncomingSnapshot.MadeForTarget made -> made.mountTable();
         };
     Optional<Long> limit = readLimit(cluster);
     if (table.bytes() <= SAFE_SHARE * limit.orElse(DEFAULT_LIMIT_BYTES)) {

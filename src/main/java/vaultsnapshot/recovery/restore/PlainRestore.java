@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.restore;
 
 import java.io.IOException;
 import java.io.InputStream;
-import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.Declarations;
@@ -14,7 +14,10 @@ import vaultsnapshot.recovery.snapshot.edit.RewrittenArchive;
  * tokens.
  */
 public record PlainRestore(
-    Incoming.Unchanged incoming, Task<InputStream> snapshot, long sizeBytes, RewriteReport report)
+    IncomingSnapshot.Unchanged incoming,
+    Task<InputStream> snapshot,
+    long sizeBytes,
+    RewriteReport report)
     implements Replacement {
 
   /** Returns the same restore without the records that contradict the configuration file. */
@@ -28,7 +31,7 @@ public record PlainRestore(
   }
 
   @Override
-  public void run(Restore restore, Step beforeEnd) throws IOException, InterruptedException {
+  public void run(Restore restore, IoRunnable beforeEnd) throws IOException, InterruptedException {
     ClusterComparison comparison = incoming.comparison();
     restore.apply(snapshot, sizeBytes, comparison.newCluster(), beforeEnd);
     if (!comparison.mayEndSealed()) {

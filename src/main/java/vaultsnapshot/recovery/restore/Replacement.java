@@ -1,7 +1,7 @@
 package vaultsnapshot.recovery.restore;
 
 import java.io.IOException;
-import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 
 /** The data that replaces that of a cluster: a snapshot as it is, or rewritten for the cluster. */
@@ -13,12 +13,12 @@ public interface Replacement {
   long sizeBytes();
 
   /** Returns what the checks of the target must know. */
-  Incoming incoming();
+  IncomingSnapshot incoming();
 
   /**
    * Replaces the cluster's data, and waits until the cluster has applied it.
    *
    * @param beforeEnd as in {@link Restore#apply}
    */
-  void run(Restore restore, Step beforeEnd) throws IOException, InterruptedException;
+  void run(Restore restore, IoRunnable beforeEnd) throws IOException, InterruptedException;
 }

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.stream.ProgressInputStream;
-import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.Polling;
@@ -116,7 +116,7 @@ public final class Restore {
 
   /**
    * Returns the nodes that need a restart, in the right order. Until then, OpenBao's standbys use
-   * the previous policies and engines. The active node is the last one: the others then use the
+   * the previous policies and mounts. The active node is the last one: the others then use the
    * restored keys for the traffic between nodes, and can't reach a node with the previous ones.
    */
   public List<URI> nodesToRestart() {
@@ -138,7 +138,7 @@ public final class Restore {
    * @param beforeEnd runs on another thread before the last bytes. If it fails, nothing is restored
    * @throws UnclearChangeException if the node may have restored it without answering
    */
-  public void apply(Task<InputStream> snapshot, long sizeBytes, boolean force, Step beforeEnd)
+  public void apply(Task<InputStream> snapshot, long sizeBytes, boolean force, IoRunnable beforeEnd)
       throws IOException, InterruptedException {
     // Without the right keys, a Shamir node can't say whether the mark exists.
     boolean marked = !(force && target.seal().isShamir());
@@ -187,17 +187,17 @@ public final class Restore {
     }
   }
 
-  private void send(InputStream snapshot, long sizeBytes, boolean force, Step beforeEnd)
+  private void send(InputStream snapshot, long sizeBytes, boolean force, IoRunnable beforeEnd)
       throws IOException, InterruptedException {
     Instant start = polling.clock().instant();
     AtomicBoolean isEndWithheld = new AtomicBoolean();
-    Step onceDelivered =
+    IoRunnable onceDelivered =
         () -> {
           // Otherwise the end would queue behind buffered bytes, and arrive long after the step's
           // checks.
           polling
-              .pause()
-              .pause(link.backlogAfter(Duration.between(start, polling.clock().instant())));
+              .sleeper()
+              .sleep(link.backlogAfter(Duration.between(start, polling.clock().instant())));
           try {
             beforeEnd.run();
           } catch (IOException refused) {

@@ -40,7 +40,7 @@ public record RestoreDamage(
     List<DamagedRecord> cluster = new ArrayList<>();
     ParallelCalls.run(calls -> {
       calls.add(() ->
-          check(data.present(), ofCluster).map(RecordCheck::damaged).ifPresent(cluster::addAll));
+          check(data.current(), ofCluster).map(RecordCheck::damaged).ifPresent(cluster::addAll));
       check(data.snapshot(), ofSnapshot).ifPresent(snapshot::add);
     });
     if (skipsLeases && snapshot.isEmpty()) {
@@ -80,9 +80,9 @@ public record RestoreDamage(
     DroppedLeases ofTarget =
         new DroppedLeases(cluster.records().stream().filter(DamagedRecord::isLease).toList());
     Optional<OpenSnapshot> target =
-        data.present().isEmpty()
+        data.current().isEmpty()
             ? Optional.empty()
-            : Optional.of(cluster.hideIn(ofTarget.removeFrom(data.present().get())));
+            : Optional.of(cluster.hideIn(ofTarget.removeFrom(data.current().get())));
     return new Decrypted(source, target, data.problem().or(() -> whySkipped));
   }
 

@@ -29,7 +29,7 @@ import vaultsnapshot.recovery.snapshot.edit.Plugin;
  * @param needs what the restored data needs outside itself
  * @param sealable the namespaces whose children won't answer afterwards
  * @param nodes the active one is the last
- * @param review what the command has found out about the time after the restore
+ * @param impact what the command has found out about the time after the restore
  */
 public record RestorePlan(
     ClusterComparison comparison,
@@ -38,7 +38,7 @@ public record RestorePlan(
     List<String> needs,
     List<SealableNamespace> sealable,
     List<Node> nodes,
-    Review review,
+    RestoreImpact impact,
     Link link) {
 
   /**
@@ -49,9 +49,12 @@ public record RestorePlan(
 
   /** Asks the cluster for the rest of the plan. */
   public static RestorePlan of(
-      VaultSession cluster, ClusterComparison comparison, OldCluster oldCluster, Review review)
+      VaultSession cluster,
+      ClusterComparison comparison,
+      OldCluster oldCluster,
+      RestoreImpact impact)
       throws IOException, InterruptedException {
-    Replacement replacement = review.replacement();
+    Replacement replacement = impact.replacement();
     List<TargetWarning> warnings =
         new ArrayList<>(TargetCheck.runAll(cluster, comparison.target(), replacement.incoming()));
     Link link = Link.measure(cluster, replacement.sizeBytes(), InstantSource.system());
@@ -65,13 +68,13 @@ public record RestorePlan(
     List<String> needs = new ArrayList<>();
     if (replacement instanceof PlainRestore) {
       needs.addAll(neededPlugins(cluster, comparison));
-      if (!review.fitsDeclarations()) {
+      if (!impact.fitsDeclarations()) {
         neededDevices(cluster, comparison).ifPresent(needs::add);
       }
     }
     needs.addAll(replacement.report().needs());
     List<Node> nodes = Node.allOf(comparison.target(), cluster.raft().peers());
-    return new RestorePlan(comparison, oldCluster, warnings, needs, sealable, nodes, review, link);
+    return new RestorePlan(comparison, oldCluster, warnings, needs, sealable, nodes, impact, link);
   }
 
   /** Without keys, a snapshot shows only the names of its plugins. The cluster may know more. */
@@ -91,7 +94,7 @@ public record RestorePlan(
     return needs.stream().distinct().toList();
   }
 
-  /** Without keys, the cluster's present devices are the best guess. */
+  /** Without keys, the cluster's current devices are the best guess. */
   private static Optional<String> neededDevices(VaultSession cluster, ClusterComparison comparison)
       throws IOException, InterruptedException {
     Optional<JsonObject> devices =
@@ -113,7 +116,7 @@ public record RestorePlan(
   }
 
   public Replacement replacement() {
-    return review.replacement();
+    return impact.replacement();
   }
 
   public TargetCluster target() {

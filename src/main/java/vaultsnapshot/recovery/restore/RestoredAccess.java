@@ -14,9 +14,9 @@ import vaultsnapshot.recovery.access.SecretId;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
@@ -25,25 +25,25 @@ import vaultsnapshot.recovery.snapshot.items.RecordType;
 final class RestoredAccess {
   private static final String REPLACED = "will be replaced by the snapshot's item of the same name";
 
-  private final Engines snapshot;
+  private final SnapshotMounts snapshot;
 
-  /** The snapshot's entities and groups, by the folders of their engines. */
+  /** The snapshot's entities and groups, by the folders of their mounts. */
   private final Map<String, IdentityStore> identities = new HashMap<>();
 
-  private RestoredAccess(Engines snapshot) {
+  private RestoredAccess(SnapshotMounts snapshot) {
     this.snapshot = snapshot;
   }
 
   /**
    * Returns first what comes back, and last what is removed.
    *
-   * @param diff from the snapshot to the present data
+   * @param diff from the snapshot to the current data
    */
   static List<Consequences.AccessRow> of(
-      OpenSnapshot snapshot, OpenSnapshot present, SnapshotDiff diff, List<SecretId> secretIds)
+      OpenSnapshot snapshot, OpenSnapshot current, SnapshotDiff diff, List<SecretId> secretIds)
       throws IOException, InterruptedException {
-    Engines old = new Engines(snapshot);
-    Engines now = new Engines(present);
+    SnapshotMounts old = new SnapshotMounts(snapshot);
+    SnapshotMounts now = new SnapshotMounts(current);
     List<ChangedItem> items =
         diff.items().stream()
             .sorted(Comparator.comparing((ChangedItem item) -> item.change().kind()).reversed())

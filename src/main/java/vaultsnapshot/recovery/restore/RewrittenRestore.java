@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.restore;
 
 import java.io.IOException;
 import java.util.function.Predicate;
-import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
@@ -18,7 +18,7 @@ public record RewrittenRestore(
     RewrittenArchive archive,
     long sizeBytes,
     RewriteReport report,
-    Incoming.MadeForTarget incoming,
+    IncomingSnapshot.MadeForTarget incoming,
     Predicate<String> carriesRecord)
     implements Replacement {
   /**
@@ -36,14 +36,14 @@ public record RewrittenRestore(
       throws IOException {
     SnapshotRewriter rewriter = new SnapshotRewriter(snapshot, target, purpose, plugins);
     RewrittenArchive archive = rewriter.archive();
-    Incoming.MadeForTarget incoming =
-        new Incoming.MadeForTarget(version, rewriter.mountTableSize(), target);
+    IncomingSnapshot.MadeForTarget incoming =
+        new IncomingSnapshot.MadeForTarget(version, rewriter.mountTableSize(), target);
     return new RewrittenRestore(
         archive, archive.sizeBytes(), rewriter.report(), incoming, rewriter::carries);
   }
 
   @Override
-  public void run(Restore restore, Step beforeEnd) throws IOException, InterruptedException {
+  public void run(Restore restore, IoRunnable beforeEnd) throws IOException, InterruptedException {
     restore.apply(archive::open, sizeBytes, false, beforeEnd);
     restore.unseal(incoming.fresh().unsealKeys());
   }

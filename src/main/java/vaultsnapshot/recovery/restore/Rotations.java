@@ -10,14 +10,14 @@ import vaultsnapshot.recovery.restore.SharedSecrets.Password;
 import vaultsnapshot.recovery.restore.SharedSecrets.StoredKey;
 
 /**
- * The keys and passwords that a restore sets back, while ciphertexts and other systems stay in the
- * present. Each list is sorted by path.
+ * The keys and passwords that a restore sets back, while ciphertexts and other systems keep their
+ * current state. Each list is sorted by path.
  *
  * @param passwords the items that get another password back than they have now
  * @param due the static roles whose password Vault changes as soon as it has the snapshot
  */
 public record Rotations(List<LostKey> keys, List<String> passwords, List<String> due) {
-  /** How a key can come back from the backup of the present data. */
+  /** How a key can come back from the backup of the current data. */
   public enum Repair {
     /** It takes nothing away that the restore has brought back. */
     SAFE,
@@ -28,10 +28,10 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
   }
 
   /**
-   * A key that only the present data has, or has in these versions.
+   * A key that only the current data has, or has in these versions.
    *
    * @param versions empty if the whole key disappears
-   * @param pathToRecover its own, or that of its engine if that disappears too
+   * @param pathToRecover its own, or that of its mount if that disappears too
    * @param missingNamespaces its namespace and that one's parents, if the snapshot lacks them
    */
   public record LostKey(
@@ -46,12 +46,12 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
     return new Rotations(List.of(), List.of(), due(snapshot, now));
   }
 
-  static Rotations between(SharedSecrets snapshot, SharedSecrets present, Instant now) {
+  static Rotations between(SharedSecrets snapshot, SharedSecrets current, Instant now) {
     List<LostKey> keys = new ArrayList<>();
-    present.keys().forEach((id, key) -> lost(id, key, snapshot).ifPresent(keys::add));
+    current.keys().forEach((id, key) -> lost(id, key, snapshot).ifPresent(keys::add));
     keys.sort(Comparator.comparing(LostKey::path));
     List<String> passwords = new ArrayList<>();
-    present
+    current
         .passwords()
         .forEach((id, password) -> {
           Password old = snapshot.passwords().get(id);
@@ -67,13 +67,13 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
     StoredKey old = snapshot.keys().get(id);
 
     if (old == null) {
-      boolean engineStays = snapshot.engines().contains(key.source().folder());
+      boolean mountStays = snapshot.mounts().contains(key.source().folder());
       List<String> missing = missingNamespaces(key.source().namespace(), snapshot);
       return Optional.of(
           new LostKey(
               key.path(),
               List.of(),
-              engineStays ? key.path() : key.source().enginePath(),
+              mountStays ? key.path() : key.source().mountPath(),
               missing,
               missing.isEmpty() ? Repair.SAFE : Repair.IN_NEW_NAMESPACE));
     }
@@ -115,10 +115,10 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
   }
 
   /** When a restore is undone, the snapshot has the newer password. */
-  private static boolean isReplacedBy(Password old, Password present) {
+  private static boolean isReplacedBy(Password old, Password current) {
     boolean isNewer =
-        old.rotatedAt().flatMap(then -> present.rotatedAt().map(then::isAfter)).orElse(false);
-    return !old.hash().equals(present.hash()) && !isNewer;
+        old.rotatedAt().flatMap(then -> current.rotatedAt().map(then::isAfter)).orElse(false);
+    return !old.hash().equals(current.hash()) && !isNewer;
   }
 
   private static List<String> due(SharedSecrets snapshot, Instant now) {
@@ -129,7 +129,7 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
         .toList();
   }
 
-  /** Returns whether the backup of the present data has something that is needed afterwards. */
+  /** Returns whether the backup of the current data has something that is needed afterwards. */
   public boolean needsRepair() {
     return !keys.isEmpty() || !passwords.isEmpty();
   }

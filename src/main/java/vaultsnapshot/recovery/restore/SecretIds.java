@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.access.SecretId;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
@@ -39,12 +39,12 @@ public record SecretIds(List<SecretId> revived, NavigableSet<String> needed) {
     }
   }
 
-  static SecretIds of(OpenSnapshot snapshot, Optional<OpenSnapshot> present, Instant now)
+  static SecretIds of(OpenSnapshot snapshot, Optional<OpenSnapshot> current, Instant now)
       throws IOException {
     Stored old = read(snapshot, now);
     SecretIds result = new SecretIds(new ArrayList<>(), new TreeSet<>(old.limitedRoles()));
-    if (present.isPresent()) {
-      Set<String> valid = read(present.get(), now).valid();
+    if (current.isPresent()) {
+      Set<String> valid = read(current.get(), now).valid();
       result
           .revived()
           .addAll(SecretId.in(snapshot, foldersIn(snapshot), key -> !valid.contains(key), now));
@@ -57,10 +57,10 @@ public record SecretIds(List<SecretId> revived, NavigableSet<String> needed) {
   }
 
   private static List<String> foldersIn(OpenSnapshot snapshot) throws IOException {
-    Engines engines = new Engines(snapshot);
-    return engines.all().stream()
-        .filter(engine -> engine.mount().type().equals("approle"))
-        .map(engines::folderOf)
+    SnapshotMounts mounts = new SnapshotMounts(snapshot);
+    return mounts.all().stream()
+        .filter(mount -> mount.entry().type().equals("approle"))
+        .map(mounts::folderOf)
         .toList();
   }
 

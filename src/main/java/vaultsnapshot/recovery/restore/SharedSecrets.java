@@ -32,13 +32,13 @@ import vaultsnapshot.recovery.snapshot.items.RecordReader;
  * <p>{@code diff} isn't enough to compare them, because it hides what Vault rotates by itself.
  *
  * @param keys by the IDs of their items, as are the {@code passwords}
- * @param engines the folders of the engines that were read
+ * @param mounts the folders of the mounts that were read
  * @param namespaces the paths of the namespaces that were read, without a slash at their end
  */
 record SharedSecrets(
     Map<String, StoredKey> keys,
     Map<String, Password> passwords,
-    Set<String> engines,
+    Set<String> mounts,
     Set<String> namespaces) {
   /** The times among an item's credentials. They can change without the password. */
   private static final Pattern TIMES = Pattern.compile(".*(rotation|password_last_set)");
@@ -61,21 +61,21 @@ record SharedSecrets(
   }
 
   static SharedSecrets read(OpenSnapshot snapshot) throws IOException {
-    Map<String, Mount> engines = new HashMap<>();
+    Map<String, Mount> mounts = new HashMap<>();
     for (String path : snapshot.readableNamespaces()) {
       Namespace namespace = snapshot.namespace(path);
-      for (Mount mount : namespace.mounts()) {
-        if (mount.hasUserData() && !Set.of(Mount.KV_V1, Mount.KV_V2).contains(mount.kind())) {
-          engines.put(namespace.folderOf(mount), mount);
+      for (Mount entry : namespace.mounts()) {
+        if (entry.hasUserData() && !Set.of(Mount.KV_V1, Mount.KV_V2).contains(entry.kind())) {
+          mounts.put(namespace.folderOf(entry), entry);
         }
       }
     }
-    // The other credentials of a login method are those of its clients. PKI has many certificates.
+    // The other credentials of an auth method are those of its clients. PKI has many certificates.
     List<String> prefixes =
-        engines.entrySet().stream()
-            .map(engine ->
-                engine.getKey()
-                    + (engine.getValue().isLogin() || engine.getValue().type().equals("pki")
+        mounts.entrySet().stream()
+            .map(each ->
+                each.getKey()
+                    + (each.getValue().isAuthMethod() || each.getValue().type().equals("pki")
                         ? "config"
                         : ""))
             .toList();
@@ -83,7 +83,7 @@ record SharedSecrets(
         new SharedSecrets(
             new HashMap<>(),
             new HashMap<>(),
-            engines.keySet(),
+            mounts.keySet(),
             snapshot.readableNamespaces().stream()
                 .map(path -> path.replaceFirst("/$", ""))
                 .collect(Collectors.toSet()));
@@ -93,25 +93,25 @@ record SharedSecrets(
         prefixes,
         (key, content) -> {
           RecordName name = names.of(key);
-          Mount engine = engines.get(name.folder());
-          if (engine != null) {
-            secrets.add(engine, name, content, takenAt);
+          Mount mount = mounts.get(name.folder());
+          if (mount != null) {
+            secrets.add(mount, name, content, takenAt);
           }
         });
     return secrets;
   }
 
-  private void add(Mount engine, RecordName name, Content<byte[]> content, Instant takenAt)
+  private void add(Mount mount, RecordName name, Content<byte[]> content, Instant takenAt)
       throws IOException {
     if (name.type().isRotatedPassword()) {
       // The engines for AWS and Active Directory store them beside their roles.
-      String role = name.enginePath() + name.name().replaceFirst("creds/", "roles/");
+      String role = name.mountPath() + name.name().replaceFirst("creds/", "roles/");
       passwords.put(
           name.key(),
           new Password(role, Sha256.hex(content.read()), Optional.empty(), Optional.empty()));
     } else if (name.type().isKey() || !name.type().fields().credentials().isEmpty()) {
       ItemPart item = RecordReader.read(name, content.read(), takenAt).getFirst();
-      if (name.type().isKey() || engine.isSelfContained()) {
+      if (name.type().isKey() || mount.isSelfContained()) {
         long oldest = Json.wholeNumber(item.fields(), "min_available_version").orElse(0L);
         keys.put(item.id(), new StoredKey(item.path(), name, versions(item), Math.max(1, oldest)));
       } else {

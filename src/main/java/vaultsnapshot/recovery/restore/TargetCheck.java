@@ -31,11 +31,12 @@ public final class TargetCheck {
    * @throws ExplainedException if the restore must not begin
    */
   public static List<TargetWarning> runAll(
-      VaultSession cluster, TargetCluster target, Incoming incoming)
+      VaultSession cluster, TargetCluster target, IncomingSnapshot incoming)
       throws IOException, InterruptedException {
     List<TargetWarning> warnings = new ArrayList<>();
     requirePermission(
-        cluster, incoming instanceof Incoming.Unchanged plain && plain.comparison().newCluster());
+        cluster,
+        incoming instanceof IncomingSnapshot.Unchanged plain && plain.comparison().newCluster());
     requireOnlyActiveNode(cluster, target);
     checkVersion(target, incoming).ifPresent(warnings::add);
     checkTested(target.version(), incoming.version()).ifPresent(warnings::add);
@@ -61,15 +62,16 @@ public final class TargetCheck {
     }
   }
 
-  private static Optional<TargetWarning> checkVersion(TargetCluster target, Incoming incoming)
-      throws ExplainedException {
+  private static Optional<TargetWarning> checkVersion(
+      TargetCluster target, IncomingSnapshot incoming) throws ExplainedException {
     ServerVersion snapshot = incoming.version();
     if (!target.version().isOlderThan(snapshot)) {
       return Optional.empty();
     }
     // Scripts rely on plain restores into older servers. And after a rollback, all snapshots of a
     // cluster name the newer version, also those that the older one took.
-    if (incoming instanceof Incoming.Unchanged || !target.newestVersion().isOlderThan(snapshot)) {
+    if (incoming instanceof IncomingSnapshot.Unchanged
+        || !target.newestVersion().isOlderThan(snapshot)) {
       return Optional.of(new TargetWarning.NewerSnapshot(snapshot, target.version()));
     }
     throw new ExplainedException(
@@ -88,8 +90,9 @@ public final class TargetCheck {
   }
 
   /** OpenBao keeps its list of non-voters among the data, and lets all other nodes vote. */
-  private static Optional<TargetWarning> checkNonVoters(TargetCluster target, Incoming incoming) {
-    if (!(incoming instanceof Incoming.Unchanged plain)) {
+  private static Optional<TargetWarning> checkNonVoters(
+      TargetCluster target, IncomingSnapshot incoming) {
+    if (!(incoming instanceof IncomingSnapshot.Unchanged plain)) {
       return Optional.empty();
     }
     Set<String> afterwards = plain.comparison().origin().nonVoters();
@@ -104,12 +107,12 @@ public final class TargetCheck {
 
   /** A cluster goes on working while its seal is down, but it can't check or open a snapshot. */
   private static void requireWorkingSeal(
-      VaultSession cluster, TargetCluster target, Incoming incoming)
+      VaultSession cluster, TargetCluster target, IncomingSnapshot incoming)
       throws IOException, InterruptedException {
-    if (incoming instanceof Incoming.MadeForTarget made) {
+    if (incoming instanceof IncomingSnapshot.MadeForTarget made) {
       // The server's access has worked for the fresh snapshot. The user's may only decrypt.
       made.fresh().seal(new byte[1]);
-    } else if (incoming instanceof Incoming.Unchanged plain
+    } else if (incoming instanceof IncomingSnapshot.Unchanged plain
         && !plain.sealHasWorked()
         && !target.seal().hasEnteredKeys()) {
       trySeal(cluster);
@@ -129,9 +132,9 @@ public final class TargetCheck {
    * A node checks only the archive's checksums with its seal. The root key in the archive can have
    * an older version of the seal's key, which the node first needs when it starts again.
    */
-  private static Optional<TargetWarning> checkKeyVersion(TargetCluster target, Incoming incoming)
-      throws ExplainedException {
-    if (!(incoming instanceof Incoming.Unchanged plain)) {
+  private static Optional<TargetWarning> checkKeyVersion(
+      TargetCluster target, IncomingSnapshot incoming) throws ExplainedException {
+    if (!(incoming instanceof IncomingSnapshot.Unchanged plain)) {
       return Optional.empty();
     }
     Seal old = plain.comparison().origin().seal();
@@ -144,7 +147,7 @@ public final class TargetCheck {
     if (refusal.isEmpty()) {
       return Optional.empty();
     }
-    // A refusal counts only if the user's credentials work for the present version.
+    // A refusal counts only if the user's credentials work for the current version.
     // A new cluster can get another key afterwards.
     if (!plain.comparison().newCluster() && plain.services().opens(target.seal())) {
       throw new ExplainedException(

@@ -71,7 +71,7 @@ public final class TickGuard {
     // three.
     Duration delay = delay(WIDE.widenedBy(link.roundTrips(5)));
     if (delay.isPositive()) {
-      time.pause().pause(delay);
+      time.sleeper().sleep(delay);
     }
   }
 
@@ -82,7 +82,7 @@ public final class TickGuard {
   public void awaitWithin(Duration limit) throws InterruptedException {
     Duration delay = delay(NARROW.widenedBy(link.roundTrips(2)));
     if (delay.isPositive() && delay.compareTo(limit) <= 0) {
-      time.pause().pause(delay);
+      time.sleeper().sleep(delay);
     }
   }
 

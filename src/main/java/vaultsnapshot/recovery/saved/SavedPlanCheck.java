@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.plan.ComparedPaths;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
@@ -23,7 +24,6 @@ import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.PlannedChange.Action;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.Skip.Category;
@@ -204,7 +204,7 @@ public final class SavedPlanCheck {
                       change.has(SideEffect.NEW_ID);
                   case Omission.ALIAS_IDS -> change.changes("aliases");
                   case Omission.SCHEDULED_DELETION -> change.has(SideEffect.DELETED_AFTER);
-                  case Reason.KEPT_CREDENTIALS -> change.has(SideEffect.ROTATES_PASSWORD);
+                  case MergeSkipReason.KEPT_CREDENTIALS -> change.has(SideEffect.ROTATES_PASSWORD);
                   // These only show once the item exists.
                   case Omission.UNSUPPORTED_FIELDS, Omission.UNREADABLE_TUNING ->
                       change.action() == Action.CREATE;

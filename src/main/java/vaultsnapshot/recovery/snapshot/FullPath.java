@@ -3,8 +3,8 @@ package vaultsnapshot.recovery.snapshot;
 import java.util.List;
 
 /**
- * The path of an item, a folder or an engine with its namespace in front. Folders and engines end
- * with a slash.
+ * The path of an item, a folder or a mount with its namespace in front. Folders and mounts end with
+ * a slash.
  */
 public record FullPath(String text) implements Comparable<FullPath> {
   /**
@@ -45,7 +45,7 @@ public record FullPath(String text) implements Comparable<FullPath> {
     return isFolder() ? other.text.startsWith(text) : equals(other);
   }
 
-  /** Returns whether one contains the other. Vault can't have two such engines. */
+  /** Returns whether one contains the other. Vault can't have two such mounts. */
   public boolean overlaps(FullPath other) {
     return contains(other) || other.contains(this);
   }

@@ -65,17 +65,17 @@ public final class Leases {
         Json.flag(options, "renewable").orElse(false) && end.isPresent() && !isIrrevocable);
   }
 
-  /** Vault can leave {@code login_role} empty. Most login methods add the role as metadata. */
+  /** Vault can leave {@code login_role} empty. Most auth methods add the role as metadata. */
   private static Optional<String> loginRole(JsonObject stored, JsonObject auth) {
     JsonObject metadata = Json.objectOrEmpty(auth, "metadata");
     // Users choose the metadata of the tokens that they create, whose paths name their roles.
-    boolean isLogin = !Json.text(stored, "path").orElse("").startsWith("auth/token/");
+    boolean isAuthMethod = !Json.text(stored, "path").orElse("").startsWith("auth/token/");
     return Stream.of(
             Json.text(stored, "login_role"),
             Json.text(metadata, "role_name"),
             Json.text(metadata, "role"))
         .flatMap(Optional::stream)
-        .filter(role -> isLogin && !role.isEmpty())
+        .filter(role -> isAuthMethod && !role.isEmpty())
         .findFirst();
   }
 }

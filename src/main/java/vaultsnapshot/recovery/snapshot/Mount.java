@@ -13,7 +13,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
- * A secrets engine or login method of a snapshot.
+ * A secrets engine or auth method of a snapshot.
  *
  * @param table the table that lists it, such as {@code core/mounts}
  * @param description the server's description, with all settings
@@ -73,13 +73,13 @@ public record Mount(String table, JsonObject description) {
 
   /** Returns the path as in Vault's policies, such as {@code secret/} or {@code auth/ldap/}. */
   public String path() {
-    return (isLogin() ? "auth/" : "") + text("path");
+    return (isAuthMethod() ? "auth/" : "") + text("path");
   }
 
   /** Returns it at another {@link #path}. */
   public Mount at(String path) {
     JsonObject moved = description.deepCopy();
-    moved.addProperty("path", isLogin() ? path.substring("auth/".length()) : path);
+    moved.addProperty("path", isAuthMethod() ? path.substring("auth/".length()) : path);
     return new Mount(table, moved);
   }
 
@@ -94,7 +94,7 @@ public record Mount(String table, JsonObject description) {
   }
 
   /**
-   * Returns an engine's type and version, such as {@code KV v2} or {@code pki}.
+   * Returns a mount's type and version, such as {@code KV v2} or {@code pki}.
    *
    * @param mount its description in a mount table or in a response of the server
    */
@@ -120,15 +120,17 @@ public record Mount(String table, JsonObject description) {
             .flatMap(config -> Json.text(config, "plugin_name"))
             .filter(_ -> type().equals("plugin"))
             .orElse(type());
-    return (isLogin() ? "auth/" : "secret/") + name;
+    return (isAuthMethod() ? "auth/" : "secret/") + name;
   }
 
   /** Returns the folder of its entries in its namespace. */
   public String folder() {
-    return rootType().equals("system") ? "sys/" : (isLogin() ? "auth/" : "logical/") + uuid() + "/";
+    return rootType().equals("system")
+        ? "sys/"
+        : (isAuthMethod() ? "auth/" : "logical/") + uuid() + "/";
   }
 
-  public boolean isLogin() {
+  public boolean isAuthMethod() {
     return table.endsWith("auth");
   }
 
@@ -208,7 +210,7 @@ public record Mount(String table, JsonObject description) {
    * @param key the entry's key in the folder
    */
   public boolean isOwnWork(String key) {
-    // In these engines, users choose the keys.
+    // In these mounts, users choose the keys.
     return !Set.of("kv", "generic", "cubbyhole").contains(type())
         && OWN_WORK.matcher(key).lookingAt();
   }

@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import vaultsnapshot.core.text.Json;
 
 /**
- * The lists of a snapshot's secrets engines and login methods.
+ * The lists of a snapshot's secrets engines and auth methods.
  *
- * <p>HashiCorp Vault has one entry for each table. OpenBao has one for each engine, below the
+ * <p>HashiCorp Vault has one entry for each table. OpenBao has one for each mount, below the
  * table's name, and also reads Vault's form.
  *
  * @param folder the folder of a namespace; empty for the root namespace
@@ -23,7 +23,7 @@ public record MountTables(OpenSnapshot snapshot, String folder) {
   public static final List<String> TABLES =
       List.of("core/mounts", "core/local-mounts", "core/auth", "core/local-auth");
 
-  /** Returns all engines and login methods. */
+  /** Returns all mounts. */
   public List<Mount> mounts() throws IOException {
     List<Mount> mounts = new ArrayList<>();
     for (String table : TABLES) {

@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 public final class Namespace {
   public static final String LIST = "core/namespaces/";
 
-  /** OpenBao stores them beside {@code sys/}, although its API has them in that engine. */
+  /** OpenBao stores them beside {@code sys/}, although its API has them in that mount. */
   public static final String WORKFLOWS = "workflows/";
 
   private final OpenSnapshot snapshot;
@@ -40,7 +40,7 @@ public final class Namespace {
     this.mounts =
         new MountTables(snapshot, folder)
             .mounts().stream()
-                // Vault keeps the engines of all namespaces in one table.
+                // Vault keeps the mounts of all namespaces in one table.
                 .filter(mount -> !folder.isEmpty() || mount.isInRootNamespace())
                 .toList();
   }
@@ -137,13 +137,13 @@ public final class Namespace {
     return snapshot;
   }
 
-  /** Returns the engines and login methods. */
+  /** Returns the secrets engines and auth methods. */
   public List<Mount> mounts() {
     return mounts;
   }
 
-  /** Returns the paths of the engines and login methods that users enabled. */
-  public List<String> enginePaths() {
+  /** Returns the paths of the mounts that users enabled. */
+  public List<String> mountPaths() {
     return mounts.stream()
         .filter(Mount::hasUserData)
         .map(Mount::path)
@@ -152,11 +152,11 @@ public final class Namespace {
         .toList();
   }
 
-  /** Returns the engine or login method that has {@code path}. */
-  public Optional<Mount> engineOf(String path) {
+  /** Returns the mount that has {@code path}. */
+  public Optional<Mount> mountOf(String path) {
     return mounts.stream()
-        .filter(engine -> path.startsWith(engine.path()))
-        .max(Comparator.comparingInt(engine -> engine.path().length()));
+        .filter(mount -> path.startsWith(mount.path()))
+        .max(Comparator.comparingInt(mount -> mount.path().length()));
   }
 
   /** Opens the entries at their beginning. The caller closes the reader. */
@@ -180,14 +180,14 @@ public final class Namespace {
     return folder;
   }
 
-  /** Returns the folder of the entries of an engine or login method. */
+  /** Returns the folder of the entries of a mount. */
   public String folderOf(Mount mount) {
     return folder + mount.folder();
   }
 
-  /** Returns the entries of an engine that match, by their keys below the engine. */
-  public Map<String, JsonObject> entries(Mount engine, Pattern keys) throws IOException {
-    return read(folderOf(engine), keys);
+  /** Returns the entries of a mount that match, by their keys below the mount. */
+  public Map<String, JsonObject> entries(Mount mount, Pattern keys) throws IOException {
+    return read(folderOf(mount), keys);
   }
 
   /** Fails in the case of {@link #whyIncomplete}. */
@@ -210,7 +210,7 @@ public final class Namespace {
         ("%s was being disabled or moved when the snapshot was taken, so its data may be"
                 + " incomplete. Choose an earlier snapshot with --snapshot, or specify the paths of"
                 + " individual items.")
-            .formatted(Printable.line(new Engine(path, mount).fullPath())));
+            .formatted(Printable.line(new NamespacedMount(path, mount).pathText())));
   }
 
   /** OpenBao lists a mount in both namespaces while it moves the entries between them. */
@@ -221,7 +221,7 @@ public final class Namespace {
         .anyMatch(key -> !key.startsWith(folder + "core/"));
   }
 
-  /** Returns whether users have stored nothing in an engine or login method. */
+  /** Returns whether users have stored nothing in a mount. */
   public boolean isEmpty(Mount mount) throws IOException {
     String prefix = folderOf(mount);
     try (EntryReader reader = open()) {

@@ -12,16 +12,16 @@ import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
 /**
- * Checks the sealed checksums of a snapshot that is opened with its cluster's present keys.
+ * Checks the sealed checksums of a snapshot that is opened with its cluster's current keys.
  *
  * <p>A forger can remove entries and change the unencrypted ones, which name the seal. So a key
- * counts only if the present snapshot vouches for it.
+ * counts only if the current snapshot vouches for it.
  *
- * @param opened the older snapshot with the present keyring
+ * @param opened the older snapshot with the current keyring
  * @param external the keys outside the cluster, such as those in KMS
  */
 record OlderSnapshotCheck(
-    SealedSnapshot older, OpenSnapshot opened, OpenSnapshot present, SealKeyUnwrapper external) {
+    SealedSnapshot older, OpenSnapshot opened, OpenSnapshot current, SealKeyUnwrapper external) {
 
   /** The combined unseal keys, encrypted with the keyring. Each rekey replaces them. */
   private static final String SHAMIR_KEY = "core/shamir-kek";
@@ -37,8 +37,8 @@ record OlderSnapshotCheck(
   boolean isAuthentic() throws IOException {
     SealedChecksums checksums = older.checksums();
     // After the rotation of a static key, the user has entered two.
-    if (checksums.areSealedWith(present.sealKey())
-        || present.unsealKeys().stream().anyMatch(checksums::areSealedWith)
+    if (checksums.areSealedWith(current.sealKey())
+        || current.unsealKeys().stream().anyMatch(checksums::areSealedWith)
         || isSealedWithItsOwnShamirKey()) {
       return true;
     }
@@ -64,7 +64,7 @@ record OlderSnapshotCheck(
     }
     // A cluster that migrated to Shamir keys has no copy of them, so this one shows no migration.
     boolean neverMigrated =
-        present.content(SHAMIR_KEY).filter(k -> Arrays.equals(k, present.sealKey())).isPresent();
+        current.content(SHAMIR_KEY).filter(k -> Arrays.equals(k, current.sealKey())).isPresent();
     try {
       if (isSealedWithFormerKey()) {
         return true;
@@ -83,7 +83,7 @@ record OlderSnapshotCheck(
   }
 
   private boolean isPresent(Seal seal) {
-    return present.seals().stream().anyMatch(seal::hasKeyOf);
+    return current.seals().stream().anyMatch(seal::hasKeyOf);
   }
 
   private boolean isSealedWithItsOwnShamirKey() throws IOException {
@@ -102,7 +102,7 @@ record OlderSnapshotCheck(
       return false;
     }
     try (OpenSnapshot byItself = older.unseal(external)) {
-      if (!present.keyring().contains(byItself.keyring())) {
+      if (!current.keyring().contains(byItself.keyring())) {
         throw SealedChecksums.changed();
       }
       return true;

@@ -112,7 +112,7 @@ public record OpenSnapshot(
     return unwrapper.encrypt(rootKeyMessage, content, sealKey).bytes();
   }
 
-  /** Returns all secrets engines and login methods. */
+  /** Returns all secrets engines and auth methods. */
   public List<Mount> mounts() throws IOException {
     return new MountTables(this, "").mounts();
   }

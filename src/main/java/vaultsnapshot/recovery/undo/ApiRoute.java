@@ -11,14 +11,14 @@ import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.merge.SecretState;
-import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
@@ -29,29 +29,29 @@ import vaultsnapshot.recovery.write.api.SecretLimits;
 
 /** Describes the writes that the API always makes exactly: KV secrets, settings and quotas. */
 final class ApiRoute {
-  private final Engines fresh;
+  private final SnapshotMounts fresh;
 
   /** The settings that KV engines have when they get their secrets, by their UUIDs. */
   private final Map<String, JsonObject> engineSettings = new HashMap<>();
 
-  ApiRoute(Engines fresh, List<Wanted> all) {
+  ApiRoute(SnapshotMounts fresh, List<Revert> all) {
     this.fresh = fresh;
-    for (Wanted write : all) {
-      if (write instanceof Wanted.Settings settings
+    for (Revert write : all) {
+      if (write instanceof Revert.Settings settings
           && settings.type().form() == RecordType.Form.KV_SETTINGS) {
-        engineSettings.put(settings.engine().uuid(), settings.wanted());
+        engineSettings.put(settings.mount().uuid(), settings.wanted());
       }
     }
   }
 
-  PlannedWrite plan(Wanted.KvSecret secret) throws IOException {
+  PlannedWrite plan(Revert.KvSecret secret) throws IOException {
     Optional<SecretState> now = secret.expected();
     Optional<SecretState> readable = now.filter(state -> state.hash().isPresent());
     SecretLimits limits =
         new SecretLimits(
             now.map(SecretState::settings).orElse(Json.of()),
             secret.settings(),
-            settingsOf(secret.engine()));
+            settingsOf(secret.mount()));
     List<FieldDiff> fields = new ArrayList<>();
     List<Note> remarks = new ArrayList<>();
     if (secret.getsOldValue() && readable.isPresent()) {
@@ -109,20 +109,20 @@ final class ApiRoute {
     return engineSettings;
   }
 
-  private JsonObject settingsOf(Engine engine) throws IOException {
+  private JsonObject settingsOf(NamespacedMount engine) throws IOException {
     if (!engineSettings.containsKey(engine.uuid())) {
       engineSettings.put(
-          engine.uuid(), new KvSecrets(fresh.home(engine)).engineSettings(engine.mount()));
+          engine.uuid(), new KvSecrets(fresh.home(engine)).engineSettings(engine.entry()));
     }
     return engineSettings.getOrDefault(engine.uuid(), Json.of());
   }
 
-  static PlannedWrite plan(Wanted.Settings settings) {
+  static PlannedWrite plan(Revert.Settings settings) {
     return PlannedWrite.simple(
         settings, between(settings.type().fields(), settings.expected(), settings.wanted()));
   }
 
-  static PlannedWrite plan(Wanted.Quota quota) {
+  static PlannedWrite plan(Revert.Quota quota) {
     Fields rules = quota.wanted().source().type().fields();
     JsonObject old = withOnePath(quota.wanted());
     Difference difference =
@@ -137,12 +137,12 @@ final class ApiRoute {
             : difference);
   }
 
-  static PlannedWrite plan(Wanted.FollowUp followUp) {
+  static PlannedWrite plan(Revert.FollowUp followUp) {
     return PlannedWrite.simple(
         followUp,
         switch (followUp) {
-          case Wanted.Repair repair -> Repairs.describe(repair);
-          case Wanted.KeptVersions kept ->
+          case Revert.Repair repair -> Repairs.describe(repair);
+          case Revert.KeptVersions kept ->
               Difference.of(
                       State.DIFFERENT,
                       List.of(SideEffect.UNDELETES_VERSIONS.listing(kept.ends().keySet())))
@@ -153,7 +153,7 @@ final class ApiRoute {
   /** Leaves out what a server stores in several ways. */
   private static JsonObject withOnePath(StoredItem quota) {
     JsonObject fields = quota.fields().deepCopy();
-    fields.addProperty("mount_path", Quotas.enginePathOf(fields));
+    fields.addProperty("mount_path", Quotas.mountPathOf(fields));
     fields.remove("namespace_path");
     fields.asMap().remove("group_by", new JsonPrimitive("ip"));
     return fields;

@@ -13,18 +13,18 @@ import vaultsnapshot.recovery.compare.ApiLimits;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.RecordComparison;
 import vaultsnapshot.recovery.merge.CaRecords;
+import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.merge.ThreeStates;
-import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.pause.MergedItem;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
-import vaultsnapshot.recovery.write.api.ApiForms;
+import vaultsnapshot.recovery.write.api.ApiComparer;
 import vaultsnapshot.recovery.write.api.Policies;
 
 /**
@@ -32,13 +32,13 @@ import vaultsnapshot.recovery.write.api.Policies;
  * the pause all others.
  */
 final class ItemRoute {
-  private final Engines fresh;
+  private final SnapshotMounts fresh;
   private final CaRecords cas;
 
-  /** The paths of the keys that have given way earlier, by the folders of their engines. */
+  /** The paths of the keys that have given way earlier, by the folders of their mounts. */
   private final Map<String, Set<String>> replacedKeys = new HashMap<>();
 
-  ItemRoute(Engines fresh, ThreeStates states) {
+  ItemRoute(SnapshotMounts fresh, ThreeStates states) {
     this.fresh = fresh;
     this.cas = new CaRecords(states.from.items(), states.now.items());
   }
@@ -46,14 +46,14 @@ final class ItemRoute {
   /**
    * @param policiesInPause whether ACL policies go into a pause that happens anyway
    */
-  PlannedWrite plan(Wanted.Item wanted, boolean policiesInPause) throws IOException {
+  PlannedWrite plan(Revert.Item wanted, boolean policiesInPause) throws IOException {
     StoredItem item = wanted.inEitherState();
     String path = wanted.item().path().text();
     RecordComparison records =
         new RecordComparison(wanted.wanted(), wanted.expected(), wanted.oldCredentials());
     if (displacesKey(wanted)) {
       String name = freeName(wanted.expected().orElseThrow());
-      records.keepPresentAs(
+      records.keepCurrentAs(
           name, new FullPath(path.substring(0, path.lastIndexOf('/') + 1) + name));
     }
     Difference difference = records.difference();
@@ -82,18 +82,18 @@ final class ItemRoute {
         isExactThroughApi(wanted) && !(policiesInPause && isValidPolicy(wanted))
             ? PauseContent.NOTHING
             : inPause(wanted, path, records),
-        records.references(wanted.engine()));
+        records.references(wanted.mount()));
   }
 
   /** An expired policy is left to the API, whose write explains that. */
-  private static boolean isValidPolicy(Wanted.Item wanted) {
+  private static boolean isValidPolicy(Revert.Item wanted) {
     return Policies.isPolicy(wanted.namespace(), wanted.item().path())
         && !wanted.inEitherState().main().orElseThrow().isExpiredAt(Instant.now());
   }
 
-  private static boolean isExactThroughApi(Wanted.Item wanted) {
+  private static boolean isExactThroughApi(Revert.Item wanted) {
     StoredItem item = wanted.inEitherState();
-    if (!ApiForms.hasFormFor(wanted.engine().mount(), item.source())) {
+    if (!ApiComparer.hasFormFor(wanted.mount().entry(), item.source())) {
       return false;
     }
     if (wanted.expected().isEmpty()) {
@@ -105,16 +105,16 @@ final class ItemRoute {
         && !ApiLimits.needsPause(item.source(), old, now);
   }
 
-  private PauseContent inPause(Wanted.Item wanted, String path, RecordComparison records)
+  private PauseContent inPause(Revert.Item wanted, String path, RecordComparison records)
       throws IOException {
-    Engine engine = wanted.engine();
+    NamespacedMount mount = wanted.mount();
 
-    MergedItem merged = MergedItem.of(path, engine, wanted.inEitherState(), records);
-    return PauseContent.of(merged, cas.chainsWith(wanted.inEitherState(), path, engine.uuid()));
+    MergedItem merged = MergedItem.of(path, mount, wanted.inEitherState(), records);
+    return PauseContent.of(merged, cas.chainsWith(wanted.inEitherState(), path, mount.uuid()));
   }
 
   /** A key can have encrypted or signed something, so it is kept, unless it is the same key. */
-  private static boolean displacesKey(Wanted.Item wanted) {
+  private static boolean displacesKey(Revert.Item wanted) {
 
     return wanted.inEitherState().source().type().isKey()
         && wanted.oldCredentials()
@@ -122,8 +122,8 @@ final class ItemRoute {
         && !CaRecords.haveSameMaterial(wanted.inEitherState(), wanted.expected().get());
   }
 
-  private String freeName(StoredItem present) throws IOException {
-    String folder = present.source().folder();
+  private String freeName(StoredItem current) throws IOException {
+    String folder = current.source().folder();
     if (!replacedKeys.containsKey(folder)) {
       Collection<StoredItem> keys =
           StoredItem.find(
@@ -135,7 +135,7 @@ final class ItemRoute {
       replacedKeys.put(folder, keys.stream().map(StoredItem::path).collect(Collectors.toSet()));
     }
     Set<String> taken = replacedKeys.getOrDefault(folder, Set.of());
-    String free = ReplacedName.of(present.path(), path -> !taken.contains(path));
+    String free = ReplacedName.of(current.path(), path -> !taken.contains(path));
     return free.substring(free.lastIndexOf('/') + 1);
   }
 }

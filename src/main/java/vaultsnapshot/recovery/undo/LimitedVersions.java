@@ -11,18 +11,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import vaultsnapshot.recovery.merge.Choice;
 import vaultsnapshot.recovery.merge.ClusterState;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.Leftover;
 import vaultsnapshot.recovery.merge.Merge;
+import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.merge.ThreeStates;
-import vaultsnapshot.recovery.merge.Wanted;
-import vaultsnapshot.recovery.plan.Reason;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
@@ -30,20 +30,20 @@ import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
 import vaultsnapshot.recovery.write.api.SecretLimits;
 
 /**
- * Finds what the accident's {@code delete_version_after} and {@code max_versions} have done to the
+ * Finds what the incident's {@code delete_version_after} and {@code max_versions} have done to the
  * versions of KV secrets. Vault applies both at each write, so also to later work.
  */
 final class LimitedVersions {
 
-  private final Engines older;
+  private final SnapshotMounts older;
   private final ThreeStates states;
-  private final Engines fresh;
-  private final Choice choice;
+  private final SnapshotMounts fresh;
+  private final UndoSelection selection;
 
   /** The IDs of the items whose settings don't go back. */
   private final Set<String> conflicts;
 
-  /** The settings of an engine or a secret without the accident, and with it. */
+  /** The settings of an engine or a secret without the incident, and with it. */
   private record Limits(JsonObject old, JsonObject damaged) {
     static Limits unchanged(JsonObject settings) {
       return new Limits(settings, settings);
@@ -68,15 +68,20 @@ final class LimitedVersions {
   /**
    * @param records the merge of the settings themselves
    */
-  LimitedVersions(Engines older, ThreeStates states, Engines fresh, Choice choice, Merge records) {
+  LimitedVersions(
+      SnapshotMounts older,
+      ThreeStates states,
+      SnapshotMounts fresh,
+      UndoSelection selection,
+      Merge records) {
     this.older = older;
     this.states = states;
     this.fresh = fresh;
-    this.choice = choice;
+    this.selection = selection;
     this.conflicts =
         records.leftovers().stream()
             .filter(leftover ->
-                leftover.reason() == Reason.EDITED_LATER
+                leftover.reason() == MergeSkipReason.EDITED_LATER
                     && leftover.details().stream().anyMatch(SecretLimits.NAMES::contains))
             .map(leftover -> leftover.item().id())
             .collect(Collectors.toSet());
@@ -85,18 +90,18 @@ final class LimitedVersions {
   Merge find() throws IOException {
     Map<String, Map<String, Limits>> ofSecrets = findChangedSecrets();
     List<Merge> found = new ArrayList<>();
-    for (Engine old : older.all()) {
-      Optional<KvMount> mount = KvMount.of(old.mount(), older.home(old)).filter(KvMount::versioned);
-      Optional<Engine> present = fresh.byUuid(old.uuid());
-      if (mount.isPresent() && present.isPresent()) {
+    for (NamespacedMount old : older.all()) {
+      Optional<KvMount> mount = KvMount.of(old.entry(), older.home(old)).filter(KvMount::versioned);
+      Optional<NamespacedMount> current = fresh.byUuid(old.uuid());
+      if (mount.isPresent() && current.isPresent()) {
         Optional<Limits> ofEngine = findChangeOf(old, mount.get());
         if (ofEngine.isPresent() || ofSecrets.containsKey(old.uuid())) {
           JsonObject settings =
-              new KvSecrets(fresh.home(present.get())).engineSettings(present.get().mount());
+              new KvSecrets(fresh.home(current.get())).engineSettings(current.get().entry());
           found.add(
               search(
                   old,
-                  present.get(),
+                  current.get(),
                   mount.get(),
                   ofEngine.orElse(Limits.unchanged(settings)),
                   ofSecrets.getOrDefault(old.uuid(), Map.of())));
@@ -125,10 +130,10 @@ final class LimitedVersions {
     return found;
   }
 
-  private Optional<Limits> findChangeOf(Engine engine, KvMount mount) {
+  private Optional<Limits> findChangeOf(NamespacedMount engine, KvMount mount) {
     String id = mount.storage() + "config";
     return Optional.of(new Limits(settingsIn(states.from, id), settingsIn(states.to, id)))
-        .filter(_ -> states.to.engine(engine.uuid()).isPresent())
+        .filter(_ -> states.to.mount(engine.uuid()).isPresent())
         .filter(limits -> goBack(limits, ItemRef.of(id, engine.path().resolve("config"))));
   }
 
@@ -139,16 +144,20 @@ final class LimitedVersions {
   }
 
   private boolean goBack(Limits limits, ItemRef item) {
-    return limits.differ() && choice.wants(item) && !conflicts.contains(item.id());
+    return limits.differ() && selection.wants(item) && !conflicts.contains(item.id());
   }
 
   private Merge search(
-      Engine old, Engine present, KvMount mount, Limits engine, Map<String, Limits> secrets)
+      NamespacedMount old,
+      NamespacedMount current,
+      KvMount mount,
+      Limits engine,
+      Map<String, Limits> secrets)
       throws IOException {
     // The snapshot's time is rounded to seconds.
     Instant since = older.snapshot().takenAt().minusSeconds(1);
     Instant now = fresh.snapshot().takenAt();
-    List<Wanted> kept = new ArrayList<>();
+    List<Revert> kept = new ArrayList<>();
     Map<String, Gap> gaps = new HashMap<>();
     fresh
         .snapshot()
@@ -159,7 +168,7 @@ final class LimitedVersions {
               ItemRef item =
                   ItemRef.of(
                       older.folderOf(old) + secret.name(), old.path().resolve(secret.name()));
-              if (choice.forbids(item)) {
+              if (selection.forbids(item)) {
                 return;
               }
               Limits own = secrets.getOrDefault(secret.name(), Limits.unchanged(secret.settings()));
@@ -173,7 +182,7 @@ final class LimitedVersions {
                   .map(lifetime -> secret.endsAfter(lifetime, oldest))
                   .filter(ends -> !ends.isEmpty())
                   .ifPresent(ends ->
-                      kept.add(new Wanted.KeptVersions(item, present, secret.name(), ends)));
+                      kept.add(new Revert.KeptVersions(item, current, secret.name(), ends)));
               long limit = SecretLimits.limit(own.old(), engine.old());
               long firstKept = Math.max(1, secret.currentVersion() - limit + 1);
               if (SecretLimits.limit(own.damaged(), engine.damaged()) < limit
@@ -206,7 +215,7 @@ final class LimitedVersions {
                         .map(String::valueOf)
                         .toList();
                 if (!versions.isEmpty()) {
-                  removed.add(new Leftover(gap.item(), Reason.REMOVED_VERSIONS, versions));
+                  removed.add(new Leftover(gap.item(), MergeSkipReason.REMOVED_VERSIONS, versions));
                 }
               }
             });

@@ -1,7 +1,7 @@
 package vaultsnapshot.recovery.undo;
 
-import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.plan.PlannedChange;
 
 /** A write, and the change that shows it in the plan. */
-public record ListedWrite<T extends Wanted>(T wanted, PlannedChange change) {}
+public record ListedWrite<T extends Revert>(T wanted, PlannedChange change) {}

@@ -12,21 +12,21 @@ import java.util.stream.Collectors;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.plan.Plan;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.ItemComparison;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 
 /**
- * An engine or transit key that was deleted after the first snapshot. Each later snapshot that
- * still has it has more of it.
+ * A mount or transit key that was deleted after the first snapshot. Each later snapshot that still
+ * has it has more of it.
  */
 public final class LostOriginal {
   private final ChangedItem item;
 
-  /** The key as the first snapshot has it. An engine has none. */
+  /** The key as the first snapshot has it. A mount has none. */
   private final Optional<ItemPart> key;
 
   private LostOriginal(ChangedItem item, Optional<ItemPart> key) {
@@ -34,19 +34,19 @@ public final class LostOriginal {
     this.key = key;
   }
 
-  /** Returns the engines and transit keys that a plan brings back. */
-  public static List<LostOriginal> in(Plan plan, Accident accident) throws IOException {
+  /** Returns the mounts and transit keys that a plan brings back. */
+  public static List<LostOriginal> in(Plan plan, Incident incident) throws IOException {
     Set<String> paths =
         plan.changes().stream().map(change -> change.path().text()).collect(Collectors.toSet());
     List<ChangedItem> lost =
-        accident.changes().stream()
-            .filter(item -> item.change().isEngine() || item.source().isTransitKey())
+        incident.changes().stream()
+            .filter(item -> item.change().isMount() || item.source().isTransitKey())
             .filter(item -> item.change().kind() != Change.Kind.ADDED)
             .filter(item -> item.paths().stream().anyMatch(paths::contains))
             .filter(
                 item -> item.change().kind() == Change.Kind.DELETED || item.change().createdAgain())
             .toList();
-    OpenSnapshot from = accident.older().snapshot();
+    OpenSnapshot from = incident.older().snapshot();
     Set<String> keys =
         lost.stream()
             .map(ChangedItem::source)
@@ -57,7 +57,7 @@ public final class LostOriginal {
     List<LostOriginal> originals = new ArrayList<>();
     for (ChangedItem item : lost) {
       byte[] record = records.get(item.source().key());
-      if (item.change().isEngine()) {
+      if (item.change().isMount()) {
         originals.add(new LostOriginal(item, Optional.empty()));
       } else if (record != null) {
         originals.add(new LostOriginal(item, Optional.of(read(item, record))));
@@ -116,11 +116,11 @@ public final class LostOriginal {
   /** Returns those that a snapshot has. */
   public static List<LostOriginal> presentIn(OpenSnapshot snapshot, List<LostOriginal> originals)
       throws IOException {
-    Engines engines = new Engines(snapshot);
+    SnapshotMounts mounts = new SnapshotMounts(snapshot);
     Set<String> folders =
-        engines.all().stream()
-            .filter(engine -> !engine.mount().isHalfRemoved())
-            .map(engines::folderOf)
+        mounts.all().stream()
+            .filter(mount -> !mount.entry().isHalfRemoved())
+            .map(mounts::folderOf)
             .collect(Collectors.toSet());
     Map<String, byte[]> records =
         snapshot.getAll(
@@ -131,9 +131,9 @@ public final class LostOriginal {
     return originals.stream().filter(original -> original.isIn(folders, records)).toList();
   }
 
-  private boolean isIn(Set<String> engineFolders, Map<String, byte[]> records) {
+  private boolean isIn(Set<String> mountFolders, Map<String, byte[]> records) {
     if (key.isEmpty()) {
-      return item.ids().stream().anyMatch(engineFolders::contains);
+      return item.ids().stream().anyMatch(mountFolders::contains);
     }
     byte[] record = records.get(item.source().key());
     return record != null

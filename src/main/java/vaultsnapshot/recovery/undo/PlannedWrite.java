@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.undo;
 
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.ReferenceChange;
-import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
@@ -13,9 +13,9 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * @param inPause what a pause would write. If that is empty, the API writes the item
  */
 record PlannedWrite(
-    Wanted wanted, Difference difference, PauseContent inPause, ReferenceChange references) {
+    Revert wanted, Difference difference, PauseContent inPause, ReferenceChange references) {
   /** Returns a write through the API that refers to no IDs. */
-  static PlannedWrite simple(Wanted wanted, Difference difference) {
+  static PlannedWrite simple(Revert wanted, Difference difference) {
     return new PlannedWrite(wanted, difference, PauseContent.NOTHING, ReferenceChange.NONE);
   }
 

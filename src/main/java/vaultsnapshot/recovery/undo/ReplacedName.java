@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.undo;
 
 import java.util.function.Predicate;
 
-/** The name of an engine or key that gives way to its original, and is kept. */
+/** The name of a mount or key that gives way to its original, and is kept. */
 final class ReplacedName {
   static final String END = "-replaced";
 

@@ -12,9 +12,9 @@ import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 
@@ -70,12 +70,12 @@ public final class SecretFields {
           .computeIfAbsent(folder, _ -> new HashMap<>())
           .put(idOf(secret).substring(folder.length()), secret.source());
     }
-    Engines engines = new Engines(snapshot);
+    SnapshotMounts mounts = new SnapshotMounts(snapshot);
     Map<String, SecretState> states = new HashMap<>();
-    for (Engine engine : engines.all()) {
-      Map<String, RecordName> inEngine = byFolder.get(engines.folderOf(engine));
-      if (inEngine != null && !engine.mount().isHalfRemoved()) {
-        states.putAll(new SecretReader(engines, engine, _ -> true).read(inEngine));
+    for (NamespacedMount engine : mounts.all()) {
+      Map<String, RecordName> inEngine = byFolder.get(mounts.folderOf(engine));
+      if (inEngine != null && !engine.entry().isHalfRemoved()) {
+        states.putAll(new SecretReader(mounts, engine, _ -> true).read(inEngine));
       }
     }
     states.values().removeIf(state -> state.hash().isEmpty() || state.hash().equals(LOST));

@@ -15,10 +15,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.merge.SecretState;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
@@ -31,7 +31,7 @@ final class SecretReader {
 
   private final OpenSnapshot snapshot;
   private final Namespace home;
-  private final Engine engine;
+  private final NamespacedMount engine;
   private final String folder;
   private final Predicate<String> needsValue;
   private final Map<String, SecretState> states = new LinkedHashMap<>();
@@ -42,12 +42,12 @@ final class SecretReader {
   /**
    * @param needsValue gets the ID of each secret. Reading a value takes longer than all the rest
    */
-  SecretReader(Engines engines, Engine engine, Predicate<String> needsValue) {
+  SecretReader(SnapshotMounts mounts, NamespacedMount engine, Predicate<String> needsValue) {
     this.needsValue = needsValue;
-    this.snapshot = engines.snapshot();
-    this.home = engines.home(engine);
+    this.snapshot = mounts.snapshot();
+    this.home = mounts.home(engine);
     this.engine = engine;
-    this.folder = engines.folderOf(engine);
+    this.folder = mounts.folderOf(engine);
   }
 
   /**
@@ -57,7 +57,7 @@ final class SecretReader {
    */
   Map<String, SecretState> read(Map<String, RecordName> secrets)
       throws IOException, InterruptedException {
-    KvMount mount = KvMount.of(engine.mount(), home).orElseThrow();
+    KvMount mount = KvMount.of(engine.entry(), home).orElseThrow();
     if (mount.versioned()) {
       readVersioned(mount, secrets);
     } else {

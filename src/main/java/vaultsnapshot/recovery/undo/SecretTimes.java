@@ -20,10 +20,10 @@ public final class SecretTimes {
 
   /** Returns the times by the paths of the secrets. */
   public static Map<FullPath, WriteTimes> find(
-      Accident accident, OpenSnapshot to, TimeWindow window) throws IOException {
+      Incident incident, OpenSnapshot to, TimeWindow window) throws IOException {
     Map<FullPath, WriteTimes> found = new HashMap<>();
     Map<String, RecordName> candidates = new HashMap<>();
-    for (ChangedItem item : accident.changes()) {
+    for (ChangedItem item : incident.changes()) {
       if (item.source().type().form() == RecordType.Form.KV_METADATA
           && item.change().at().isPresent()) {
         // If not every change has a date, the plan still shows the last one.
@@ -34,7 +34,7 @@ public final class SecretTimes {
         }
       }
     }
-    Map<String, byte[]> earlier = accident.older().snapshot().getAll(candidates.keySet());
+    Map<String, byte[]> earlier = incident.older().snapshot().getAll(candidates.keySet());
     Instant takenAt = to.takenAt();
 
     to.scan(
@@ -47,7 +47,7 @@ public final class SecretTimes {
             List<Instant> times = secret.changeTimesSince(KvMetadata.read(key, old), takenAt);
             if (!times.isEmpty()) {
               found.put(
-                  new FullPath(name.enginePath() + secret.name()),
+                  new FullPath(name.mountPath() + secret.name()),
                   new WriteTimes(times, times.stream().allMatch(window::excludes)));
             }
           }

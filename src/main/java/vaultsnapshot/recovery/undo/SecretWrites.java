@@ -13,29 +13,30 @@ import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.StepWriter;
+import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.merge.SecretState;
-import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.snapshot.Content;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
-import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveSecret;
 
 /** Writes the secrets of one KV engine. It reads their old values from the snapshot as it goes. */
-record SecretWrites(LiveEngine live, StepWriter writer) {
+record SecretWrites(LiveMount live, StepWriter writer) {
   /** From so many secrets on, reading all names is faster than computing the keys of these. */
   private static final int MANY = 1_000;
 
-  void run(Engines older, List<Wanted.KvSecret> secrets) throws IOException, InterruptedException {
-    Map<String, Wanted.KvSecret> withValue = new HashMap<>();
-    Engine old = older.byUuid(live.uuid()).orElseThrow();
+  void run(SnapshotMounts older, List<Revert.KvSecret> secrets)
+      throws IOException, InterruptedException {
+    Map<String, Revert.KvSecret> withValue = new HashMap<>();
+    NamespacedMount old = older.byUuid(live.uuid()).orElseThrow();
     ParallelCalls.run(
         live.api().sender()::concurrency,
         calls -> {
-          for (Wanted.KvSecret secret : secrets) {
+          for (Revert.KvSecret secret : secrets) {
             if (secret.getsOldValue()) {
               withValue.put(secret.old().name(), secret);
             } else {
@@ -44,38 +45,38 @@ record SecretWrites(LiveEngine live, StepWriter writer) {
           }
           new KvSecrets(older.home(old))
               .read(
-                  old.mount(),
+                  old.entry(),
                   withValue.size() < MANY ? withValue.keySet() : List.of(""),
                   new Newest(withValue.keySet()),
                   (path, value) -> {
-                    Wanted.KvSecret secret =
+                    Revert.KvSecret secret =
                         Objects.requireNonNull(
-                            withValue.get(path.substring(old.mount().path().length())));
+                            withValue.get(path.substring(old.entry().path().length())));
                     calls.add(() -> write(secret, () -> Optional.of(value.read())));
                   });
         });
   }
 
-  private void write(Wanted.KvSecret secret, Content<Optional<KvSecret>> value)
+  private void write(Revert.KvSecret secret, Content<Optional<KvSecret>> value)
       throws IOException, InterruptedException {
     writer.attempt(secret.item().path(), Probe.trusting(() -> read(secret, value.read())));
   }
 
-  private Probe.Reading read(Wanted.KvSecret secret, Optional<KvSecret> value)
+  private Probe.Reading read(Revert.KvSecret secret, Optional<KvSecret> value)
       throws IOException, InterruptedException {
-    LiveSecret present = new LiveSecret(live, secret.old().name(), Json.of());
-    if (isAsExpected(present, secret)) {
-      return new Probe.Pending(() -> present.write(secret.settings(), value));
+    LiveSecret current = new LiveSecret(live, secret.old().name(), Json.of());
+    if (isAsExpected(current, secret)) {
+      return new Probe.Pending(() -> current.write(secret.settings(), value));
     }
     boolean hasValue =
         value.isEmpty()
-            ? present.hasMetadata()
-            : present.hasNewValue(
+            ? current.hasMetadata()
+            : current.hasNewValue(
                 value.get(), secret.expected().map(SecretState::version).orElse(0L));
-    return hasValue && present.hasSettings(secret.settings()) ? Probe.DONE : Probe.CHANGED;
+    return hasValue && current.hasSettings(secret.settings()) ? Probe.DONE : Probe.CHANGED;
   }
 
-  private boolean isAsExpected(LiveSecret present, Wanted.KvSecret secret)
+  private boolean isAsExpected(LiveSecret current, Revert.KvSecret secret)
       throws IOException, InterruptedException {
     Optional<SecretState> expected = secret.expected();
     String name = secret.old().name();
@@ -83,18 +84,18 @@ record SecretWrites(LiveEngine live, StepWriter writer) {
       return live.read(name).map(SecretState::hashOf).equals(expected.flatMap(SecretState::hash));
     }
     if (expected.isEmpty()) {
-      return !present.hasMetadata();
+      return !current.hasMetadata();
     }
-    return present.isAsAt(
+    return current.isAsAt(
             expected.get().version(), expected.get().writtenAt(), expected.get().hash().isPresent())
-        && present.hasSettings(expected.get().settings())
+        && current.hasSettings(expected.get().settings())
         && (!secret.getsOldValue()
             || secret.isFromDestroyedVersion()
-            || !present.isDestroyed(secret.old().version()));
+            || !current.isDestroyed(secret.old().version()));
   }
 
-  /** Undeleting gives a version the time of deletion that the present settings call for. */
-  static Probe.Reading keep(LiveEngine live, Wanted.KeptVersions kept)
+  /** Undeleting gives a version the time of deletion that the current settings call for. */
+  static Probe.Reading keep(LiveMount live, Revert.KeptVersions kept)
       throws IOException, InterruptedException {
     JsonObject versions =
         Json.objectOrEmpty(live.read("metadata/" + kept.secret()).orElse(Json.of()), "versions");

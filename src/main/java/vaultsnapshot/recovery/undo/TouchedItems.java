@@ -11,13 +11,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 import vaultsnapshot.recovery.merge.CaRecords;
 import vaultsnapshot.recovery.merge.ClusterState;
-import vaultsnapshot.recovery.merge.MountedEngine;
+import vaultsnapshot.recovery.merge.MountState;
 import vaultsnapshot.recovery.merge.SecretState;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
@@ -27,12 +27,12 @@ import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
-/** The items that an accident has touched. It reads the same ones from each snapshot. */
+/** The items that an incident has touched. It reads the same ones from each snapshot. */
 final class TouchedItems {
   private static final Set<Form> PARTS =
       EnumSet.of(Form.KV_SETTINGS, Form.AUTOPILOT, Form.AUDIT_DEVICES, Form.NAMESPACE);
 
-  private final Engines older;
+  private final SnapshotMounts older;
   private final RecordNames olderNames;
 
   /** The IDs and the keys of the items that have records of their own. */
@@ -47,15 +47,15 @@ final class TouchedItems {
   private final Map<String, Map<String, RecordName>> secrets = new HashMap<>();
 
   /**
-   * @param older the snapshot before the accident
+   * @param older the snapshot before the incident
    */
-  TouchedItems(Engines older, RecordNames olderNames) {
+  TouchedItems(SnapshotMounts older, RecordNames olderNames) {
     this.older = older;
     this.olderNames = olderNames;
   }
 
   /**
-   * A quota belongs to its engine. If that is replaced, the quota is another one with the same
+   * A quota belongs to its mount. If that is replaced, the quota is another one with the same
    * fields.
    */
   void addQuotas() {
@@ -90,32 +90,33 @@ final class TouchedItems {
    *
    * @param needsValue gets the ID of each
    */
-  Map<String, SecretState> readSecrets(Engines engines, Predicate<String> needsValue)
+  Map<String, SecretState> readSecrets(SnapshotMounts mounts, Predicate<String> needsValue)
       throws IOException, InterruptedException {
     Map<String, SecretState> states = new LinkedHashMap<>();
-    for (Engine engine : engines.all()) {
-      Map<String, RecordName> inEngine = secrets.get(engines.folderOf(engine));
-      if (inEngine != null && !engine.mount().isHalfRemoved()) {
-        states.putAll(new SecretReader(engines, engine, needsValue).read(inEngine));
+    for (NamespacedMount mount : mounts.all()) {
+      Map<String, RecordName> inMount = secrets.get(mounts.folderOf(mount));
+      if (inMount != null && !mount.entry().isHalfRemoved()) {
+        states.putAll(new SecretReader(mounts, mount, needsValue).read(inMount));
       }
     }
     return states;
   }
 
   /** Reads all else. */
-  ClusterState readFrom(Engines engines, Map<String, FullPath> quotaPaths) throws IOException {
-    OpenSnapshot snapshot = engines.snapshot();
+  ClusterState readFrom(SnapshotMounts mounts, Map<String, FullPath> quotaPaths)
+      throws IOException {
+    OpenSnapshot snapshot = mounts.snapshot();
     RecordNames names = new RecordNames(snapshot);
-    Map<String, MountedEngine> mounted = new LinkedHashMap<>();
+    Map<String, MountState> mounted = new LinkedHashMap<>();
 
     Map<String, IdentityStore> identities = new HashMap<>();
-    for (Engine engine : engines.all()) {
-      String folder = engines.folderOf(engine);
+    for (NamespacedMount mount : mounts.all()) {
+      String folder = mounts.folderOf(mount);
       boolean isNewAndEmpty =
-          older.byUuid(engine.uuid()).isEmpty()
-              && !engine.mount().isPermanent()
-              && engines.home(engine).isEmpty(engine.mount());
-      mounted.put(engine.uuid(), new MountedEngine(engine, folder, isNewAndEmpty));
+          older.byUuid(mount.uuid()).isEmpty()
+              && !mount.entry().isPermanent()
+              && mounts.home(mount).isEmpty(mount.entry());
+      mounted.put(mount.uuid(), new MountState(mount, folder, isNewAndEmpty));
       if (identityFolders.contains(folder)) {
         identities.put(folder, IdentityStore.read(snapshot, folder));
       }

@@ -7,11 +7,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
-import vaultsnapshot.recovery.merge.Choice;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.Leftover;
+import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
@@ -45,37 +45,37 @@ final class UndoDamage {
   private static boolean touches(ChangedItem change, Unreadable item) {
     return change.paths().stream()
         .anyMatch(path ->
-            item.covers(path) || (change.change().isEngine() && item.path().startsWith(path)));
+            item.covers(path) || (change.change().isMount() && item.path().startsWith(path)));
   }
 
-  Choice removeFrom(Choice choice) {
-    Set<FullPath> prefixes = new HashSet<>(choice.excluded());
+  UndoSelection removeFrom(UndoSelection selection) {
+    Set<FullPath> prefixes = new HashSet<>(selection.excluded());
     Set<FullPath> items = new HashSet<>();
     for (Unreadable item : all) {
       FullPath path = new FullPath(item.path());
       // Excluding an item would also exclude the prefix with the same name.
       (path.isFolder() ? prefixes : items).add(path);
     }
-    return new Choice(
-        choice.namespace(),
-        choice.paths(),
-        choice.lines(),
+    return new UndoSelection(
+        selection.namespace(),
+        selection.paths(),
+        selection.lines(),
         prefixes,
-        choice.oldCredentials(),
-        choice.refused(),
-        choice.withheld().and(PathsLeftOut.excluding(items)));
+        selection.oldCredentials(),
+        selection.refused(),
+        selection.withheld().and(PathsLeftOut.excluding(items)));
   }
 
   /** Returns the chosen items that the incident has changed, or may have changed. */
-  List<Leftover> leftovers(Choice choice) {
+  List<Leftover> leftovers(UndoSelection selection) {
     List<Leftover> leftovers = new ArrayList<>();
     for (Unreadable each : ofIncident) {
       ItemRef item = ItemRef.of(each.path(), new FullPath(each.path()));
-      if (choice.wants(item)
+      if (selection.wants(item)
           || (item.path().isFolder()
-              && choice.wantsPartOf(item.path())
-              && !choice.excludes(item))) {
-        leftovers.add(new Leftover(item, Reason.of(each), List.of()));
+              && selection.wantsPartOf(item.path())
+              && !selection.excludes(item))) {
+        leftovers.add(new Leftover(item, MergeSkipReason.of(each), List.of()));
       }
     }
     return leftovers;

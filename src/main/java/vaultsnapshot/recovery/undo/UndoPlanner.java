@@ -22,24 +22,24 @@ import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.IdIndexes;
 import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.compare.ReferenceCheck;
-import vaultsnapshot.recovery.merge.Choice;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.Merge;
+import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.merge.ThreeStates;
-import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.pause.PauseContent;
-import vaultsnapshot.recovery.pause.PresentCluster;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.write.IdentityRecords;
@@ -52,34 +52,34 @@ import vaultsnapshot.recovery.write.roles.RoleWrites;
 /** Makes the plan of an undo, in the steps that {@link #plan} lists. Each returns a value. */
 public final class UndoPlanner {
   private final Merger merger;
-  private final Engines older;
-  private final PresentCluster cluster;
+  private final SnapshotMounts older;
+  private final CurrentCluster cluster;
   private final ThreeStates states;
-  private final Choice choice;
+  private final UndoSelection selection;
   private final boolean exact;
 
   /** Returns what is left to do with a choice. */
   @FunctionalInterface
   public interface Merger {
-    Merge merge(Choice choice) throws IOException, InterruptedException;
+    Merge merge(UndoSelection selection) throws IOException, InterruptedException;
   }
 
   /**
-   * @param older the snapshot before the accident
+   * @param older the snapshot before the incident
    * @param cluster with the snapshot that is "now" in the three states
    * @param exact whether roles are written in a pause even if the API could write them
    */
   public UndoPlanner(
-      Engines older,
-      PresentCluster cluster,
+      SnapshotMounts older,
+      CurrentCluster cluster,
       ThreeStates states,
-      Choice choice,
+      UndoSelection selection,
       boolean exact,
       Merger merger) {
     this.older = older;
     this.cluster = cluster;
     this.states = states;
-    this.choice = choice;
+    this.selection = selection;
     this.exact = exact;
     this.merger = merger;
   }
@@ -90,14 +90,14 @@ public final class UndoPlanner {
    * @param added the items that the incident has created, and that stay
    */
   public WritePlan plan(List<FullPath> added) throws IOException, InterruptedException {
-    return planWithout(Map.of(), added, new IdIndexes(older, cluster::engines));
+    return planWithout(Map.of(), added, new IdIndexes(older, cluster::mounts));
   }
 
   /** Other writes can depend on a refused one, so each refusal starts a new merge. */
   private WritePlan planWithout(Map<String, Skip> refused, List<FullPath> added, IdIndexes ids)
       throws IOException, InterruptedException {
-    Merge merge = merger.merge(choice.refusing(refused.keySet()));
-    ApiRoute api = new ApiRoute(cluster.engines(), merge.wanted());
+    Merge merge = merger.merge(selection.refusing(refused.keySet()));
+    ApiRoute api = new ApiRoute(cluster.mounts(), merge.wanted());
     List<PlannedWrite> writes = route(merge.wanted(), ids, api);
     ReferenceCheck.Result references = checkReferences(writes, ids);
     Map<String, Skip> refusals = findRefusals(writes, references);
@@ -132,7 +132,7 @@ public final class UndoPlanner {
             steps(writes, pause, roles, api, activeNode),
             pause,
             skipped,
-            Notice.ofWholeMounts(pause.engines()),
+            Notice.ofWholeMounts(pause.mounts()),
             0,
             () -> activeNode.run().ping())
         .fittedTo(new LiveRights(cluster.session().data(""), older));
@@ -145,18 +145,18 @@ public final class UndoPlanner {
     }
     Map<FullPath, Difference> others = new HashMap<>();
     writes.stream()
-        .filter(write -> write.inPause().isEmpty() && !(write.wanted() instanceof Wanted.KvSecret))
+        .filter(write -> write.inPause().isEmpty() && !(write.wanted() instanceof Revert.KvSecret))
         .forEach(write -> others.put(write.path(), write.difference()));
     return RoleWrites.insteadOf(
         pauseParts(writes), cluster, older, path -> Optional.ofNullable(others.get(path)));
   }
 
   private void moveAccessIntoPause(List<PlannedWrite> writes) throws IOException {
-    ItemRoute items = new ItemRoute(cluster.engines(), states);
+    ItemRoute items = new ItemRoute(cluster.mounts(), states);
     IdentityRecords records =
         new IdentityRecords(
             older,
-            cluster.engines(),
+            cluster.mounts(),
             writes.stream()
                 .filter(write -> write.inPause().isEmpty())
                 .map(PlannedWrite::wanted)
@@ -164,10 +164,10 @@ public final class UndoPlanner {
             true);
     for (int i = 0; i < writes.size(); i++) {
       PlannedWrite write = writes.get(i);
-      if (write.inPause().isEmpty() && write.wanted() instanceof Wanted.Item item) {
+      if (write.inPause().isEmpty() && write.wanted() instanceof Revert.Item item) {
         writes.set(i, items.plan(item, true));
       } else if (write.inPause().isEmpty()
-          && write.wanted() instanceof Wanted.EntityOrGroup identity) {
+          && write.wanted() instanceof Revert.EntityOrGroup identity) {
         writes.set(
             i,
             new PlannedWrite(
@@ -196,12 +196,12 @@ public final class UndoPlanner {
     Map<FullPath, AccessChange> access =
         AccessChanges.of(
             writes.stream().map(PlannedWrite::path).toList(),
-            List.of(older, cluster.engines()),
-            namespace -> PolicyHolders.in(cluster.engines(), namespace),
+            List.of(older, cluster.mounts()),
+            namespace -> PolicyHolders.in(cluster.mounts(), namespace),
             pause.secretIdsFrom(older));
     List<WriteStep> steps = new ArrayList<>();
-    List<ListedWrite<Wanted>> inPause = new ArrayList<>();
-    List<ListedWrite<Wanted>> online = new ArrayList<>();
+    List<ListedWrite<Revert>> inPause = new ArrayList<>();
+    List<ListedWrite<Revert>> throughApi = new ArrayList<>();
     for (PlannedWrite write : writes) {
       boolean hasRecords = !write.inPause().isEmpty();
       PlannedChange change =
@@ -215,26 +215,26 @@ public final class UndoPlanner {
       if (hasRecords && !roles.isEmpty()) {
         steps.addAll(roles.steps(change));
       } else {
-        (hasRecords ? inPause : online).add(new ListedWrite<>(write.wanted(), change));
+        (hasRecords ? inPause : throughApi).add(new ListedWrite<>(write.wanted(), change));
       }
     }
     if (!inPause.isEmpty()) {
       steps.add(WriteStep.pause(inPause.stream().map(ListedWrite::change).toList()));
     }
-    steps.addAll(new UndoSteps(online, older, cluster, activeNode).build(api.engineSettings()));
+    steps.addAll(new UndoSteps(throughApi, older, cluster, activeNode).build(api.engineSettings()));
     steps.addAll(
-        new EngineMoves(activeNode, cluster, pause)
-            .steps(Stream.concat(online.stream(), inPause.stream()).toList()));
+        new MountMoves(activeNode, cluster, pause)
+            .steps(Stream.concat(throughApi.stream(), inPause.stream()).toList()));
     return steps;
   }
 
   /** The plan lists an item under its old path, but writes it wherever its mount is now. */
-  private List<Note> movedMount(Wanted write) {
-    Optional<Engine> mount =
+  private List<Note> movedMount(Revert write) {
+    Optional<NamespacedMount> mount =
         switch (write) {
-          case Wanted.Settings settings -> Optional.of(settings.engine());
-          case Wanted.Item item -> Optional.of(item.engine());
-          case Wanted.KvSecret secret -> Optional.of(secret.engine());
+          case Revert.Settings settings -> Optional.of(settings.mount());
+          case Revert.Item item -> Optional.of(item.mount());
+          case Revert.KvSecret secret -> Optional.of(secret.mount());
           default -> Optional.empty();
         };
     return mount
@@ -251,11 +251,11 @@ public final class UndoPlanner {
     Set<String> revoking = new HashSet<>();
     for (PlannedWrite write : writes) {
       switch (write.wanted()) {
-        case Wanted.EntityOrGroup each -> identities.add(each.asChange(""));
-        case Wanted.Item item when item.expected().isPresent() -> replaced.add(write.path().text());
-        case Wanted.Move move -> revoking.add(move.expected().uuid());
-        case Wanted.WholeEngine engine ->
-            engine.successor().ifPresent(successor -> revoking.add(successor.uuid()));
+        case Revert.EntityOrGroup each -> identities.add(each.asChange(""));
+        case Revert.Item item when item.expected().isPresent() -> replaced.add(write.path().text());
+        case Revert.Move move -> revoking.add(move.expected().uuid());
+        case Revert.WholeMount mount ->
+            mount.successor().ifPresent(successor -> revoking.add(successor.uuid()));
         default -> {}
       }
     }
@@ -263,34 +263,34 @@ public final class UndoPlanner {
     return Obstacles.find(cluster, pause, token, replaced::contains);
   }
 
-  private List<PlannedWrite> route(List<Wanted> wanted, IdIndexes ids, ApiRoute api)
+  private List<PlannedWrite> route(List<Revert> wanted, IdIndexes ids, ApiRoute api)
       throws IOException, InterruptedException {
-    EngineRoute engines = new EngineRoute(older, cluster.engines(), choice, ids);
-    ItemRoute items = new ItemRoute(cluster.engines(), states);
-    IdentityRecords records = new IdentityRecords(older, cluster.engines(), wanted, false);
+    MountRoute mounts = new MountRoute(older, cluster.mounts(), selection, ids);
+    ItemRoute items = new ItemRoute(cluster.mounts(), states);
+    IdentityRecords records = new IdentityRecords(older, cluster.mounts(), wanted, false);
     IdentityRemarks remarks =
         new IdentityRemarks(
             states, new RecordNames(older.snapshot()), new RecordNames(cluster.snapshot()));
 
     List<PlannedWrite> writes = new ArrayList<>();
-    for (Wanted write : wanted) {
+    for (Revert write : wanted) {
       writes.add(
           switch (write) {
-            case Wanted.WholeEngine engine -> engines.plan(engine);
-            case Wanted.Move move -> engines.plan(move);
-            case Wanted.Item item -> items.plan(item, false);
-            case Wanted.EntityOrGroup identity -> plan(identity, records, remarks);
-            case Wanted.KvSecret secret -> api.plan(secret);
-            case Wanted.Settings settings -> ApiRoute.plan(settings);
-            case Wanted.Quota quota -> ApiRoute.plan(quota);
-            case Wanted.FollowUp followUp -> ApiRoute.plan(followUp);
+            case Revert.WholeMount mount -> mounts.plan(mount);
+            case Revert.Move move -> mounts.plan(move);
+            case Revert.Item item -> items.plan(item, false);
+            case Revert.EntityOrGroup identity -> plan(identity, records, remarks);
+            case Revert.KvSecret secret -> api.plan(secret);
+            case Revert.Settings settings -> ApiRoute.plan(settings);
+            case Revert.Quota quota -> ApiRoute.plan(quota);
+            case Revert.FollowUp followUp -> ApiRoute.plan(followUp);
           });
     }
     return writes;
   }
 
   private static PlannedWrite plan(
-      Wanted.EntityOrGroup write, IdentityRecords records, IdentityRemarks remarks) {
+      Revert.EntityOrGroup write, IdentityRecords records, IdentityRemarks remarks) {
     Difference difference =
         remarks
             .of(write)
@@ -323,7 +323,7 @@ public final class UndoPlanner {
       String namespace = FullPath.prefixOf(write.wanted().namespace());
       Optional<String> lock = locked.stream().filter(namespace::startsWith).findFirst();
       List<Note> reasons =
-          lock.map(path -> List.of(Reason.NAMESPACE_LOCKED.about(new FullPath(path))))
+          lock.map(path -> List.of(MergeSkipReason.NAMESPACE_LOCKED.about(new FullPath(path))))
               .orElse(write.difference().problems());
       if (reasons.isEmpty()) {
         reasons = references.refusals().getOrDefault(item.id(), List.of());

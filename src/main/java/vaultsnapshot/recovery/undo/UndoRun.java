@@ -12,11 +12,11 @@ import vaultsnapshot.recovery.cluster.PermissionCheck;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
-import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.pause.ClusterConnection;
+import vaultsnapshot.recovery.pause.CurrentCluster;
+import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.pause.PausePlan;
-import vaultsnapshot.recovery.pause.PresentCluster;
-import vaultsnapshot.recovery.pause.PresentClusterReader;
 import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
@@ -32,8 +32,8 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 /** A plan of {@code undo}. Planning changes nothing. */
 public final class UndoRun implements PlannedRun<UndoRun> {
   private final Inputs inputs;
-  private final Choice choice;
-  private final PresentCluster cluster;
+  private final UndoSelection selection;
+  private final CurrentCluster cluster;
   private final WritePlan writes;
   private final Plan plan;
   private Optional<PausePlan> pause = Optional.empty();
@@ -43,12 +43,12 @@ public final class UndoRun implements PlannedRun<UndoRun> {
    * @param isWiderThanRequested whether the snapshots span more time than the user has asked for
    */
   public record Inputs(
-      Accident accident,
+      Incident incident,
       boolean exact,
       boolean isWiderThanRequested,
       Map<FullPath, WriteTimes> writeTimes,
       ClusterConnection connection,
-      PresentClusterReader reader,
+      CurrentClusterReader reader,
       OriginalSearch later) {}
 
   /** Searches the snapshots that were taken during the incident. */
@@ -60,49 +60,51 @@ public final class UndoRun implements PlannedRun<UndoRun> {
   }
 
   private UndoRun(
-      Inputs inputs, Choice choice, PresentCluster cluster, WritePlan writes, Plan plan) {
+      Inputs inputs, UndoSelection selection, CurrentCluster cluster, WritePlan writes, Plan plan) {
     this.inputs = inputs;
-    this.choice = choice;
+    this.selection = selection;
     this.cluster = cluster;
     this.writes = writes;
     this.plan = plan;
   }
 
   /** Merges the incident with a fresh snapshot of the cluster. */
-  public static UndoRun planFor(Inputs inputs, Choice choice)
+  public static UndoRun planFor(Inputs inputs, UndoSelection selection)
       throws IOException, InterruptedException {
-    PresentCluster cluster = inputs.reader().readWithAnyToken();
-    WritePlan writes = inputs.accident().plan(cluster, choice, inputs.exact());
+    CurrentCluster cluster = inputs.reader().readWithAnyToken();
+    WritePlan writes = inputs.incident().plan(cluster, selection, inputs.exact());
     Plan plan =
         writes
             .plan()
             .mapChanges(change ->
                 change.with(inputs.writeTimes().getOrDefault(change.path(), WriteTimes.UNKNOWN)))
             .withNotices(
-                writes.plan().changes().isEmpty() ? List.of() : findNotices(inputs, choice, writes))
-            .withNotices(revokedTokens(inputs.accident()));
-    return new UndoRun(inputs, choice, cluster, writes, plan);
+                writes.plan().changes().isEmpty()
+                    ? List.of()
+                    : findNotices(inputs, selection, writes))
+            .withNotices(revokedTokens(inputs.incident()));
+    return new UndoRun(inputs, selection, cluster, writes, plan);
   }
 
-  private static List<Note> revokedTokens(Accident accident) {
-    long count = accident.revokedTokens();
+  private static List<Note> revokedTokens(Incident incident) {
+    long count = incident.revokedTokens();
     return count == 0 ? List.of() : List.of(Notice.TOKENS_REVOKED.note(count));
   }
 
-  private static List<Note> findNotices(Inputs inputs, Choice choice, WritePlan writes)
+  private static List<Note> findNotices(Inputs inputs, UndoSelection selection, WritePlan writes)
       throws IOException, InterruptedException {
     List<Note> notices = new ArrayList<>();
     if (inputs.isWiderThanRequested()) {
       notices.add(Notice.WIDER_THAN_REQUESTED.note());
     }
-    if (inputs.accident().versions().size() > 1) {
-      notices.add(Notice.SERVER_UPGRADED.listing(inputs.accident().versions()));
+    if (inputs.incident().versions().size() > 1) {
+      notices.add(Notice.SERVER_UPGRADED.listing(inputs.incident().versions()));
     }
     inputs
         .later()
-        .findLast(LostOriginal.in(writes.plan(), inputs.accident()))
+        .findLast(LostOriginal.in(writes.plan(), inputs.incident()))
         .forEach((path, location) -> {
-          FullPath original = FullPath.of(choice.namespace(), path);
+          FullPath original = FullPath.of(selection.namespace(), path);
           if (writes.plan().changes().stream()
               .map(PlannedChange::path)
               .anyMatch(original::equals)) {
@@ -112,8 +114,8 @@ public final class UndoRun implements PlannedRun<UndoRun> {
     return notices;
   }
 
-  public Choice choice() {
-    return choice;
+  public UndoSelection selection() {
+    return selection;
   }
 
   public TargetCluster target() {
@@ -142,7 +144,7 @@ public final class UndoRun implements PlannedRun<UndoRun> {
   public List<FullPath> differingPaths() throws IOException {
     if (differing.isEmpty()
         && plan.skipped().stream().anyMatch(skip -> skip.category() == Skip.Category.CONFLICT)) {
-      differing = Optional.of(pathsOf(inputs.accident().changesUntil(cluster.snapshot())));
+      differing = Optional.of(pathsOf(inputs.incident().changesUntil(cluster.snapshot())));
     }
     return differing.orElse(List.of());
   }
@@ -158,23 +160,23 @@ public final class UndoRun implements PlannedRun<UndoRun> {
 
   @Override
   public OpenSnapshot source() {
-    return inputs.accident().older().snapshot();
+    return inputs.incident().older().snapshot();
   }
 
   @Override
   public ComparedPaths coverage() {
-    return inputs.accident().coverage(cluster.engines(), choice);
+    return inputs.incident().coverage(cluster.mounts(), selection);
   }
 
   @Override
   public UndoRun withholding(PathsLeftOut paths) throws IOException, InterruptedException {
-    return planFor(inputs, choice.withholding(choice.withheld().and(paths)));
+    return planFor(inputs, selection.withholding(selection.withheld().and(paths)));
   }
 
   /** Checks another selection, and plans again for it. Withheld paths stay withheld. */
-  public UndoRun selecting(Choice other) throws IOException, InterruptedException {
-    ChoiceCheck.require(other, inputs.accident());
-    return planFor(inputs, other.withholding(choice.withheld()));
+  public UndoRun selecting(UndoSelection other) throws IOException, InterruptedException {
+    SelectionCheck.require(other, inputs.incident());
+    return planFor(inputs, other.withholding(selection.withheld()));
   }
 
   @Override
@@ -184,8 +186,8 @@ public final class UndoRun implements PlannedRun<UndoRun> {
 
   @Override
   public RunResult conclude(RunResult ofWrites) throws IOException, InterruptedException {
-    try (PresentClusterReader afterwards = new PresentClusterReader(inputs.connection())) {
-      Verdict verdict = Verdict.of(inputs.accident(), choice, afterwards.readWithAnyToken());
+    try (CurrentClusterReader afterwards = new CurrentClusterReader(inputs.connection())) {
+      Verdict verdict = Verdict.of(inputs.incident(), selection, afterwards.readWithAnyToken());
       differing = Optional.of(pathsOf(verdict.since()));
       return verdict.resultOf(plan, ofWrites);
     } catch (ExplainedException failure) {

@@ -16,15 +16,15 @@ import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.StepWriter;
 import vaultsnapshot.recovery.apply.WriteStep;
-import vaultsnapshot.recovery.merge.Wanted;
-import vaultsnapshot.recovery.pause.PresentCluster;
+import vaultsnapshot.recovery.merge.Revert;
+import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.write.Repairs;
-import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.OwnAccess;
 import vaultsnapshot.recovery.write.api.Policies;
 import vaultsnapshot.recovery.write.api.SecretLimits;
@@ -32,8 +32,8 @@ import vaultsnapshot.recovery.write.identity.IdentitySteps;
 
 /** Gives each write of an undo that needs no pause its steps. Their results go to the verdict. */
 public final class UndoSteps {
-  private final List<ListedWrite<Wanted>> writes;
-  private final Engines older;
+  private final List<ListedWrite<Revert>> writes;
+  private final SnapshotMounts older;
   private final Task<DataApi> api;
   private final Task<OwnAccess> own;
   private final ItemProbes probes;
@@ -48,7 +48,10 @@ public final class UndoSteps {
    * @param api reaches the active node, because a standby of OpenBao can respond with stale data
    */
   public UndoSteps(
-      List<ListedWrite<Wanted>> writes, Engines older, PresentCluster cluster, Task<DataApi> api) {
+      List<ListedWrite<Revert>> writes,
+      SnapshotMounts older,
+      CurrentCluster cluster,
+      Task<DataApi> api) {
     this.writes = writes;
     this.older = older;
     this.api = api;
@@ -64,43 +67,43 @@ public final class UndoSteps {
   public List<WriteStep> build(Map<String, JsonObject> kvSettings)
       throws IOException, InterruptedException {
     // The settings of KV limit new versions, so they come before the secrets.
-    all(Wanted.Settings.class).forEach(this::addSettings);
-    grouped(Wanted.KvSecret.class, secret -> secret.engine().uuid())
+    all(Revert.Settings.class).forEach(this::addSettings);
+    grouped(Revert.KvSecret.class, secret -> secret.mount().uuid())
         .forEach(
             (uuid, secrets) -> addSecrets(secrets, Objects.requireNonNull(kvSettings.get(uuid))));
-    all(Wanted.KeptVersions.class).forEach(this::addKeptVersions);
-    all(Wanted.Quota.class)
+    all(Revert.KeptVersions.class).forEach(this::addKeptVersions);
+    all(Revert.Quota.class)
         .forEach(quota -> add(Phase.SYSTEM, quota, () -> probes.read(quota.wanted())));
-    for (ListedWrite<Wanted.Item> item : all(Wanted.Item.class)) {
+    for (ListedWrite<Revert.Item> item : all(Revert.Item.class)) {
       addItem(item);
     }
-    all(Wanted.Repair.class)
+    all(Revert.Repair.class)
         .forEach(repair -> steps.add(Repairs.step(repair.wanted(), repair.change(), api)));
-    for (List<ListedWrite<Wanted.EntityOrGroup>> identities :
-        grouped(Wanted.EntityOrGroup.class, Wanted::namespace).values()) {
+    for (List<ListedWrite<Revert.EntityOrGroup>> identities :
+        grouped(Revert.EntityOrGroup.class, Revert::namespace).values()) {
       addIdentities(identities);
     }
     return steps;
   }
 
-  private void addSettings(ListedWrite<Wanted.Settings> settings) {
+  private void addSettings(ListedWrite<Revert.Settings> settings) {
     add(Phase.DATA, settings, () -> probes.read(settings.wanted()));
     if (SecretLimits.areAmong(settings.change().fields())) {
-      changedLimits.put(settings.wanted().engine().uuid(), settings.change().path());
+      changedLimits.put(settings.wanted().mount().uuid(), settings.change().path());
     }
   }
 
-  private void addSecrets(List<ListedWrite<Wanted.KvSecret>> secrets, JsonObject settings) {
-    Engine engine = secrets.getFirst().wanted().engine();
-    List<Wanted.KvSecret> wanted = secrets.stream().map(ListedWrite::wanted).toList();
+  private void addSecrets(List<ListedWrite<Revert.KvSecret>> secrets, JsonObject settings) {
+    NamespacedMount mount = secrets.getFirst().wanted().mount();
+    List<Revert.KvSecret> wanted = secrets.stream().map(ListedWrite::wanted).toList();
     steps.add(
         new WriteStep(
             Phase.DATA,
-            engine.namespace(),
+            mount.namespace(),
             secrets.stream().map(ListedWrite::change).toList(),
             writer -> {
-              if (!isBlockedByLimits(writer, engine)) {
-                LiveEngine live = probes.liveEngine(engine);
+              if (!isBlockedByLimits(writer, mount)) {
+                LiveMount live = probes.liveMount(mount);
                 SecretLimits.requireAsPlanned(live, settings);
                 new SecretWrites(live, writer).run(older, wanted);
               }
@@ -110,28 +113,27 @@ public final class UndoSteps {
   /**
    * Under the wrong limit, undeleting would only schedule a deletion that no later run recognizes.
    */
-  private void addKeptVersions(ListedWrite<Wanted.KeptVersions> listed) {
-    Wanted.KeptVersions kept = listed.wanted();
+  private void addKeptVersions(ListedWrite<Revert.KeptVersions> listed) {
+    Revert.KeptVersions kept = listed.wanted();
     steps.add(
         new WriteStep(
             Phase.DATA,
             kept.namespace(),
             List.of(listed.change()),
             writer -> {
-              if (isBlockedByLimits(writer, kept.engine())
+              if (isBlockedByLimits(writer, kept.mount())
                   || writer.isBlockedBy(kept.item().path())) {
                 writer.withdrawRemedy(kept.item().path());
               } else {
                 writer.attempt(
-                    Probe.trusting(
-                        () -> SecretWrites.keep(probes.liveEngine(kept.engine()), kept)));
+                    Probe.trusting(() -> SecretWrites.keep(probes.liveMount(kept.mount()), kept)));
               }
             }));
     // Once the limit is reverted, an undo up to now no longer sees it. The run can stop at any
     // time.
     Note remedy =
         Problem.UNDELETE_MANUALLY.about(
-            kept.engine().path().resolve("undelete/" + kept.secret()),
+            kept.mount().path().resolve("undelete/" + kept.secret()),
             kept.ends().keySet().toArray());
     steps.add(
         new WriteStep(
@@ -144,30 +146,30 @@ public final class UndoSteps {
             }));
   }
 
-  private boolean isBlockedByLimits(StepWriter writer, Engine engine) {
-    FullPath config = changedLimits.get(engine.uuid());
+  private boolean isBlockedByLimits(StepWriter writer, NamespacedMount mount) {
+    FullPath config = changedLimits.get(mount.uuid());
     return config != null && writer.isBlockedBy(config);
   }
 
-  private void addItem(ListedWrite<Wanted.Item> item) throws IOException, InterruptedException {
+  private void addItem(ListedWrite<Revert.Item> item) throws IOException, InterruptedException {
     String namespace = item.wanted().namespace();
     Probe probe = () -> probes.read(item.wanted());
     if (Policies.isPolicy(namespace, item.change().path())) {
       steps.addAll(Policies.steps(namespace, item.change(), probe, own.run()));
     } else {
-      add(item.wanted().engine().mount().isPermanent() ? Phase.SYSTEM : Phase.DATA, item, probe);
+      add(item.wanted().mount().entry().isPermanent() ? Phase.SYSTEM : Phase.DATA, item, probe);
     }
   }
 
-  private void addIdentities(List<ListedWrite<Wanted.EntityOrGroup>> identities)
+  private void addIdentities(List<ListedWrite<Revert.EntityOrGroup>> identities)
       throws IOException, InterruptedException {
     Set<FullPath> items =
-        all(Wanted.Item.class).stream()
+        all(Revert.Item.class).stream()
             .map(item -> item.change().path())
             .collect(Collectors.toSet());
     steps.addAll(
         new IdentitySteps(
-                identities.getFirst().wanted().engine().engine(),
+                identities.getFirst().wanted().mount().mount(),
                 identities.stream().map(ListedWrite::wanted).toList(),
                 identities.stream()
                     .collect(
@@ -185,14 +187,14 @@ public final class UndoSteps {
             phase, write.wanted().namespace(), List.of(write.change()), Probe.trusting(probe)));
   }
 
-  private <T extends Wanted> List<ListedWrite<T>> all(Class<T> kind) {
+  private <T extends Revert> List<ListedWrite<T>> all(Class<T> kind) {
     return writes.stream()
         .filter(write -> kind.isInstance(write.wanted()))
         .map(write -> new ListedWrite<>(kind.cast(write.wanted()), write.change()))
         .toList();
   }
 
-  private <T extends Wanted> Map<String, List<ListedWrite<T>>> grouped(
+  private <T extends Revert> Map<String, List<ListedWrite<T>>> grouped(
       Class<T> kind, Function<T, String> key) {
     return all(kind).stream().collect(Collectors.groupingBy(write -> key.apply(write.wanted())));
   }

@@ -11,9 +11,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
-import vaultsnapshot.recovery.merge.Choice;
 import vaultsnapshot.recovery.merge.Merge;
-import vaultsnapshot.recovery.pause.PresentCluster;
+import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
@@ -32,10 +32,10 @@ import vaultsnapshot.recovery.snapshot.items.FieldChange;
  */
 public record Verdict(Merge merge, SnapshotDiff since) {
   /** Judges by a snapshot that was taken after the writing. */
-  public static Verdict of(Accident accident, Choice choice, PresentCluster afterwards)
+  public static Verdict of(Incident incident, UndoSelection selection, CurrentCluster afterwards)
       throws IOException, InterruptedException {
-    Merge merge = accident.merge(accident.with(afterwards), afterwards, choice);
-    return new Verdict(merge, accident.changesUntil(afterwards.snapshot()));
+    Merge merge = incident.merge(incident.with(afterwards), afterwards, selection);
+    return new Verdict(merge, incident.changesUntil(afterwards.snapshot()));
   }
 
   /** Corrects what the runner knows by what the snapshot shows. */

@@ -1,8 +1,8 @@
 /**
- * Reverts an accident, and keeps later work. Start reading at {@code UndoRun}.
+ * Reverts an incident, and keeps later work. Start reading at {@code UndoRun}.
  *
  * <ol>
- *   <li>{@code Accident} reads what has changed between two snapshots, and the same items from a
+ *   <li>{@code Incident} reads what has changed between two snapshots, and the same items from a
  *       fresh one.
  *   <li>The package {@code merge} decides which writes are wanted, and what is a conflict.
  *   <li>{@code UndoPlanner} chooses the API or the pause for each write, and refuses what can't

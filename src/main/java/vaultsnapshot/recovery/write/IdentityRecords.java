@@ -9,10 +9,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.recovery.compare.Ids;
 import vaultsnapshot.recovery.compare.ReferenceChange;
-import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.pause.MergedItem;
 import vaultsnapshot.recovery.pause.PauseContent;
-import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.Identity;
@@ -22,48 +22,49 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
  * of a namespace take the same way: the API if that keeps every ID, and otherwise the pause.
  */
 public final class IdentityRecords {
-  private final Engines older;
+  private final SnapshotMounts older;
 
-  /** The folders of the engines whose identities are written in the pause. */
+  /** The folders of the mounts whose identities are written in the pause. */
   private final Set<String> paused = new HashSet<>();
 
   /** The keys from which MFA codes are computed. They are stored apart from their entities. */
   private final Map<String, byte[]> oldTotpKeys;
 
-  private final Map<String, byte[]> presentTotpKeys;
+  private final Map<String, byte[]> currentTotpKeys;
 
   /**
    * @param pausesAnyway whether all of them go into the pause
    */
-  public IdentityRecords(Engines older, Engines fresh, List<Wanted> all, boolean pausesAnyway)
+  public IdentityRecords(
+      SnapshotMounts older, SnapshotMounts fresh, List<Revert> all, boolean pausesAnyway)
       throws IOException {
     this.older = older;
 
     Set<String> totpKeys = new HashSet<>();
-    for (Wanted write : all) {
-      if (write instanceof Wanted.EntityOrGroup identity
+    for (Revert write : all) {
+      if (write instanceof Revert.EntityOrGroup identity
           && (pausesAnyway || needsPause(identity))) {
-        paused.add(identity.engine().folder());
+        paused.add(identity.mount().folder());
         totpKeys.addAll(totpKeysOf(identity));
       }
     }
     this.oldTotpKeys = older.snapshot().getAll(totpKeys);
-    this.presentTotpKeys = fresh.snapshot().getAll(totpKeys);
+    this.currentTotpKeys = fresh.snapshot().getAll(totpKeys);
   }
 
   /** Returns whether the API would lose an ID or an MFA secret. */
-  public static boolean needsPause(Wanted.EntityOrGroup write) {
+  public static boolean needsPause(Revert.EntityOrGroup write) {
     if (write.expected().isEmpty() || write.wanted().isEmpty() || write.oldMfaSecrets()) {
       return true;
     }
-    List<Alias> present = write.expected().get().aliases();
+    List<Alias> current = write.expected().get().aliases();
     return !write.wanted().get().aliases().stream()
-        .allMatch(alias -> present.stream().anyMatch(alias::isSame));
+        .allMatch(alias -> current.stream().anyMatch(alias::isSame));
   }
 
   /** Returns what the pause writes, which is nothing if the API makes the write. */
-  public PauseContent inPause(Wanted.EntityOrGroup write) {
-    if (!paused.contains(write.engine().folder())) {
+  public PauseContent inPause(Revert.EntityOrGroup write) {
+    if (!paused.contains(write.mount().folder())) {
       return PauseContent.NOTHING;
     }
     String path = write.item().path().text();
@@ -76,14 +77,14 @@ public final class IdentityRecords {
                     path,
                     system,
                     key,
-                    Optional.ofNullable(presentTotpKeys.get(key)),
+                    Optional.ofNullable(currentTotpKeys.get(key)),
                     Optional.ofNullable(oldTotpKeys.get(key))))
             .toList();
 
     return PauseContent.of(
         new MergedItem(
             path,
-            write.engine().engine(),
+            write.mount().mount(),
             "",
             Optional.empty(),
             false,
@@ -92,7 +93,7 @@ public final class IdentityRecords {
         List.of());
   }
 
-  private List<String> totpKeysOf(Wanted.EntityOrGroup write) {
+  private List<String> totpKeysOf(Revert.EntityOrGroup write) {
     String folder = older.folderOf(older.system(write.namespace()));
     return write.wanted().stream()
         .filter(_ -> write.oldMfaSecrets())
@@ -102,7 +103,7 @@ public final class IdentityRecords {
   }
 
   /** Returns what some writes do to IDs together. */
-  public static ReferenceChange referencesOf(List<Wanted.EntityOrGroup> writes) {
+  public static ReferenceChange referencesOf(List<Revert.EntityOrGroup> writes) {
     List<Identity> now = writes.stream().flatMap(write -> write.expected().stream()).toList();
     List<Identity> afterwards = writes.stream().flatMap(write -> write.wanted().stream()).toList();
     return ReferenceChange.between(namedBy(now), namedBy(afterwards))

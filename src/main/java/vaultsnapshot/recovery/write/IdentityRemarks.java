@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.merge.ThreeStates;
-import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.plan.Note;
@@ -22,19 +22,19 @@ import vaultsnapshot.recovery.snapshot.items.RecordNames;
 public final class IdentityRemarks {
   private final ThreeStates states;
   private final RecordNames oldNames;
-  private final RecordNames presentNames;
+  private final RecordNames currentNames;
 
   /**
-   * @param presentNames those of a fresh snapshot, or else the old ones again
+   * @param currentNames those of a fresh snapshot, or else the old ones again
    */
-  public IdentityRemarks(ThreeStates states, RecordNames oldNames, RecordNames presentNames) {
+  public IdentityRemarks(ThreeStates states, RecordNames oldNames, RecordNames currentNames) {
     this.states = states;
     this.oldNames = oldNames;
-    this.presentNames = presentNames;
+    this.currentNames = currentNames;
   }
 
   /** Describes a write. Of one that comes back, it names the policies and the links. */
-  public Difference of(Wanted.EntityOrGroup write) {
+  public Difference of(Revert.EntityOrGroup write) {
     if (write.wanted().isEmpty()) {
       Identity removed = write.expected().orElseThrow();
       return Difference.of(State.LOSES_VALUE, List.of(removalOf(removed)))
@@ -68,7 +68,7 @@ public final class IdentityRemarks {
   }
 
   /** Names the entities that join or leave an external group if a pause gives it another alias. */
-  public List<Note> ofAliasMembers(Wanted.EntityOrGroup write) {
+  public List<Note> ofAliasMembers(Revert.EntityOrGroup write) {
     if (write
         .wanted()
         .filter(group -> group.kind() == Identity.Kind.EXTERNAL_GROUP)
@@ -77,14 +77,14 @@ public final class IdentityRemarks {
         .isEmpty()) {
       return List.of();
     }
-    IdentityStore now = states.now.identitiesIn(write.engine().folder());
+    IdentityStore now = states.now.identitiesIn(write.mount().folder());
     Set<String> before = write.expected().map(now::memberNames).orElse(Set.of());
-    Identity wanted = now.withPresentMembers(write.wanted().get());
+    Identity wanted = now.withCurrentMembers(write.wanted().get());
     Set<String> after = now.memberNames(wanted);
     Set<String> returning =
         states
             .from
-            .identitiesIn(write.engine().folder())
+            .identitiesIn(write.mount().folder())
             .get(wanted.id())
             .map(old -> now.commonMemberNames(wanted, old))
             .orElse(Set.of());
@@ -110,7 +110,7 @@ public final class IdentityRemarks {
   }
 
   /** Returns the fields that a write changes, with names in the place of IDs. */
-  public List<FieldChange> changesOf(Wanted.EntityOrGroup write) {
+  public List<FieldChange> changesOf(Revert.EntityOrGroup write) {
     if (write.wanted().isEmpty()) {
       return List.of();
     }
@@ -126,11 +126,11 @@ public final class IdentityRemarks {
   }
 
   private String showAlias(String alias) {
-    return oldNames.describeAlias(alias).orElseGet(() -> presentNames.showAlias(alias));
+    return oldNames.describeAlias(alias).orElseGet(() -> currentNames.showAlias(alias));
   }
 
-  private String nameOf(Wanted.EntityOrGroup write, String id) {
-    String folder = write.engine().folder();
+  private String nameOf(Revert.EntityOrGroup write, String id) {
+    String folder = write.mount().folder();
     return states
         .from
         .identitiesIn(folder)

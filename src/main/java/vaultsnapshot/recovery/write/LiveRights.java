@@ -19,10 +19,10 @@ import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.PolicySources;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.write.api.OwnAccess;
 
 /**
@@ -31,7 +31,7 @@ import vaultsnapshot.recovery.write.api.OwnAccess;
  *
  * @param older the snapshot that the data comes from
  */
-public record LiveRights(DataApi api, Engines older) implements OperatorRights {
+public record LiveRights(DataApi api, SnapshotMounts older) implements OperatorRights {
   /** OpenBao limits the number of strings in a request. */
   private static final int PATHS_PER_REQUEST = 500;
 
@@ -97,10 +97,10 @@ public record LiveRights(DataApi api, Engines older) implements OperatorRights {
 
   private FullPath mountOf(FullPath item) {
     return older.all().stream()
-        .filter(engine -> engine.tuningPath().equals(item))
+        .filter(mount -> mount.tuningPath().equals(item))
         .findFirst()
         .or(() -> older.owning(item.text()))
-        .map(Engine::path)
+        .map(NamespacedMount::path)
         .orElse(item);
   }
 
@@ -121,15 +121,15 @@ public record LiveRights(DataApi api, Engines older) implements OperatorRights {
         change.action() == PlannedChange.Action.CREATE
             ? Set.of("create", "update")
             : Set.of("update");
-    Optional<Engine> owner = older.owning(path);
+    Optional<NamespacedMount> owner = older.owning(path);
     if (owner.isEmpty() || change.pause()) {
       return Stream.of();
     }
-    Engine engine = owner.get();
-    String mount = engine.fullPath();
-    String name = path.substring(mount.length());
+    NamespacedMount mount = owner.get();
+    String mountPath = mount.pathText();
+    String name = path.substring(mountPath.length());
     if (name.isEmpty()) {
-      String tuning = engine.tuningPath().text();
+      String tuning = mount.tuningPath().text();
       return Stream.of(
           new Endpoint(
               change.action() == PlannedChange.Action.CREATE
@@ -137,18 +137,18 @@ public record LiveRights(DataApi api, Engines older) implements OperatorRights {
                   : tuning,
               writes));
     }
-    if (engine.mount().path().equals("identity/")) {
+    if (mount.entry().path().equals("identity/")) {
       // A plan lists entities and groups by name, but writes them by ID.
       return Stream.of(
-          new Endpoint(mount + name.replaceFirst("/name/.*", "/id/*"), Set.of("update")));
+          new Endpoint(mountPath + name.replaceFirst("/name/.*", "/id/*"), Set.of("update")));
     }
-    if (engine.mount().kind().equals(Mount.KV_V2) && !name.equals("config")) {
+    if (mount.entry().kind().equals(Mount.KV_V2) && !name.equals("config")) {
       boolean changesMetadata =
           Stream.of("custom_metadata", "cas_required", "max_versions", "delete_version_after")
               .anyMatch(change::changes);
       return Stream.of(
-          new Endpoint(mount + "data/" + name, writes),
-          new Endpoint(mount + "metadata/" + name, changesMetadata ? writes : Set.of()));
+          new Endpoint(mountPath + "data/" + name, writes),
+          new Endpoint(mountPath + "metadata/" + name, changesMetadata ? writes : Set.of()));
     }
     return Stream.of(new Endpoint(path, writes));
   }

@@ -11,16 +11,16 @@ import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
-import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.merge.Revert;
+import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.pause.LibraryAccounts;
 import vaultsnapshot.recovery.pause.PauseContent;
-import vaultsnapshot.recovery.pause.PresentCluster;
 import vaultsnapshot.recovery.pause.RestoredMount;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
 import vaultsnapshot.recovery.write.api.OwnAccess;
 
@@ -38,20 +38,20 @@ public final class Obstacles {
    * @param isReplaced whether the run changes the item at a complete path
    */
   public static List<Skip> find(
-      PresentCluster cluster, PauseContent pause, OwnToken token, Predicate<String> isReplaced)
+      CurrentCluster cluster, PauseContent pause, OwnToken token, Predicate<String> isReplaced)
       throws IOException, InterruptedException {
     List<Skip> obstacles = new ArrayList<>();
     BiConsumer<FullPath, Note> add =
         (path, reason) -> obstacles.add(new Skip(path, Skip.Category.BLOCKER, reason));
-    for (Engine engine : pause.engines()) {
+    for (NamespacedMount mount : pause.mounts()) {
       // These are the errors with which merging the snapshots would fail.
-      MountConflicts.find(cluster.engines(), engine, pause.movedAside().keySet())
+      MountConflicts.find(cluster.mounts(), mount, pause.movedAside().keySet())
           .obstacles()
-          .forEach(error -> add.accept(engine.path(), Problem.ERROR.note(error)));
-      RestoredMount.findMissingPlugin(cluster.target().plugins(), engine.mount())
-          .ifPresent(reason -> add.accept(engine.path(), reason));
+          .forEach(error -> add.accept(mount.path(), Problem.ERROR.note(error)));
+      RestoredMount.findMissingPlugin(cluster.target().plugins(), mount.entry())
+          .ifPresent(reason -> add.accept(mount.path(), reason));
     }
-    new LibraryAccounts(pause, cluster.engines())
+    new LibraryAccounts(pause, cluster.mounts())
         .conflicts()
         .forEach((library, other) ->
             add.accept(new FullPath(library), Problem.LIBRARY_ACCOUNT_TAKEN.about(other)));
@@ -61,14 +61,14 @@ public final class Obstacles {
   }
 
   /** Returns the blockers among identities that the API writes. This needs no fresh snapshot. */
-  public static List<Skip> among(List<Wanted.EntityOrGroup> writes, OwnAccess own) {
+  public static List<Skip> among(List<Revert.EntityOrGroup> writes, OwnAccess own) {
     return OwnToken.findDisabling(own, writes).stream()
         .map(reason -> new Skip(WritePlan.OWN_TOKEN, Skip.Category.BLOCKER, reason))
         .toList();
   }
 
   private static List<Note> findDanger(
-      PresentCluster cluster, PauseContent pause, OwnToken token, Predicate<String> isReplaced)
+      CurrentCluster cluster, PauseContent pause, OwnToken token, Predicate<String> isReplaced)
       throws IOException, InterruptedException {
     try {
       new PermissionCheck(cluster.session(), RequiredCapabilities.PAUSE, pause::mountPaths)

@@ -13,12 +13,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.login.TokenStatus;
-import vaultsnapshot.recovery.merge.Wanted;
-import vaultsnapshot.recovery.pause.PresentCluster;
+import vaultsnapshot.recovery.merge.Revert;
+import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
@@ -29,18 +29,18 @@ import vaultsnapshot.recovery.write.api.OwnAccess;
 public final class OwnToken {
 
   private final TokenStatus token;
-  private final Engines present;
+  private final SnapshotMounts current;
   private final List<IdentityChange> changes;
-  private final Predicate<Engine> losesTokens;
+  private final Predicate<NamespacedMount> losesTokens;
 
   /**
    * Looks the token up.
    *
    * @param changes all that the run does to entities and groups
-   * @param losesTokens whether the run moves or replaces a present login method
+   * @param losesTokens whether the run moves or replaces a current auth method
    */
   public OwnToken(
-      PresentCluster cluster, List<IdentityChange> changes, Predicate<Engine> losesTokens)
+      CurrentCluster cluster, List<IdentityChange> changes, Predicate<NamespacedMount> losesTokens)
       throws IOException, InterruptedException {
     this.token =
         cluster
@@ -49,7 +49,7 @@ public final class OwnToken {
             .read("auth/token/lookup-self")
             .map(TokenStatus::read)
             .orElse(TokenStatus.UNKNOWN);
-    this.present = cluster.engines();
+    this.current = cluster.mounts();
     this.changes = changes;
     this.losesTokens = losesTokens;
   }
@@ -72,8 +72,8 @@ public final class OwnToken {
       return explain(dangers);
     }
     if (!token.entityId().isEmpty()) {
-      String folder = present.folderOf(present.owning("identity/").orElseThrow());
-      IdentityStore before = IdentityStore.read(present.snapshot(), folder);
+      String folder = current.folderOf(current.owning("identity/").orElseThrow());
+      IdentityStore before = IdentityStore.read(current.snapshot(), folder);
       IdentityStore after =
           before.with(changes.stream().filter(change -> change.folder().equals(folder)).toList());
       Optional<Identity> entity = before.get(token.entityId());
@@ -81,7 +81,7 @@ public final class OwnToken {
         policies.addAll(before.policiesOf(entity.get()));
         dangers.addAll(
             changesOfEntity(
-                entity.get(), before, after, present.namespace("").orElseThrow().policies()));
+                entity.get(), before, after, current.namespace("").orElseThrow().policies()));
       }
     }
     policies.stream()
@@ -92,9 +92,11 @@ public final class OwnToken {
 
   private List<Note> revocations() throws IOException {
     List<Note> dangers = new ArrayList<>(lossOf(token.entityId(), changes));
-    if (present.all().stream().filter(engine -> engine.mount().isLogin()).anyMatch(losesTokens)) {
+    if (current.all().stream()
+        .filter(mount -> mount.entry().isAuthMethod())
+        .anyMatch(losesTokens)) {
       for (String login : loginsOfAncestors()) {
-        present
+        current
             .owning(login)
             .filter(losesTokens)
             .ifPresent(method -> dangers.add(Problem.TOKEN_LOSES_MOUNT.about(method.path())));
@@ -114,7 +116,7 @@ public final class OwnToken {
   }
 
   /** Like {@link #findRevocation}, for writes through the API, which never delete an entity. */
-  static List<Note> findDisabling(OwnAccess own, List<Wanted.EntityOrGroup> writes) {
+  static List<Note> findDisabling(OwnAccess own, List<Revert.EntityOrGroup> writes) {
     return explain(
         lossOf(
             own.entityId(),
@@ -131,7 +133,7 @@ public final class OwnToken {
       return logins;
     }
     Map<String, StoredToken> byId = new HashMap<>();
-    present
+    current
         .snapshot()
         .scan(
             List.of("sys/token/id/"),

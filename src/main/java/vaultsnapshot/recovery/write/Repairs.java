@@ -21,21 +21,21 @@ import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.merge.ItemRef;
-import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.pause.LibraryCheckIn;
 import vaultsnapshot.recovery.pause.RestoredMount;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.StalePasswords;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
-import vaultsnapshot.recovery.write.api.LiveEngine;
-import vaultsnapshot.recovery.write.api.LiveEngines;
+import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.LiveMounts;
 
 /**
  * Finds and makes the requests that recovered items still need: a CRL for a CA, a rotation for a
@@ -45,10 +45,10 @@ import vaultsnapshot.recovery.write.api.LiveEngines;
 public final class Repairs {
   private static final String ISSUERS = "config/issuer/";
 
-  private final Engines older;
-  private final LiveEngines live;
-  private final Optional<Engines> fresh;
-  private final BiPredicate<Engine, ItemRef> isChosen;
+  private final SnapshotMounts older;
+  private final LiveMounts live;
+  private final Optional<SnapshotMounts> fresh;
+  private final BiPredicate<NamespacedMount, ItemRef> isChosen;
   private final Predicate<StoredItem> wasLost;
 
   /**
@@ -58,10 +58,10 @@ public final class Repairs {
    * @param wasLost whether a static role is known to have been recovered, even without its mark
    */
   public Repairs(
-      Engines older,
-      LiveEngines live,
-      Optional<Engines> fresh,
-      BiPredicate<Engine, ItemRef> isChosen,
+      SnapshotMounts older,
+      LiveMounts live,
+      Optional<SnapshotMounts> fresh,
+      BiPredicate<NamespacedMount, ItemRef> isChosen,
       Predicate<StoredItem> wasLost) {
     this.older = older;
     this.live = live;
@@ -70,24 +70,24 @@ public final class Repairs {
     this.wasLost = wasLost;
   }
 
-  /** Searches these engines of the older snapshot. */
-  public List<Wanted.Repair> find(Collection<Engine> engines)
+  /** Searches these mounts of the older snapshot. */
+  public List<Revert.Repair> find(Collection<NamespacedMount> mounts)
       throws IOException, InterruptedException {
     RecordNames names = new RecordNames(older.snapshot());
-    List<Wanted.Repair> repairs = new ArrayList<>();
-    for (Engine old : engines) {
-      if (old.mount().type().equals("pki")) {
+    List<Revert.Repair> repairs = new ArrayList<>();
+    for (NamespacedMount old : mounts) {
+      if (old.entry().type().equals("pki")) {
         repairs.addAll(findMissingCrls(old, readChosen(names, old, ISSUERS)));
       }
-      Optional<Engine> current =
+      Optional<NamespacedMount> current =
           fresh.flatMap(cluster ->
               cluster
                   .byUuid(old.uuid())
                   .filter(now -> cluster.folderOf(now).equals(older.folderOf(old))));
-      if (current.isPresent() && StalePasswords.hasStaticRoles(old.mount())) {
+      if (current.isPresent() && StalePasswords.hasStaticRoles(old.entry())) {
         repairs.addAll(findStalePasswords(names, old, current.get()));
       }
-      if (current.isPresent() && StalePasswords.hasLibraries(old.mount())) {
+      if (current.isPresent() && StalePasswords.hasLibraries(old.entry())) {
         repairs.addAll(findHeldAccounts(names, old, current.get()));
       }
     }
@@ -95,32 +95,32 @@ public final class Repairs {
   }
 
   /** Returns what a plan says about a repair. */
-  public static Difference describe(Wanted.Repair repair) {
+  public static Difference describe(Revert.Repair repair) {
     SideEffect effect =
         switch (repair) {
-          case Wanted.RevocationList _ -> SideEffect.REBUILDS_CRL;
-          case Wanted.NewPassword _ -> SideEffect.ROTATES_PASSWORD;
-          case Wanted.CheckIn _ -> SideEffect.CHECKS_IN_ACCOUNTS;
+          case Revert.RevocationList _ -> SideEffect.REBUILDS_CRL;
+          case Revert.NewPassword _ -> SideEffect.ROTATES_PASSWORD;
+          case Revert.CheckIn _ -> SideEffect.CHECKS_IN_ACCOUNTS;
         };
     return Difference.of(Difference.State.DIFFERENT, List.of(effect.note()));
   }
 
-  public static WriteStep step(Wanted.Repair repair, PlannedChange change, Task<DataApi> api) {
+  public static WriteStep step(Revert.Repair repair, PlannedChange change, Task<DataApi> api) {
     return WriteStep.of(
         Phase.DATA, repair.namespace(), List.of(change), Probe.blind(() -> run(api.run(), repair)));
   }
 
-  private static void run(DataApi cluster, Wanted.Repair repair)
+  private static void run(DataApi cluster, Revert.Repair repair)
       throws IOException, InterruptedException {
-    LiveEngine live = LiveEngine.of(cluster, repair.engine());
+    LiveMount live = LiveMount.of(cluster, repair.mount());
     live.requireUnchanged();
     Optional<String> error =
         switch (repair) {
-          case Wanted.RevocationList _ ->
+          case Revert.RevocationList _ ->
               RestoredMount.buildRevocationLists(live.api(), live.path());
-          case Wanted.NewPassword role ->
+          case Revert.NewPassword role ->
               RestoredMount.rotate(live.api(), live.path(), role.role());
-          case Wanted.CheckIn library ->
+          case Revert.CheckIn library ->
               LibraryCheckIn.run(live.api(), live.path(), library.library());
         };
     if (error.isPresent()) {
@@ -134,34 +134,34 @@ public final class Repairs {
   }
 
   /** Asks the API, because {@code recover} compares CAs without a snapshot of the cluster. */
-  private List<Wanted.Repair> findMissingCrls(Engine old, Map<String, StoredItem> issuers)
+  private List<Revert.Repair> findMissingCrls(NamespacedMount old, Map<String, StoredItem> issuers)
       throws IOException, InterruptedException {
-    Optional<LiveEngine> engine = issuers.isEmpty() ? Optional.empty() : live.find(old);
-    if (engine.isEmpty()) {
+    Optional<LiveMount> mount = issuers.isEmpty() ? Optional.empty() : live.find(old);
+    if (mount.isEmpty()) {
       return List.of();
     }
-    Engine current =
-        new Engine(engine.get().api().namespace(), old.mount().at(engine.get().path()));
-    List<Wanted.Repair> repairs = new ArrayList<>();
+    NamespacedMount current =
+        new NamespacedMount(mount.get().api().namespace(), old.entry().at(mount.get().path()));
+    List<Revert.Repair> repairs = new ArrayList<>();
     for (String id : issuersWithCrl(old)) {
       StoredItem issuer = issuers.get(id);
       if (issuer != null
-          && serves(engine.get(), "issuer/" + id + "/json", "certificate")
-          && !serves(engine.get(), "issuer/" + id + "/crl", "crl")) {
-        repairs.add(new Wanted.RevocationList(refOf(issuer), current));
+          && serves(mount.get(), "issuer/" + id + "/json", "certificate")
+          && !serves(mount.get(), "issuer/" + id + "/crl", "crl")) {
+        repairs.add(new Revert.RevocationList(refOf(issuer), current));
       }
     }
     return repairs;
   }
 
   /** These paths need no permission. A missing issuer or CRL gives status 500 or an empty field. */
-  private static boolean serves(LiveEngine engine, String path, String field)
+  private static boolean serves(LiveMount mount, String path, String field)
       throws IOException, InterruptedException {
-    JsonObject response = engine.api().answerTo(engine.path() + path).json().orElse(Json.of());
+    JsonObject response = mount.api().answerTo(mount.path() + path).json().orElse(Json.of());
     return Fields.isSet(Json.objectOrEmpty(response, "data").get(field));
   }
 
-  private Set<String> issuersWithCrl(Engine old) throws IOException {
+  private Set<String> issuersWithCrl(NamespacedMount old) throws IOException {
     String key = older.folderOf(old) + "crls/config";
     byte[] record = older.snapshot().getAll(Set.of(key)).get(key);
     return record == null
@@ -169,53 +169,54 @@ public final class Repairs {
         : Json.objectOrEmpty(StoredJson.parse(key, record), "issuer_id_crl_map").keySet();
   }
 
-  private List<Wanted.Repair> findStalePasswords(RecordNames names, Engine old, Engine current)
-      throws IOException {
+  private List<Revert.Repair> findStalePasswords(
+      RecordNames names, NamespacedMount old, NamespacedMount current) throws IOException {
     Map<String, StoredItem> roles =
         read(fresh.orElseThrow(), names, current, StalePasswords.STATIC_ROLES);
-    List<Wanted.Repair> repairs = new ArrayList<>();
+    List<Revert.Repair> repairs = new ArrayList<>();
     readChosen(names, old, StalePasswords.STATIC_ROLES)
         .forEach((name, role) -> {
           StoredItem now = roles.get(name);
           if (now != null
               && (StalePasswords.isMarked(now)
                   || (wasLost.test(role) && hasSameRotation(role, now)))) {
-            repairs.add(new Wanted.NewPassword(refOf(role), current, name));
+            repairs.add(new Revert.NewPassword(refOf(role), current, name));
           }
         });
     return repairs;
   }
 
-  private List<Wanted.Repair> findHeldAccounts(RecordNames names, Engine old, Engine current)
-      throws IOException {
+  private List<Revert.Repair> findHeldAccounts(
+      RecordNames names, NamespacedMount old, NamespacedMount current) throws IOException {
     Set<String> held = StalePasswords.heldAccounts(fresh.orElseThrow(), current);
     Map<String, StoredItem> libraries =
         read(fresh.orElseThrow(), names, current, StalePasswords.LIBRARIES);
-    List<Wanted.Repair> repairs = new ArrayList<>();
+    List<Revert.Repair> repairs = new ArrayList<>();
     readChosen(names, old, StalePasswords.LIBRARIES)
         .forEach((name, library) -> {
           StoredItem now = libraries.get(name);
           if (now != null
               && !Collections.disjoint(held, Json.texts(now.fields(), "service_account_names"))) {
-            repairs.add(new Wanted.CheckIn(refOf(library), current, name));
+            repairs.add(new Revert.CheckIn(refOf(library), current, name));
           }
         });
     return repairs;
   }
 
-  private Map<String, StoredItem> readChosen(RecordNames names, Engine old, String prefix)
+  private Map<String, StoredItem> readChosen(RecordNames names, NamespacedMount old, String prefix)
       throws IOException {
     Map<String, StoredItem> items = read(older, names, old, prefix);
     items.values().removeIf(item -> !isChosen.test(old, refOf(item)));
     return items;
   }
 
-  /** Returns an engine's items under a storage prefix, by the rest of their keys. */
+  /** Returns a mount's items under a storage prefix, by the rest of their keys. */
   private static Map<String, StoredItem> read(
-      Engines snapshot, RecordNames names, Engine engine, String prefix) throws IOException {
+      SnapshotMounts snapshot, RecordNames names, NamespacedMount mount, String prefix)
+      throws IOException {
     Map<String, StoredItem> items = new TreeMap<>();
     StoredItem.find(
-            snapshot.snapshot(), names, List.of(snapshot.folderOf(engine) + prefix), (_, _) -> true)
+            snapshot.snapshot(), names, List.of(snapshot.folderOf(mount) + prefix), (_, _) -> true)
         .values()
         .forEach(item -> items.put(item.source().name().substring(prefix.length()), item));
     return items;

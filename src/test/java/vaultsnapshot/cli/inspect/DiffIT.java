@@ -62,7 +62,7 @@ final class DiffIT {
   private static List<String> secondHalf;
 
   /** One test rekeys the cluster. The stored snapshots still need the first keys. */
-  private static List<String> presentKeys;
+  private static List<String> currentKeys;
 
   private static Result comparisonWithCluster;
   private static int objectsAfterComparison;
@@ -90,7 +90,7 @@ final class DiffIT {
     store("15");
 
     // Some tests change the cluster and the bucket.
-    presentKeys = keys;
+    currentKeys = keys;
     comparisonWithCluster = diff("13.snap");
     objectsAfterComparison =
         LocalAws.shared().s3().listObjectsV2(list -> list.bucket(BUCKET)).keyCount();
@@ -302,12 +302,12 @@ final class DiffIT {
   void rekeyIsANoteAndNeedsOnlyTheNewKeys() {
     admin.snapshot(folder.resolve("old-keys.snap"));
     admin.post("sys/rotate");
-    presentKeys = rekey();
+    currentKeys = rekey();
     admin.snapshot(folder.resolve("new-keys.snap"));
     for (Result result :
         List.of(
-            run(Map.of(), presentKeys, "old-keys.snap"),
-            run(Map.of(), presentKeys, "old-keys.snap", "new-keys.snap"))) {
+            run(Map.of(), currentKeys, "old-keys.snap"),
+            run(Map.of(), currentKeys, "old-keys.snap", "new-keys.snap"))) {
       assertThat(result.exitCode()).as(result.err()).isZero();
       assertThat(result.out()).isEmpty();
       assertThat(result.err()).contains("was rekeyed", "key was rotated");
@@ -318,7 +318,7 @@ final class DiffIT {
     String path = Product.chosen() == Product.VAULT ? "sys/rekey/" : "sys/rotate/root/";
     JsonObject answer =
         content(admin.post(path + "init", Json.of("secret_shares", 1, "secret_threshold", 1)));
-    for (String key : presentKeys) {
+    for (String key : currentKeys) {
       answer =
           content(admin.post(path + "update", Json.of("key", key, "nonce", answer.get("nonce"))));
     }
@@ -404,7 +404,7 @@ final class DiffIT {
   }
 
   private static Result diffWithCluster(String snapshot) {
-    Result result = run(Map.of(), presentKeys, snapshot);
+    Result result = run(Map.of(), currentKeys, snapshot);
     assertThat(result.exitCode()).as(result.err()).isZero();
     return result;
   }

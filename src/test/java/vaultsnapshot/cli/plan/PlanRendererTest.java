@@ -22,6 +22,7 @@ import vaultsnapshot.cli.plan.PlanReport.Operation;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Omission;
@@ -29,7 +30,6 @@ import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.PlannedChange.Action;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
@@ -148,7 +148,7 @@ final class PlanRendererTest {
             "Problems",
             Notice.class,
             "Notices about a mount or a run",
-            Reason.class,
+            MergeSkipReason.class,
             "Reasons why a change isn't reverted");
     for (Class<?> type : Note.Code.class.getPermittedSubclasses()) {
       text.append("\n## %s\n\n```text\n".formatted(headings.get(type)));
@@ -158,10 +158,10 @@ final class PlanRendererTest {
         Note note =
             new Note(
                 (Note.Code) code,
-                code == Reason.ALIAS_TAKEN || code == Problem.ALIAS_IN_USE
+                code == MergeSkipReason.ALIAS_TAKEN || code == Problem.ALIAS_IN_USE
                     ? List.of(
                         new FullPath("identity/entity/name/OTHER"), new FullPath("auth/userpass/"))
-                    : Collections.nCopies(code == Reason.LINK_TO_NAMESAKE ? 3 : 1, other),
+                    : Collections.nCopies(code == MergeSkipReason.LINK_TO_NAMESAKE ? 3 : 1, other),
                 sample.values());
         NoteText words = new NoteText(incident(0), new FullPath("ITEM"), note);
         text.append(PlanJson.label(note.code()))

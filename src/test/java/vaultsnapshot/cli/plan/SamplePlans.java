@@ -9,12 +9,12 @@ import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.PlannedChange.Action;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.Skip.Category;
@@ -133,7 +133,7 @@ final class SamplePlans {
                 new Skip(
                     new FullPath("secret/app/db"),
                     Category.CONFLICT,
-                    Reason.EDITED_LATER.note("value")),
+                    MergeSkipReason.EDITED_LATER.note("value")),
                 new Skip(new FullPath("secret/app/new"), Category.ADDED, Omission.ADDED.note())),
             List.of(Notice.WIDER_THAN_REQUESTED.note()),
             0));

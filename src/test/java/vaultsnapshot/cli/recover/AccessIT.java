@@ -19,7 +19,7 @@ import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
-import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.support.servers.Waiting;
 
@@ -71,11 +71,11 @@ final class AccessIT {
           harmless | {'token_policies':'read'}                              | {'bind_secret_id':false} | read
           denied   | {'token_policies':'admin,deny','bind_secret_id':false} | {'token_num_uses':5}     | admin deny
           """)
-  void openRoleKeepsItsPolicies(String name, String accident, String later, String policies) {
+  void openRoleKeepsItsPolicies(String name, String incident, String later, String policies) {
     String role = "auth/approle/role/" + name;
     vault.write(role, "{'token_policies':'admin','token_bound_cidrs':'127.0.0.1/32'}");
     String from = vault.snapshot();
-    vault.write(role, accident);
+    vault.write(role, incident);
     String to = vault.snapshot();
     vault.write(role, later);
 
@@ -83,8 +83,8 @@ final class AccessIT {
 
     assertThat(plan.skipped(Category.CONFLICT)).containsExactly(role);
     assertThat(plan.notes(role))
-        .anyMatch(
-            note -> note.is(Reason.BOUND_TO_SETTINGS) && note.values().contains("bind_secret_id"));
+        .anyMatch(note ->
+            note.is(MergeSkipReason.BOUND_TO_SETTINGS) && note.values().contains("bind_secret_id"));
     JsonObject login =
         vault.logIn(
             "auth/approle/login", "{'role_id':'%s'}", vault.read(role + "/role-id", "role_id"));
@@ -196,7 +196,7 @@ final class AccessIT {
   }
 
   @Test
-  void wholeLoginMethodNamesItsSecretIds() {
+  void wholeAuthMethodNamesItsSecretIds() {
     vault.enable("auth/machines", "approle");
     vault.write("auth/machines/role/web", "{}");
     String accessor =
@@ -250,7 +250,7 @@ final class AccessIT {
     vault.write("secret/destroy/leaked", "{'versions':[1]}");
 
     assertThat(JsonPlan.of(vault.undo(from, to, "--json"), 3).notes("secret/leaked"))
-        .contains(Reason.DESTROYED_LATER.note(1));
+        .contains(MergeSkipReason.DESTROYED_LATER.note(1));
     assertThat(vault.read("secret/data/leaked").get("data").toString()).contains("accident");
   }
 
@@ -269,12 +269,12 @@ final class AccessIT {
     String withLonger = vault.snapshot();
 
     assertThat(JsonPlan.of(vault.undo(withShorter, withLonger, "--json"), 3).codes(path))
-        .contains(Reason.LIFTS_REVOCATION);
+        .contains(MergeSkipReason.LIFTS_REVOCATION);
     assertThat(vault.read(path).getAsJsonObject("serials").size()).isEqualTo(2);
-    for (Runnable accident :
+    for (Runnable incident :
         List.<Runnable>of(
             () -> vault.write(path, "{'crl':'%s'}", shorter), () -> vault.delete(path))) {
-      accident.run();
+      incident.run();
       changingAccess(vault.undo(withLonger, "--json"), path);
       assertThat(vault.read(path).getAsJsonObject("serials").size()).isEqualTo(2);
     }
@@ -301,7 +301,7 @@ final class AccessIT {
     String group = "identity/group/name/admins";
     JsonPlan plan = JsonPlan.of(vault.undo(first, second, "--json"), 3);
     assertThat(plan.skipped(Category.CONFLICT)).contains(group);
-    assertThat(plan.codes(group)).contains(Reason.DELETED_LATER);
+    assertThat(plan.codes(group)).contains(MergeSkipReason.DELETED_LATER);
     assertThat(changingAccess(vault.undo(second, "--json"), group).fields(group))
         .contains(adds("members", "intern"));
     output(vault.undo(first, second), 0);

@@ -153,7 +153,7 @@ final class ChangedAfterPlanIT {
   }
 
   @Test
-  void onlyTheEmptyLoginMethodOfThePlanIsReplaced() throws IOException {
+  void onlyTheEmptyAuthMethodOfThePlanIsReplaced() throws IOException {
     api.post("sys/auth/staff", json("{'type': 'userpass'}"));
     api.post("auth/staff/users/ann", json("{'password': 'a'}"));
     takeSnapshot();
@@ -171,7 +171,7 @@ final class ChangedAfterPlanIT {
   }
 
   @Test
-  void roleDoesNotFollowItsLoginMethodUnannounced() throws IOException {
+  void roleDoesNotFollowItsAuthMethodUnannounced() throws IOException {
     api.post("sys/auth/apps", json("{'type': 'approle'}"));
     api.post("auth/apps/role/mailer", json("{'token_ttl': '1h'}"));
     takeSnapshot();

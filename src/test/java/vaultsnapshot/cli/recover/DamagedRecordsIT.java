@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.restore.Decrypted;
 import vaultsnapshot.recovery.restore.RestoreDamage;
@@ -107,7 +107,7 @@ final class DamagedRecordsIT {
 
   private static List<String> itemKeys(OpenSnapshot snapshot) throws IOException {
     Namespace root = snapshot.namespace("");
-    KvMount kv = KvMount.of(root.engineOf("secret/").orElseThrow(), root).orElseThrow();
+    KvMount kv = KvMount.of(root.mountOf("secret/").orElseThrow(), root).orElseThrow();
     String saltKey = kv.storage() + "salt";
     String salt = new String(snapshot.getAll(Set.of(saltKey)).get(saltKey), StandardCharsets.UTF_8);
     List<String> keys =
@@ -206,7 +206,7 @@ final class DamagedRecordsIT {
     try (OpenSnapshot source = open(healthy);
         OpenSnapshot target = open(withBadLeases)) {
       Decrypted data = Decrypted.both(source, target);
-      OpenSnapshot kept = RestoreDamage.find(data, false).readable(data).present().orElseThrow();
+      OpenSnapshot kept = RestoreDamage.find(data, false).readable(data).current().orElseThrow();
 
       assertThat(RootTokens.in(kept)).hasSize(RootTokens.in(target).size() - 2);
     }
@@ -265,7 +265,7 @@ final class DamagedRecordsIT {
 
     assertThat(plan.skipped(Skip.Category.FAILED)).containsExactlyInAnyOrder(ITEMS);
     assertThat(plan.skipped(Skip.Category.ABSENT)).isEmpty();
-    assertThat(plan.codes(METADATA)).containsExactly(Reason.DAMAGED_IN_SNAPSHOT);
+    assertThat(plan.codes(METADATA)).containsExactly(MergeSkipReason.DAMAGED_IN_SNAPSHOT);
     assertThat(vault.has("secret/data/app/good")).isTrue();
     assertThat(vault.has("sys/policies/acl/good")).isTrue();
   }
@@ -300,9 +300,9 @@ final class DamagedRecordsIT {
         JsonPlan.of(vault.recover(damaged, "identity/entity/name/ann", "--json", "--yes"), 3);
 
     assertThat(undo.changes()).isEmpty();
-    assertThat(undo.codes("identity/")).containsExactly(Reason.DAMAGED_IN_SNAPSHOT);
+    assertThat(undo.codes("identity/")).containsExactly(MergeSkipReason.DAMAGED_IN_SNAPSHOT);
     assertThat(recover.codes("identity/entity/name/ann"))
-        .containsExactly(Reason.DAMAGED_IN_SNAPSHOT);
+        .containsExactly(MergeSkipReason.DAMAGED_IN_SNAPSHOT);
   }
 
   @Test
@@ -333,9 +333,9 @@ final class DamagedRecordsIT {
           .contains("The running cluster has", "0 deleted")
           .doesNotContain("The snapshot");
       assertThat(JsonPlan.of(vault.undo(healthy, "--json"), 3).codes(ROLE))
-          .containsExactly(Reason.DAMAGED_IN_CLUSTER);
+          .containsExactly(MergeSkipReason.DAMAGED_IN_CLUSTER);
       assertThat(JsonPlan.of(vault.recover(healthy, ROLE, "--json"), 3).codes(ROLE))
-          .containsExactly(Reason.DAMAGED_IN_CLUSTER);
+          .containsExactly(MergeSkipReason.DAMAGED_IN_CLUSTER);
       assertThat(output(vault.recover(healthy, VERSION), 3)).doesNotContain("Snapshot is damaged");
 
       vault.delete(POLICY, "old/bad");

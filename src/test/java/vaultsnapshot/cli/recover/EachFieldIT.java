@@ -25,7 +25,7 @@ import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultClient;
-import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.write.roles.RoleTrials;
 import vaultsnapshot.support.fields.FieldTrial;
 import vaultsnapshot.support.fields.FieldTrial.Step;
@@ -155,7 +155,7 @@ final class EachFieldIT {
         softly
             .assertThat(plan.codes(trial.path()))
             .as("%s %s is named", step, trial.title())
-            .contains(Reason.KEPT_CREDENTIALS);
+            .contains(MergeSkipReason.KEPT_CREDENTIALS);
       }
     });
   }

@@ -20,10 +20,10 @@ import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -450,7 +450,7 @@ final class ExactIdsIT {
     }
 
     @Test
-    void aliasOfALocalLoginMethodComesBack() {
+    void aliasOfALocalAuthMethodComesBack() {
       assertThat(vault.logIn("auth/local/login/deleted", PASSWORD).get("entity_id").getAsString())
           .isEqualTo(deleted);
     }
@@ -629,7 +629,7 @@ final class ExactIdsIT {
   }
 
   @Test
-  void addressOfAConnectionStaysWithItsPresentPassword() {
+  void addressOfAConnectionStaysWithItsCurrentPassword() {
     vault.enable("queue", "rabbitmq");
     String connection =
         "{'connection_uri':'http://127.0.0.1:%d','username':'vault','password':'%s','verify_connection':false}";
@@ -647,7 +647,8 @@ final class ExactIdsIT {
             3);
     assertThat(plan.notes("queue/config/connection"))
         .contains(
-            Reason.KEPT_CREDENTIALS.note("password"), Problem.ACCOUNT_KEPT.note("connection_uri"));
+            MergeSkipReason.KEPT_CREDENTIALS.note("password"),
+            Problem.ACCOUNT_KEPT.note("connection_uri"));
 
     assertThat(vault.diff(before))
         .containsExactly("~ queue/config/connection connection_uri, password");
@@ -674,7 +675,8 @@ final class ExactIdsIT {
   void wholeHidesNoRefusal() {
     Result result = vault.recover(vault.snapshot(), "sys/audit/file", "--whole", "--json");
 
-    assertThat(JsonPlan.of(result, 3).codes("sys/audit/file")).contains(Reason.AUDIT_DEVICE);
+    assertThat(JsonPlan.of(result, 3).codes("sys/audit/file"))
+        .contains(MergeSkipReason.AUDIT_DEVICE);
   }
 
   @Test

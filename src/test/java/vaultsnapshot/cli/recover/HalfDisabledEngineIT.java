@@ -58,7 +58,7 @@ final class HalfDisabledEngineIT {
   }
 
   @Test
-  void engineComesBackAndWorksWithThePresentPassword() {
+  void engineComesBackAndWorksWithTheCurrentPassword() {
     assertThat(output(recover(before, "--whole", "database/"), ExitCode.FAILED))
         .containsPattern("vault write (-namespace=team/child )?database/config/db password=-");
 

@@ -201,7 +201,7 @@ final class OneScreenIT {
   }
 
   @Test
-  void largeAccidentWithLaterWorkFits() throws Exception {
+  void largeIncidentWithLaterWorkFits() throws Exception {
     List<String> names = IntStream.range(0, 60).mapToObj(number -> "p" + number).toList();
     vault.identity(
         "group",
@@ -211,7 +211,7 @@ final class OneScreenIT {
             .map(name -> vault.identity("entity", name, "{}"))
             .collect(Collectors.joining(",")));
     names.forEach(name -> vault.write("kv/app/" + name, "{'a':'old'}"));
-    String[] accident =
+    String[] incident =
         vault.around(() -> {
           vault.delete("identity/group/name/all");
           names.forEach(name -> vault.delete("identity/entity/name/" + name));
@@ -219,7 +219,7 @@ final class OneScreenIT {
         });
     names.subList(0, 17).forEach(name -> vault.write("kv/app/" + name, "{'a':'later'}"));
 
-    String screen = type("undo " + String.join(" ", accident));
+    String screen = type("undo " + String.join(" ", incident));
 
     assertPlanAndResultFit(screen, "Cluster:  ");
     assertThat(unwrapped(screen))
@@ -230,7 +230,7 @@ final class OneScreenIT {
             QUESTION,
             "17 conflicts")
         .containsOnlyOnce("Conflicts, skipped");
-    assertThat(output(vault.undo(accident), 3))
+    assertThat(output(vault.undo(incident), 3))
         .contains("--exclude kv/app/p0", "--exclude kv/app/p16");
   }
 

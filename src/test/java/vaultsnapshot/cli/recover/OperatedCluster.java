@@ -86,7 +86,7 @@ final class OperatedCluster implements AutoCloseable {
     Stream.of(paths).forEach(admin()::delete);
   }
 
-  /** Enables an engine or a login method, and returns its accessor. */
+  /** Enables an engine or an auth method, and returns its accessor. */
   String enable(String path, String type) {
     if (type.startsWith("kv")) {
       RecoverIT.mount(admin(), path, type.substring("kv".length()));
@@ -137,10 +137,10 @@ final class OperatedCluster implements AutoCloseable {
         .equals(Optional.of(200));
   }
 
-  /** Returns the snapshots before and after an accident. */
-  String[] around(Runnable accident) {
+  /** Returns the snapshots before and after an incident. */
+  String[] around(Runnable incident) {
     String from = snapshot();
-    accident.run();
+    incident.run();
     return new String[] {from, snapshot()};
   }
 

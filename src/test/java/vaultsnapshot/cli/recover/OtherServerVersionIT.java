@@ -153,7 +153,7 @@ final class OtherServerVersionIT {
     return cli.out() + cli.err();
   }
 
-  /** Enables a login method with one user, both with this name. */
+  /** Enables an auth method with one user, both with this name. */
   private static void addUser(String name) {
     vault.enable("auth/" + name, "userpass");
     vault.write("auth/%s/users/%s".formatted(name, name), "{'password':'long enough'}");

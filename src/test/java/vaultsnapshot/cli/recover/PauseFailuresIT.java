@@ -34,7 +34,7 @@ import vaultsnapshot.support.servers.LocalNode;
 import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Waiting;
 
-/** Nodes fail while a login method comes back. */
+/** Nodes fail while an auth method comes back. */
 final class PauseFailuresIT {
   @TempDir private Path folder;
   private TestCommandLine cli;
@@ -57,11 +57,11 @@ final class PauseFailuresIT {
     @BeforeAll
     static void start() {
       cluster = LocalCluster.start(3);
-      addLoginMethod(cluster, snapshots);
+      addAuthMethod(cluster, snapshots);
     }
 
     @BeforeEach
-    void startKilledNodesAndLoseTheLoginMethod() throws IOException {
+    void startKilledNodesAndLoseTheAuthMethod() throws IOException {
       cluster.nodes().stream().filter(node -> !node.isRunning()).forEach(cluster::startNode);
       cluster.admin().delete("sys/auth/userpass");
       cluster.standbys().forEach(this::awaitData);
@@ -161,7 +161,7 @@ final class PauseFailuresIT {
       if (isVault) {
         cluster.admin().post("sys/audit/file", device);
       }
-      loseLoginMethod(cluster);
+      loseAuthMethod(cluster);
       // The server still writes to the open file. It can't create the folder again.
       Files.move(logs, folder.resolve("moved"));
       Files.createFile(logs);
@@ -192,7 +192,7 @@ final class PauseFailuresIT {
       JsonObject key = Json.of("key", Json.texts(created, "key_shares").getFirst());
       admin.post("open/sys/namespaces/team/unseal", key);
       admin.post("open/team/sys/namespaces/child");
-      loseLoginMethod(cluster);
+      loseAuthMethod(cluster);
       cli = commandLine(cluster, cluster.vaultAddress());
       String[] named = {
         "open/team/child/ will be unavailable",
@@ -216,12 +216,12 @@ final class PauseFailuresIT {
     }
   }
 
-  private void loseLoginMethod(LocalCluster cluster) {
-    addLoginMethod(cluster, folder);
+  private void loseAuthMethod(LocalCluster cluster) {
+    addAuthMethod(cluster, folder);
     cluster.admin().delete("sys/auth/userpass");
   }
 
-  private static void addLoginMethod(LocalCluster cluster, Path snapshots) {
+  private static void addAuthMethod(LocalCluster cluster, Path snapshots) {
     BaoApi admin = cluster.admin();
     new BaoSetup(admin).enableAuth("userpass", "userpass");
     new BaoSetup(admin).user("userpass", "ann", "secret", List.of());

@@ -24,9 +24,9 @@ import vaultsnapshot.cli.WritingClient;
 import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.restore.Stage;
@@ -180,8 +180,8 @@ final class RecoverDamageIT {
     assertThat(plan.skipped(Category.FAILED)).hasSize(4);
     assertThat(plan.codes("transit/keys/again")).contains(Problem.DIFFERENT_KEY);
     assertThat(plan.codes("auth/userpass/users/judy")).contains(Problem.NEEDS_OVERWRITE);
-    assertThat(plan.codes("auth/approle/salt")).contains(Reason.FIXED_RECORD);
-    assertThat(plan.codes("sys/audit/file")).contains(Reason.AUDIT_DEVICE);
+    assertThat(plan.codes("auth/approle/salt")).contains(MergeSkipReason.FIXED_RECORD);
+    assertThat(plan.codes("sys/audit/file")).contains(MergeSkipReason.AUDIT_DEVICE);
   }
 
   @Test
@@ -222,15 +222,16 @@ final class RecoverDamageIT {
   void afterwardsOnlyAdditionsAndWhatThePlanNamedDiffer() {
     Map<String, Note> expected =
         Map.of(
-            "auth/approle/role/renamed", Reason.KEPT_CREDENTIALS.note("role_id"),
-            "auth/approle/role/locked-out", Reason.KEPT_CREDENTIALS.note("secret IDs"),
-            "auth/userpass/users/heidi", Reason.KEPT_CREDENTIALS.note("password"),
-            "database/config/other", Reason.KEPT_CREDENTIALS.note("password"),
-            "database/config/postgresql", Reason.KEPT_CREDENTIALS.note("password"),
-            "transit/keys/signing-ecdsa-p256", Reason.KEPT_CREDENTIALS.note("latest_version"),
-            "kv2/victim/burnt", Reason.DESTROYED_VERSIONS.note(1),
-            "auth/approle/role/again", Reason.KEPT_CREDENTIALS.note("role_id"),
-            "identity/oidc/key/again", Reason.KEPT_CREDENTIALS.note());
+            "auth/approle/role/renamed", MergeSkipReason.KEPT_CREDENTIALS.note("role_id"),
+            "auth/approle/role/locked-out", MergeSkipReason.KEPT_CREDENTIALS.note("secret IDs"),
+            "auth/userpass/users/heidi", MergeSkipReason.KEPT_CREDENTIALS.note("password"),
+            "database/config/other", MergeSkipReason.KEPT_CREDENTIALS.note("password"),
+            "database/config/postgresql", MergeSkipReason.KEPT_CREDENTIALS.note("password"),
+            "transit/keys/signing-ecdsa-p256",
+                MergeSkipReason.KEPT_CREDENTIALS.note("latest_version"),
+            "kv2/victim/burnt", MergeSkipReason.DESTROYED_VERSIONS.note(1),
+            "auth/approle/role/again", MergeSkipReason.KEPT_CREDENTIALS.note("role_id"),
+            "identity/oidc/key/again", MergeSkipReason.KEPT_CREDENTIALS.note());
     JsonPlan plan = JsonPlan.of(recovered, 0);
 
     for (String line : left) {
@@ -354,7 +355,7 @@ final class RecoverDamageIT {
 
   /** An engine and some items are deleted after the recovery, and one run brings them back. */
   @Nested
-  final class SecondAccident {
+  final class SecondIncident {
     private static Result result;
     private static int tidyings;
 
@@ -366,7 +367,7 @@ final class RecoverDamageIT {
           "auth/approle/role/mailer",
           "sys/policies/acl/app-mail");
       TestCommandLine cli = new TestCommandLine(vault.variables());
-      cli.when("[y/N]", SecondAccident::tidy);
+      cli.when("[y/N]", SecondIncident::tidy);
       result =
           vault.recover(
               cli,

@@ -31,11 +31,11 @@ import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -407,7 +407,7 @@ final class RecoverEnginesIT {
 
     api.delete(record);
     assertThat(recover("acme/", file, "", "--exact", "--json")).isEqualTo(ExitCode.FAILED);
-    assertThat(plan().codes("acme/acme/future")).contains(Reason.FIXED_RECORD);
+    assertThat(plan().codes("acme/acme/future")).contains(MergeSkipReason.FIXED_RECORD);
     assertThat(recover("acme/acme/", file, "", "--json")).isEqualTo(ExitCode.FAILED);
     assertThat(plan().codes("acme/acme/")).contains(Problem.NO_SINGLE_ITEMS);
   }

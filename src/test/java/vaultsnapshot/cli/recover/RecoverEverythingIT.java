@@ -33,7 +33,7 @@ import vaultsnapshot.support.servers.PostgresServer;
 import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Waiting;
 
-/** Brings back the disabled engines and login methods of a cluster with one of everything. */
+/** Brings back the disabled engines and auth methods of a cluster with one of everything. */
 @Tag("both-products")
 @Tag("vault")
 final class RecoverEverythingIT {
@@ -44,7 +44,7 @@ final class RecoverEverythingIT {
 
   private static Everything everything;
   private static String older;
-  private static List<String> presentKeys;
+  private static List<String> currentKeys;
 
   @BeforeAll
   static void start() {
@@ -52,7 +52,7 @@ final class RecoverEverythingIT {
     vault = new OperatedCluster(3);
     everything = Everything.create(vault.admin(), database);
     older = vault.snapshot();
-    presentKeys = rekey(vault.cluster());
+    currentKeys = rekey(vault.cluster());
   }
 
   @Test
@@ -66,7 +66,7 @@ final class RecoverEverythingIT {
 
     String busy = HAS_NAMESPACES ? "team/child/kv1/busy/" : "cubbyhole/busy/";
     try (WritingClient client = new WritingClient(vault.cluster(), busy)) {
-      Result result = recover(presentKeys, "--whole " + String.join(" ", paths));
+      Result result = recover(currentKeys, "--whole " + String.join(" ", paths));
       // That connection leads nowhere.
       assertThat(result.err().lines())
           .map(String::strip)

@@ -20,9 +20,9 @@ import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -79,7 +79,7 @@ final class RecoverIdentitiesIT {
     assertThat(vault.has(admins)).isTrue();
     assertThat(policiesOf("new-" + name)).isEmpty();
     assertThat(JsonPlan.of(vault.recover(snapshot, admins, option, "--json"), 3).codes(admins))
-        .contains(Reason.LINK_TO_NAMESAKE);
+        .contains(MergeSkipReason.LINK_TO_NAMESAKE);
     output(vault.recover(snapshot, admins, option, "--exclude", exclude), 0);
     assertThat(policiesOf("new-" + name)).isEmpty();
   }
@@ -93,7 +93,7 @@ final class RecoverIdentitiesIT {
     for (int run = 0; run < 2; run++) {
       JsonPlan plan = JsonPlan.of(vault.recover(snapshot, "identity/group/name/crew", "--json"), 0);
       assertThat(plan.notes("identity/group/name/crew"))
-          .contains(Reason.LINK_LEFT_OUT.about(new FullPath("identity/entity/name/gone")));
+          .contains(MergeSkipReason.LINK_LEFT_OUT.about(new FullPath("identity/entity/name/gone")));
     }
     assertThat(policiesOf("stays")).containsExactly("crew");
   }
@@ -166,7 +166,7 @@ final class RecoverIdentitiesIT {
             .flatMap(plan -> paths.stream().map(plan::codes).flatMap(List::stream))
             .toList();
 
-    assertThat(codes).contains(Reason.LINKED_TO_COPY);
+    assertThat(codes).contains(MergeSkipReason.LINKED_TO_COPY);
     assertThat(policiesOf("member" + order)).containsExactlyInAnyOrder("child" + order, "parent");
   }
 

@@ -32,7 +32,7 @@ import vaultsnapshot.support.simulation.RecoverJudge;
 import vaultsnapshot.support.simulation.Thing;
 
 /**
- * Plays random accidents, and runs {@code recover} twice with random paths and options. {@code
+ * Plays random incidents, and runs {@code recover} twice with random paths and options. {@code
  * -Dseed=7 -Drounds=100} plays the seeds 7 to 106.
  */
 @Tag("both-products")

@@ -58,7 +58,7 @@ import vaultsnapshot.support.servers.LocalNode;
 import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Waiting;
 
-/** Brings a login method back to a single node, while something goes wrong. */
+/** Brings an auth method back to a single node, while something goes wrong. */
 final class RecoverWholeIT {
   private static final String ADMIN =
       "path \"*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }";
@@ -102,7 +102,7 @@ final class RecoverWholeIT {
   }
 
   @BeforeEach
-  void loseTheLoginMethod() {
+  void loseTheAuthMethod() {
     api.delete("sys/auth/userpass");
   }
 
@@ -520,7 +520,7 @@ final class RecoverWholeIT {
   void wholeDoesNotReplaceAMethodWithData() {
     api.post("sys/auth/userpass", json("{'type': 'userpass'}"));
     api.post("auth/userpass/users/ann", json("{'password': 'secret'}"));
-    String present = api.snapshot(folder.resolve("present.snap")).toString();
+    String current = api.snapshot(folder.resolve("present.snap")).toString();
 
     assertThat(
             cli.run(
@@ -529,7 +529,7 @@ final class RecoverWholeIT {
                 "--whole",
                 "auth/userpass/",
                 "--snapshot",
-                present,
+                current,
                 "--confirm",
                 "127.0.0.1"))
         .isEqualTo(ExitCode.SUCCESS);

@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -83,7 +83,7 @@ final class SameRulesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"recover", "undo"})
-  void pathOfALoginMethodIncludesItsTuning(String command) {
+  void pathOfAnAuthMethodIncludesItsTuning(String command) {
     String tuning = "sys/auth/%s/tune".formatted(command);
     vault.enable("auth/" + command, "userpass");
     vault.write("auth/%s/users/ann".formatted(command), "{'password':'secret'}");
@@ -136,7 +136,7 @@ final class SameRulesIT {
 
     assertThat(bringBack(command, snapshot, config).notes(config))
         .contains(SideEffect.REFILLS_CREDENTIALS.note("token_reviewer_jwt"))
-        .noneMatch(note -> note.is(Reason.KEPT_CREDENTIALS));
+        .noneMatch(note -> note.is(MergeSkipReason.KEPT_CREDENTIALS));
     assertThat(vault.read(config, "token_reviewer_jwt_set")).isEqualTo("true");
 
     vault.write(config, body, 2, ca, "");
@@ -156,7 +156,7 @@ final class SameRulesIT {
     vault.delete(engine + "/data/deleted");
 
     assertThat(bringBack("recover", vault.snapshot(), engine + "/").codes("skipping/deleted"))
-        .containsExactly(Reason.ALREADY_DELETED);
+        .containsExactly(MergeSkipReason.ALREADY_DELETED);
   }
 
   @Test

@@ -15,7 +15,7 @@ import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.IdToken;
 import vaultsnapshot.support.servers.PostgresServer;
 
-/** The application and the developer of a team, with what they got before an accident. */
+/** The application and the developer of a team, with what they got before an incident. */
 final class Team {
   private static final String PLAINTEXT = "aGk=";
 
@@ -59,7 +59,7 @@ final class Team {
     authenticator = new Authenticator(vault.admin(), method, developer);
   }
 
-  /** Checks the token of the login before the accident. Disabling its login method revokes it. */
+  /** Checks the token of the login before the incident. Disabling its auth method revokes it. */
   void assertEarlierTokenWorks() {
     folders().forEach(folder -> as(earlierLogin).get(folder + "/notes"));
   }

@@ -20,7 +20,7 @@ import vaultsnapshot.support.servers.PostgresServer;
 import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Terraform;
 
-/** Plays accidents with Terraform. After one {@code undo}, its plan and the applications judge. */
+/** Plays incidents with Terraform. After one {@code undo}, its plan and the applications judge. */
 @Tag("both-products")
 @Tag("vault")
 final class TerraformIT {

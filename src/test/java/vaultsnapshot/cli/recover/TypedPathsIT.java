@@ -90,7 +90,7 @@ final class TypedPathsIT {
   }
 
   @Test
-  void wholeLoginMethodComesBackWithoutAnExcludedUser() {
+  void wholeAuthMethodComesBackWithoutAnExcludedUser() {
     Result refused =
         vault.recover(
             snapshot,

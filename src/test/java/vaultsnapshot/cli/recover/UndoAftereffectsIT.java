@@ -10,14 +10,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.JsonPlan;
-import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.restore.Stage;
 import vaultsnapshot.support.servers.DynamicUsers;
 import vaultsnapshot.support.servers.PostgresServer;
 import vaultsnapshot.support.servers.Waiting;
 
-/** What an accident has done beyond the records that it has written. */
+/** What an incident has done beyond the records that it has written. */
 @Tag("both-products")
 final class UndoAftereffectsIT {
   private static final String VALUE = "{'data':{'a':'%s'}}";
@@ -29,13 +29,13 @@ final class UndoAftereffectsIT {
     vault = new OperatedCluster(1);
   }
 
-  private static void interruptAfterTheRestore(String[] accident) {
+  private static void interruptAfterTheRestore(String[] incident) {
     String accepted = PauseProgress.text(Stage.APPLYING);
-    assertThat(vault.undoUntil(text -> text.contains(accepted), accident).exitCode()).isNotZero();
+    assertThat(vault.undoUntil(text -> text.contains(accepted), incident).exitCode()).isNotZero();
   }
 
-  private static JsonPlan undo(String[] accident) {
-    return JsonPlan.of(vault.undo(accident[0], accident[1], "--json"), 0);
+  private static JsonPlan undo(String[] incident) {
+    return JsonPlan.of(vault.undo(incident[0], incident[1], "--json"), 0);
   }
 
   private static String endOf(String engine, String name) {
@@ -51,15 +51,15 @@ final class UndoAftereffectsIT {
     vault.enable("pki", "pki");
     vault.write(
         "pki/root/generate/internal", "{'common_name':'ca','issuer_name':'ca','key_type':'ec'}");
-    String[] accident = vault.around(() -> vault.delete("pki/issuer/ca"));
-    interruptAfterTheRestore(accident);
+    String[] incident = vault.around(() -> vault.delete("pki/issuer/ca"));
+    interruptAfterTheRestore(incident);
 
-    JsonPlan plan = undo(accident);
+    JsonPlan plan = undo(incident);
 
     assertThat(plan.codes("pki/issuer/ca")).contains(SideEffect.REBUILDS_CRL);
     assertThat(plan.status()).isEqualTo("complete");
     assertThat(vault.read("pki/issuer/ca/crl", "crl")).contains("BEGIN X509 CRL");
-    assertThat(output(vault.undo(accident), 0)).contains("There is nothing to undo");
+    assertThat(output(vault.undo(incident), 0)).contains("There is nothing to undo");
   }
 
   @Test
@@ -71,19 +71,19 @@ final class UndoAftereffectsIT {
       vault.write(
           "database/static-roles/fixed",
           "{'db_name':'db','username':'fixed','rotation_period':'24h'}");
-      String[] accident =
+      String[] incident =
           vault.around(() -> {
             vault.write("database/rotate-role/fixed", "{}");
             vault.delete("database/static-roles/fixed");
           });
-      interruptAfterTheRestore(accident);
+      interruptAfterTheRestore(incident);
 
-      assertThat(undo(accident).codes("database/static-roles/fixed"))
+      assertThat(undo(incident).codes("database/static-roles/fixed"))
           .contains(SideEffect.ROTATES_PASSWORD);
 
       assertThat(database.accepts("fixed", vault.read("database/static-creds/fixed", "password")))
           .isTrue();
-      assertThat(output(vault.undo(accident), 0)).contains("There is nothing to undo");
+      assertThat(output(vault.undo(incident), 0)).contains("There is nothing to undo");
       vault.delete("sys/mounts/database");
     }
   }
@@ -93,7 +93,7 @@ final class UndoAftereffectsIT {
     vault.enable("transit", "transit");
     String old =
         vault.write("transit/encrypt/k", "{'plaintext':'aGk='}").get("ciphertext").getAsString();
-    String[] accident =
+    String[] incident =
         vault.around(() -> {
           vault.write("transit/keys/k/rotate", "{}");
           vault.write(
@@ -102,20 +102,20 @@ final class UndoAftereffectsIT {
           vault.write("transit/keys/k/trim", "{'min_available_version':2}");
         });
 
-    String output = output(vault.undo(accident), 3);
+    String output = output(vault.undo(incident), 3);
 
     assertThat(output).contains("Not everything is undone: 1 conflict.");
     assertThat(vault.read("transit/keys/k", "deletion_allowed")).isEqualTo("false");
     output(vault.follow(output), 0);
     vault.write("transit/decrypt/k-untrimmed", "{'ciphertext':'%s'}", old);
-    assertThat(output(vault.undo(accident), 3)).contains("Nothing was changed");
+    assertThat(output(vault.undo(incident), 3)).contains("Nothing was changed");
   }
 
   @Test
-  void laterVersionsOutliveTheAccidentsLifetime() {
+  void laterVersionsOutliveTheIncidentsLifetime() {
     vault.enable("brief", "kv2");
     vault.write("brief/metadata/own", "{'delete_version_after':'24h'}");
-    String[] accident =
+    String[] incident =
         vault.around(() -> {
           vault.write("brief/config", "{'delete_version_after':'24h'}");
           vault.write("brief/data/during", VALUE, "new");
@@ -124,24 +124,24 @@ final class UndoAftereffectsIT {
         .forEach(name -> vault.write("brief/data/" + name, VALUE, "new"));
     vault.delete("brief/data/deleted");
 
-    assertThat(undo(accident).notes("brief/later")).contains(SideEffect.UNDELETES_VERSIONS.note(1));
+    assertThat(undo(incident).notes("brief/later")).contains(SideEffect.UNDELETES_VERSIONS.note(1));
 
     assertThat(List.of(endOf("brief", "during"), endOf("brief", "later"))).containsOnly("");
     assertThat(endOf("brief", "own")).isNotEmpty();
     assertThat(vault.has("brief/data/deleted")).isFalse();
-    assertThat(output(vault.undo(accident), 0)).contains("There is nothing to undo");
+    assertThat(output(vault.undo(incident), 0)).contains("There is nothing to undo");
   }
 
   @Test
   void versionThatHasExpiredByASecretsOwnSettingComesBack() {
     vault.enable("gone", "kv2");
     vault.write("gone/data/db", VALUE, "old");
-    String[] accident =
+    String[] incident =
         vault.around(() -> vault.write("gone/metadata/db", "{'delete_version_after':'1s'}"));
     vault.write("gone/data/db", VALUE, "later");
     Waiting.until("the expiry", Duration.ofSeconds(10), () -> !vault.has("gone/data/db"));
 
-    output(vault.undo(accident), 0);
+    output(vault.undo(incident), 0);
 
     assertThat(vault.read("gone/data/db").toString()).contains("later");
   }
@@ -150,10 +150,10 @@ final class UndoAftereffectsIT {
   void versionsThatALowerLimitHasRemovedAreNamed() {
     vault.enable("few", "kv2");
     List.of("first", "second", "third").forEach(value -> vault.write("few/data/db", VALUE, value));
-    String[] accident = vault.around(() -> vault.write("few/config", "{'max_versions':2}"));
+    String[] incident = vault.around(() -> vault.write("few/config", "{'max_versions':2}"));
     vault.write("few/data/db", VALUE, "later");
 
-    String output = output(vault.undo(accident), 0);
+    String output = output(vault.undo(incident), 0);
 
     assertThat(output)
         .contains("removed older versions (1, 2)", "Older versions of 1 secret are still missing");
@@ -170,7 +170,7 @@ final class UndoAftereffectsIT {
 
     assertThat(vault.diff(from)).contains("- expiring/db expired");
     JsonPlan plan = JsonPlan.of(vault.undo(from, "--path", "expiring/db", "--json"), 0);
-    assertThat(plan.codes("expiring/db")).contains(Reason.EXPIRED);
+    assertThat(plan.codes("expiring/db")).contains(MergeSkipReason.EXPIRED);
     assertThat(plan.changes()).isEmpty();
   }
 }

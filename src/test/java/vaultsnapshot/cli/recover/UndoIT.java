@@ -20,13 +20,13 @@ import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
-/** Takes back accidents, while people go on working. */
+/** Reverts incidents, while people go on working. */
 @Tag("both-products")
 final class UndoIT {
   private static final String PASSWORD = "{'password':'secret'}";
@@ -51,26 +51,26 @@ final class UndoIT {
   }
 
   /** Changes these secrets from "old" to "new", between two snapshots. */
-  private static Accident change(List<String> names) {
+  private static Incident change(List<String> names) {
     names.forEach(name -> secret(name, "old"));
     String from = vault.snapshot();
     names.forEach(name -> secret(name, "new"));
-    return new Accident(from, vault.snapshot());
+    return new Incident(from, vault.snapshot());
   }
 
-  private record Accident(String from, String to) {}
+  private record Incident(String from, String to) {}
 
   @Test
   @Tag("openbao-only")
   void optionsChooseWhatGoesBack() throws IOException {
     List<String> names = List.of("app/a", "app/b", "app/kept", "line", "other");
-    Accident accident = change(names);
+    Incident incident = change(names);
     Path lines = Files.writeString(vault.file("undo.txt"), "~ secret/line  version 1 -> 2\n");
 
     Result result =
         vault.undo(
-            accident.from(),
-            accident.to(),
+            incident.from(),
+            incident.to(),
             "--path",
             "secret/app",
             "--exclude",
@@ -85,10 +85,10 @@ final class UndoIT {
   @Test
   @Tag("openbao-only")
   void misspelledExclusionStopsEverything() {
-    Accident accident = change(List.of("typo/kept"));
+    Incident incident = change(List.of("typo/kept"));
 
     assertThat(
-            output(vault.undo(accident.from(), accident.to(), "--exclude", "secret/typo/kpet"), 2))
+            output(vault.undo(incident.from(), incident.to(), "--exclude", "secret/typo/kpet"), 2))
         .contains("nothing has changed at secret/typo/kpet");
     assertThat(valueOf("typo/kept")).isEqualTo("new");
   }
@@ -96,10 +96,10 @@ final class UndoIT {
   @Test
   @Tag("openbao-only")
   void yesIsNotEnough() {
-    Accident accident = change(List.of("unconfirmed"));
+    Incident incident = change(List.of("unconfirmed"));
     TestCommandLine cli = new TestCommandLine(vault.variables());
 
-    assertThat(output(vault.run(cli, List.of("yes"), "undo", accident.from(), accident.to()), 2))
+    assertThat(output(vault.run(cli, List.of("yes"), "undo", incident.from(), incident.to()), 2))
         .contains("--confirm");
     assertThat(valueOf("unconfirmed")).isEqualTo("new");
   }
@@ -119,7 +119,7 @@ final class UndoIT {
   }
 
   @Test
-  void loginMethodsThatWereEnabledAgainStopEverything() {
+  void authMethodsThatWereEnabledAgainStopEverything() {
     secret("waits", "old");
     for (String path : List.of("auth/one", "auth/two")) {
       vault.enable(path, "userpass");
@@ -159,7 +159,7 @@ final class UndoIT {
     private static Result ofTheRest;
 
     @BeforeAll
-    static void undoTheAccident() {
+    static void undoTheIncident() {
       List<String> people = List.of("rejoins", "locked-out");
       people.forEach(name -> vault.write("auth/userpass/users/" + name, PASSWORD));
       people.forEach(name -> vault.alias(vault.identity("entity", name, "{}"), userpass, name));
@@ -192,7 +192,8 @@ final class UndoIT {
       JsonPlan plan = JsonPlan.of(ofTheNewGroup, 3);
 
       assertThat(plan.skipped(Category.CONFLICT)).contains("identity/group/name/new-id");
-      assertThat(plan.codes("identity/group/name/new-id")).contains(Reason.SUCCESSOR_EDITED);
+      assertThat(plan.codes("identity/group/name/new-id"))
+          .contains(MergeSkipReason.SUCCESSOR_EDITED);
     }
 
     @Test
@@ -208,7 +209,8 @@ final class UndoIT {
 
       for (Result result : List.of(ofTheRest, vault.recover(from, entity, "--json"))) {
         assertThat(JsonPlan.of(result, 3).notes(entity))
-            .filteredOn(note -> note.is(Reason.ALIAS_TAKEN) || note.is(Problem.ALIAS_IN_USE))
+            .filteredOn(
+                note -> note.is(MergeSkipReason.ALIAS_TAKEN) || note.is(Problem.ALIAS_IN_USE))
             .extracting(note -> note.paths().getLast().text())
             .containsOnly("auth/userpass/");
       }
@@ -218,7 +220,7 @@ final class UndoIT {
     void userWhoWasLockedOutLaterStaysLockedOut() {
       String entity = "identity/entity/name/locked-out";
 
-      assertThat(JsonPlan.of(ofTheRest, 3).codes(entity)).contains(Reason.ALIAS_TAKEN);
+      assertThat(JsonPlan.of(ofTheRest, 3).codes(entity)).contains(MergeSkipReason.ALIAS_TAKEN);
       assertThat(ofTheRest.err()).doesNotContain("Undone.");
       assertThat(JsonPlan.of(vault.recover(from, entity, "--json"), 3).codes(entity))
           .contains(Problem.ALIAS_IN_USE);

@@ -22,15 +22,15 @@ import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.support.servers.LocalNode;
 import vaultsnapshot.support.servers.PostgresServer;
 import vaultsnapshot.support.servers.Waiting;
 
 /**
- * Each test has an accident, something that happens after it, and what {@code undo} makes of both.
+ * Each test has an incident, something that happens after it, and what {@code undo} makes of both.
  */
 final class UndoLaterWorkIT {
   private static final String POLICY = "{'policy':'path \"%s\" { capabilities = [\"read\"] }'}";
@@ -47,10 +47,10 @@ final class UndoLaterWorkIT {
         "{'policy':'path \"*\" { capabilities = [\"create\",\"read\",\"update\",\"delete\",\"list\",\"sudo\"] }'}");
   }
 
-  /** Returns the snapshots before and after an accident, and then the options. */
-  private static String[] around(Runnable accident, String... options) {
+  /** Returns the snapshots before and after an incident, and then the options. */
+  private static String[] around(Runnable incident, String... options) {
     String from = vault.snapshot();
-    accident.run();
+    incident.run();
     return Stream.concat(Stream.of(from, vault.snapshot()), Stream.of(options))
         .toArray(String[]::new);
   }
@@ -78,10 +78,10 @@ final class UndoLaterWorkIT {
   void addedPolicyGoesAndLaterLifetimeStays() {
     String role = "auth/approle/role/web";
     vault.write(role, "{'token_policies':'web','token_ttl':60}");
-    String[] accident = around(() -> vault.write(role, "{'token_policies':'web,admin'}"));
+    String[] incident = around(() -> vault.write(role, "{'token_policies':'web,admin'}"));
     vault.write(role, "{'token_ttl':90}");
 
-    output(vault.undo(accident), 0);
+    output(vault.undo(incident), 0);
 
     assertThat(list(role, "token_policies")).containsExactly("web");
     assertThat(vault.read(role, "token_ttl")).isEqualTo("90");
@@ -91,11 +91,11 @@ final class UndoLaterWorkIT {
   void groupLosesAddedPolicyAlthoughAMemberWasDeleted() {
     vault.identity(
         "group", "team", "{'member_entity_ids':'%s'}", vault.identity("entity", "leaves", "{}"));
-    String[] accident =
+    String[] incident =
         around(() -> vault.write("identity/group/name/team", "{'policies':'admin'}"));
     vault.delete("identity/entity/name/leaves");
 
-    assertThat(output(vault.undo(accident), 0)).doesNotContain("Pausing");
+    assertThat(output(vault.undo(incident), 0)).doesNotContain("Pausing");
 
     assertThat(list("identity/group/name/team", "policies")).isEmpty();
   }
@@ -106,15 +106,15 @@ final class UndoLaterWorkIT {
     String old =
         vault.write("transit/encrypt/k", "{'plaintext':'aGk='}").get("ciphertext").getAsString();
     vault.write("transit/keys/k/config", "{'deletion_allowed':true}");
-    String[] accident = around(() -> vault.delete("transit/keys/k"));
+    String[] incident = around(() -> vault.delete("transit/keys/k"));
     String later =
         vault.write("transit/encrypt/k", "{'plaintext':'aGk='}").get("ciphertext").getAsString();
 
-    String output = output(vault.undo(accident), 3);
+    String output = output(vault.undo(incident), 3);
 
     assertThat(output)
         .containsSubsequence("Conflicts", "transit/keys/k", "--exclude transit/keys/k");
-    output(vault.undo(with(accident, "--exclude", "transit/keys/k")), 0);
+    output(vault.undo(with(incident, "--exclude", "transit/keys/k")), 0);
     output(takeBackAnyway(output), 0);
     vault.write("transit/decrypt/k", "{'ciphertext':'%s'}", old);
     vault.write("transit/decrypt/k-replaced", "{'ciphertext':'%s'}", later);
@@ -124,10 +124,10 @@ final class UndoLaterWorkIT {
   void engineReplacesAnEmptyOneThatWasEnabledLater() {
     vault.enable("lost", "kv2");
     vault.write("lost/data/db", "{'data':{'a':'old'}}");
-    String[] accident = around(() -> vault.delete("sys/mounts/lost"));
+    String[] incident = around(() -> vault.delete("sys/mounts/lost"));
     vault.enable("lost", "kv2");
 
-    output(vault.undo(accident), 0);
+    output(vault.undo(incident), 0);
 
     assertThat(vault.read("lost/data/db").toString()).contains("old");
   }
@@ -136,19 +136,19 @@ final class UndoLaterWorkIT {
   void partOfADeletedEngineDestroysNoLaterValue() {
     vault.enable("pay", "kv1");
     List.of("pay/app/db", "pay/other").forEach(path -> vault.write(path, "{'a':'old'}"));
-    String[] accident =
+    String[] incident =
         around(() -> {
           vault.delete("sys/mounts/pay");
           vault.enable("pay", "kv1");
         });
     vault.write("pay/app/db", "{'a':'later'}");
 
-    output(vault.undo(with(accident, "--path", "pay/app/")), 0);
+    output(vault.undo(with(incident, "--path", "pay/app/")), 0);
 
     assertThat(vault.read("pay/app/db", "a")).isEqualTo("old");
     assertThat(vault.read("pay-replaced/app/db", "a")).isEqualTo("later");
     assertThat(vault.has("pay/other")).isFalse();
-    output(vault.undo(accident), 0);
+    output(vault.undo(incident), 0);
     assertThat(vault.read("pay/other", "a")).isEqualTo("old");
   }
 
@@ -174,7 +174,7 @@ final class UndoLaterWorkIT {
   void editWhileTheKeysAreEnteredIsAConflict() {
     String policy = "sys/policies/acl/waiting";
     vault.write(policy, POLICY, "old");
-    String[] accident = around(() -> vault.write(policy, POLICY, "accident"));
+    String[] incident = around(() -> vault.write(policy, POLICY, "accident"));
     InputStream keys =
         new SequenceInputStream(
             new InputStream() {
@@ -193,7 +193,7 @@ final class UndoLaterWorkIT {
     TestCommandLine cli = new TestCommandLine(vault.variables());
 
     int exitCode =
-        cli.run(keys, "undo", accident[0], accident[1], "--confirm", "127.0.0.1", "--json");
+        cli.run(keys, "undo", incident[0], incident[1], "--confirm", "127.0.0.1", "--json");
 
     assertThat(exitCode).as(cli.out() + cli.err()).isEqualTo(3);
     JsonPlan plan = JsonPlan.parse(cli.out());
@@ -215,12 +215,12 @@ final class UndoLaterWorkIT {
           vault.write("sys/mounts/raced1/tune", "{'description':'%s'}", value);
         };
     writeAll.accept("old");
-    String[] accident = around(() -> writeAll.accept("accident"));
+    String[] incident = around(() -> writeAll.accept("accident"));
     TestCommandLine cli = new TestCommandLine(vault.variables());
     cli.when("Plan: ", () -> writeAll.accept("later"));
 
     Result result =
-        vault.run(cli, List.of(), with(new String[] {"undo", "--confirm", "127.0.0.1"}, accident));
+        vault.run(cli, List.of(), with(new String[] {"undo", "--confirm", "127.0.0.1"}, incident));
 
     assertThat(output(result, 3))
         .contains("Plan: 5 to update.", "Not everything is undone: 5 conflicts");
@@ -238,10 +238,10 @@ final class UndoLaterWorkIT {
   void secretNamedConfigIsNotTheEnginesSettings() {
     vault.enable("secret", "kv2");
     vault.write("secret/data/config", "{'data':{'a':'old'}}");
-    String[] accident = around(() -> vault.write("secret/config", "{'max_versions':3}"));
+    String[] incident = around(() -> vault.write("secret/config", "{'max_versions':3}"));
     vault.write("secret/data/config", "{'data':{'a':'later'}}");
 
-    output(vault.undo(accident), 0);
+    output(vault.undo(incident), 0);
 
     assertThat(vault.read("secret/config", "max_versions")).isEqualTo("0");
     assertThat(vault.read("secret/data/config").toString()).contains("later");
@@ -251,10 +251,10 @@ final class UndoLaterWorkIT {
   void namesakeJoinsNoGroup() {
     vault.identity(
         "group", "admins", "{'member_entity_ids':'%s'}", vault.identity("entity", "ann", "{}"));
-    String[] accident = around(() -> vault.delete("identity/entity/name/ann"));
+    String[] incident = around(() -> vault.delete("identity/entity/name/ann"));
     vault.identity("entity", "ann", "{}");
 
-    assertThat(undo(accident, 3).skipped(Category.CONFLICT)).contains("identity/entity/name/ann");
+    assertThat(undo(incident, 3).skipped(Category.CONFLICT)).contains("identity/entity/name/ann");
 
     assertThat(list("identity/group/name/admins", "member_entity_ids")).isEmpty();
   }
@@ -282,10 +282,10 @@ final class UndoLaterWorkIT {
         "{'member_entity_ids':'%s,%s'}",
         stays,
         vault.identity("entity", "left", "{}"));
-    String[] accident = around(() -> vault.delete("identity/group/name/ops"));
+    String[] incident = around(() -> vault.delete("identity/group/name/ops"));
     vault.delete("identity/entity/name/left");
 
-    output(vault.undo(accident), 0);
+    output(vault.undo(incident), 0);
 
     assertThat(list("identity/group/name/ops", "member_entity_ids")).containsExactly(stays);
   }
@@ -302,15 +302,15 @@ final class UndoLaterWorkIT {
       String connection =
           "{'plugin_name':'postgresql-database-plugin','connection_url':'%s','username':'%s','password':'%s'}";
       vault.write(config, connection, database.connectionUrl(), "one", "first");
-      String[] accident =
+      String[] incident =
           around(() -> vault.write(config, connection, database.connectionUrl(), "two", "second"));
 
-      Result result = vault.undo(with(accident, "--json"));
+      Result result = vault.undo(with(incident, "--json"));
       JsonPlan plan = JsonPlan.of(result, 3);
       assertThat(plan.skipped(Category.CONFLICT)).contains(config);
-      assertThat(plan.notes(config)).contains(Reason.BOUND_TO_PASSWORD.note("username"));
+      assertThat(plan.notes(config)).contains(MergeSkipReason.BOUND_TO_PASSWORD.note("username"));
       assertThat(
-              JsonPlan.of(vault.recover(accident[0], config, "--overwrite", "--json"), 3)
+              JsonPlan.of(vault.recover(incident[0], config, "--overwrite", "--json"), 3)
                   .notes(config))
           .contains(Problem.ACCOUNT_KEPT.note("username"));
       vault.write("database/reset/main", "{}");
@@ -359,19 +359,19 @@ final class UndoLaterWorkIT {
   void oldPasswordComesBackInASecondRun() {
     String user = "auth/userpass/users/cy";
     vault.write(user, "{'password':'old','token_policies':'dev'}");
-    String[] accident =
+    String[] incident =
         around(() -> vault.write(user, "{'password':'new','token_policies':'admin'}"));
 
-    Result result = vault.undo(with(accident, "--json"));
+    Result result = vault.undo(with(incident, "--json"));
 
     JsonPlan plan = JsonPlan.of(result, 0);
     assertThat(plan.flagged("access")).containsExactly(user);
     assertThat(plan.fields(user))
         .contains(new FieldDiff.Members("token_policies", List.of("admin"), List.of("dev")));
-    assertThat(plan.codes(user)).contains(Reason.KEPT_CREDENTIALS);
+    assertThat(plan.codes(user)).contains(MergeSkipReason.KEPT_CREDENTIALS);
     assertThat(result.err())
         .containsSubsequence("Undone.", "passwords or keys of 1 item weren't reverted");
-    output(vault.undo(with(accident, "--old-credentials", user)), 0);
+    output(vault.undo(with(incident, "--old-credentials", user)), 0);
 
     assertThat(Json.texts(vault.logIn("auth/userpass/login/cy", "{'password':'old'}"), "policies"))
         .contains("dev");
@@ -381,7 +381,7 @@ final class UndoLaterWorkIT {
   void planThatRevokesItsOwnTokenIsRefused() {
     vault.enable("auth/staff", "userpass");
     vault.write("auth/staff/users/admin", "{'password':'secret','token_policies':'all'}");
-    String[] accident = around(() -> vault.move("auth/staff", "auth/moved"), "--dry-run");
+    String[] incident = around(() -> vault.move("auth/staff", "auth/moved"), "--dry-run");
     String token =
         vault
             .logIn("auth/moved/login/admin", "{'password':'secret'}")
@@ -399,7 +399,7 @@ final class UndoLaterWorkIT {
     for (String own : List.of(token, child)) {
       assertThat(
               output(
-                  vault.run(vault.withToken(own), List.of(), with(new String[] {"undo"}, accident)),
+                  vault.run(vault.withToken(own), List.of(), with(new String[] {"undo"}, incident)),
                   3))
           .contains("Moving or replacing auth/moved/ would revoke your own token");
     }
@@ -409,7 +409,7 @@ final class UndoLaterWorkIT {
   void batchTokenIsRefusedOnlyForAPause() {
     vault.write("auth/approle/role/batch", "{}");
     vault.write("sys/policies/acl/batch", POLICY, "old");
-    String[] accident =
+    String[] incident =
         around(
             () -> vault.delete("auth/approle/role/batch", "sys/policies/acl/batch"),
             "--confirm",
@@ -421,7 +421,7 @@ final class UndoLaterWorkIT {
             .auth()
             .get("client_token")
             .getAsString();
-    String[] undo = with(new String[] {"undo"}, accident);
+    String[] undo = with(new String[] {"undo"}, incident);
 
     assertThat(output(vault.run(vault.withToken(token), List.of(), with(undo, "--dry-run")), 3))
         .contains("batch token");
@@ -434,16 +434,16 @@ final class UndoLaterWorkIT {
     vault.write("sys/namespaces/team", "{}");
     vault.write("team/sys/policies/acl/inside", POLICY, "old");
     vault.write("auth/approle/role/outside", "{}");
-    String[] accident =
+    String[] incident =
         around(() -> vault.delete("team/sys/policies/acl/inside", "auth/approle/role/outside"));
     vault.write("sys/namespaces/api-lock/lock/team", "{}");
 
-    assertThat(output(vault.undo(accident), 3))
+    assertThat(output(vault.undo(incident), 3))
         .containsSubsequence("team/sys/policies/acl/inside", "bao namespace unlock team");
 
     assertThat(vault.has("auth/approle/role/outside")).isTrue();
     vault.write("sys/namespaces/api-lock/unlock/team", "{}");
-    output(vault.undo(accident), 0);
+    output(vault.undo(incident), 0);
     assertThat(vault.has("team/sys/policies/acl/inside")).isTrue();
   }
 
@@ -451,21 +451,21 @@ final class UndoLaterWorkIT {
   void conflictNamesTheLaterEdit() {
     String role = "auth/approle/role/mixed";
     vault.write(role, "{}");
-    String[] accident = around(() -> vault.write(role, "{'secret_id_bound_cidrs':'127.0.0.0/8'}"));
+    String[] incident = around(() -> vault.write(role, "{'secret_id_bound_cidrs':'127.0.0.0/8'}"));
     vault.write(role, "{'bind_secret_id':false}");
 
-    assertThat(undo(with(accident, "--path", role), 3).notes(role))
-        .contains(Reason.EDITED_BESIDE.note("bind_secret_id"));
+    assertThat(undo(with(incident, "--path", role), 3).notes(role))
+        .contains(MergeSkipReason.EDITED_BESIDE.note("bind_secret_id"));
   }
 
   @Test
   void commandForAConflictSparesTheFolderWithItsName() {
     vault.enable("odd", "kv1");
     List.of("odd/app", "odd/app/db").forEach(path -> vault.write(path, "{'a':'old'}"));
-    String[] accident = around(() -> vault.write("odd/app", "{'a':'accident'}"));
+    String[] incident = around(() -> vault.write("odd/app", "{'a':'accident'}"));
     List.of("odd/app", "odd/app/db").forEach(path -> vault.write(path, "{'a':'later'}"));
 
-    String output = output(vault.undo(with(accident, "--path", "odd/")), 3);
+    String output = output(vault.undo(with(incident, "--path", "odd/")), 3);
     assertThat(output).contains("if you need them), add: --exclude odd/app\n");
     output(takeBackAnyway(output), 0);
     assertThat(Stream.of("odd/app", "odd/app/db").map(path -> vault.read(path, "a")))
@@ -478,14 +478,14 @@ final class UndoLaterWorkIT {
     vault.write("sys/namespaces/gone", "{}");
     vault.write("gone/sys/policies/acl/inside", POLICY, "old");
 
-    String[] accident =
+    String[] incident =
         around(() -> {
           vault.delete("sys/namespaces/gone");
           Waiting.until(
               "the deletion", Duration.ofMinutes(1), () -> !vault.has("sys/namespaces/gone"));
         });
 
-    assertThat(undo(accident, 3).skipped(Category.FAILED)).containsExactly("sys/namespaces/gone");
+    assertThat(undo(incident, 3).skipped(Category.FAILED)).containsExactly("sys/namespaces/gone");
   }
 
   @Test
@@ -493,13 +493,13 @@ final class UndoLaterWorkIT {
     vault.enable("expiring", "kv2");
     String value = "{'data':{'a':'same'}}";
     vault.write("expiring/data/db", value);
-    String[] accident =
+    String[] incident =
         around(() -> {
           vault.write("expiring/config", "{'delete_version_after':'1h'}");
           vault.write("expiring/data/db", value);
         });
 
-    output(vault.undo(accident), 0);
+    output(vault.undo(incident), 0);
 
     assertThat(
             vault
@@ -508,7 +508,7 @@ final class UndoLaterWorkIT {
                 .get("deletion_time")
                 .getAsString())
         .isEmpty();
-    assertThat(output(vault.undo(accident), 0)).contains("There is nothing to undo");
+    assertThat(output(vault.undo(incident), 0)).contains("There is nothing to undo");
   }
 
   @Test
@@ -516,14 +516,14 @@ final class UndoLaterWorkIT {
     vault.enable("partial", "transit");
     vault.write("partial/keys/urgent", "{}");
     vault.write("partial/encrypt/orders", "{'plaintext':'aGk='}");
-    String[] accident = around(() -> vault.delete("sys/mounts/partial"));
-    output(vault.undo(with(accident, "--path", "partial/keys/urgent")), 0);
+    String[] incident = around(() -> vault.delete("sys/mounts/partial"));
+    output(vault.undo(with(incident, "--path", "partial/keys/urgent")), 0);
     vault.write("partial/encrypt/orders", "{'plaintext':'aGk='}");
 
-    JsonPlan plan = undo(accident, 3);
+    JsonPlan plan = undo(incident, 3);
 
     assertThat(plan.skipped(Category.CONFLICT)).contains("partial/keys/orders");
-    assertThat(plan.codes("partial/keys/orders")).contains(Reason.CREATED_AGAIN);
+    assertThat(plan.codes("partial/keys/orders")).contains(MergeSkipReason.CREATED_AGAIN);
     assertThat(plan.status()).isEqualTo("partial");
   }
 }

@@ -26,7 +26,7 @@ import vaultsnapshot.support.servers.LocalNode;
 import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Waiting;
 
-/** One {@code undo} takes back an accident with many kinds of items, while a client writes. */
+/** One {@code undo} takes back an incident with many kinds of items, while a client writes. */
 @Tag("both-products")
 final class UndoOnThreeNodesIT {
   private static final String PASSWORD = "{'password':'secret'}";
@@ -48,11 +48,11 @@ final class UndoOnThreeNodesIT {
 
   /** A pause takes many seconds, so the tests share one. Each looks at other items. */
   @BeforeAll
-  static void undoAnAccident() {
+  static void undoAnIncident() {
     vault = new OperatedCluster(3);
     fill();
     from = vault.snapshot();
-    haveAnAccident();
+    haveAnIncident();
     to = vault.snapshot();
     workLater();
 
@@ -94,7 +94,7 @@ final class UndoOnThreeNodesIT {
     oldCiphertext = encrypt("transit", "k");
   }
 
-  private static void haveAnAccident() {
+  private static void haveAnIncident() {
     List.of("wrong", "added").forEach(name -> secret(name, "accident"));
     vault.delete(
         "secret/metadata/deleted-before",

@@ -31,7 +31,7 @@ import vaultsnapshot.support.simulation.RandomWork;
 import vaultsnapshot.support.simulation.Thing;
 
 /**
- * Plays random accidents and random later work, and runs {@code undo} twice. {@code -Dseed=7
+ * Plays random incidents and random later work, and runs {@code undo} twice. {@code -Dseed=7
  * -Drounds=100} plays the seeds 7 to 106.
  */
 @Tag("both-products")
@@ -59,7 +59,7 @@ final class UndoSimulationIT {
 
   private record Moment(Map<String, Thing> view, String snapshot) {}
 
-  private record Accident(Moment from, Moment to) {}
+  private record Incident(Moment from, Moment to) {}
 
   @BeforeAll
   static void start() {
@@ -78,7 +78,7 @@ final class UndoSimulationIT {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void laterWorkStaysAndTheAccidentIsGoneOrNamed(long seed) {
+  void laterWorkStaysAndTheIncidentIsGoneOrNamed(long seed) {
     this.seed = seed;
     work = new RandomWork(vault.admin(), seed);
     clients = new Clients(vault.admin());
@@ -87,25 +87,25 @@ final class UndoSimulationIT {
     Course course = Course.values()[(int) (seed % Course.values().length)];
     work.note(course.name());
     switch (course) {
-      case ONE_RUN -> undo(accident(), work.pick(List.of("", "--path", "--exclude")));
+      case ONE_RUN -> undo(incident(), work.pick(List.of("", "--path", "--exclude")));
       case PART_FIRST -> {
-        Accident accident = accident();
-        undo(accident, "--path");
+        Incident incident = incident();
+        undo(incident, "--path");
         work.play(0, 4);
-        undo(accident, "");
+        undo(incident, "");
       }
       case TOO_OLD_FIRST -> {
         Moment tooOld = now();
         work.play(2, 6);
-        Accident accident = accident();
-        undo(new Accident(tooOld, accident.to()), "");
-        undo(accident, "");
+        Incident incident = incident();
+        undo(new Incident(tooOld, incident.to()), "");
+        undo(incident, "");
       }
       case TWO_ACCIDENTS -> {
-        List<Accident> both = List.of(accident(), accident());
-        work.pick(List.of(both, both.reversed())).forEach(accident -> undo(accident, ""));
+        List<Incident> both = List.of(incident(), incident());
+        work.pick(List.of(both, both.reversed())).forEach(incident -> undo(incident, ""));
       }
-      case INTERRUPTED -> undoInTwoParts(accident());
+      case INTERRUPTED -> undoInTwoParts(incident());
     }
   }
 
@@ -115,8 +115,8 @@ final class UndoSimulationIT {
     return new Moment(view, vault.snapshot());
   }
 
-  /** Plays an accident, and the work after it. */
-  private Accident accident() {
+  /** Plays an incident, and the work after it. */
+  private Incident incident() {
     Moment from = now();
     work.note("the accident");
     if (work.pick(List.of(true, false)) && vault.has("secret/config")) {
@@ -128,19 +128,19 @@ final class UndoSimulationIT {
     Moment to = now();
     work.note("later work");
     work.play(0, 8);
-    return new Accident(from, to);
+    return new Incident(from, to);
   }
 
-  private void undo(Accident accident, String option) {
+  private void undo(Incident incident, String option) {
     String typed =
-        option.isEmpty() ? "" : pickPath(work, accident.from().view(), accident.to().view());
-    judge(accident, typed.isEmpty() ? "" : option, typed, _ -> "{}");
+        option.isEmpty() ? "" : pickPath(work, incident.from().view(), incident.to().view());
+    judge(incident, typed.isEmpty() ? "" : option, typed, _ -> "{}");
   }
 
   /** Presses Ctrl-C at one of the first lines. Both runs together must do the work of one. */
-  private void undoInTwoParts(Accident accident) {
+  private void undoInTwoParts(Incident incident) {
     judge(
-        accident,
+        incident,
         "",
         "",
         arguments -> {
@@ -161,11 +161,11 @@ final class UndoSimulationIT {
    * @param before gets the arguments, and returns the plan of an unfinished run
    */
   private void judge(
-      Accident accident, String option, String typed, Function<String[], String> before) {
-    Map<String, Thing> from = accident.from().view();
-    Map<String, Thing> to = accident.to().view();
+      Incident incident, String option, String typed, Function<String[], String> before) {
+    Map<String, Thing> from = incident.from().view();
+    Map<String, Thing> to = incident.to().view();
     String[] arguments =
-        Stream.of(accident.from().snapshot(), accident.to().snapshot(), option, typed, "--json")
+        Stream.of(incident.from().snapshot(), incident.to().snapshot(), option, typed, "--json")
             .filter(word -> !word.isEmpty())
             .toArray(String[]::new);
     work.note("undo " + String.join(" ", arguments));
@@ -224,7 +224,7 @@ final class UndoSimulationIT {
         seed, operator, first.exitCode(), run.json().has("downtime") ? ", with a pause" : "");
   }
 
-  /** Returns the path of something that the accident has changed, or a folder above it. */
+  /** Returns the path of something that the incident has changed, or a folder above it. */
   private static String pickPath(RandomWork work, Map<String, Thing> from, Map<String, Thing> to) {
     List<String> paths =
         from.values().stream()

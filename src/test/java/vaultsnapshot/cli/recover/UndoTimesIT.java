@@ -24,8 +24,8 @@ import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.Terminal;
 
 /**
- * Types the times of an accident, and not those of snapshots. These are from 12:23, 13:23, 14:23
- * and 15:23. Good work was done at 13:00, and the accident happened at 13:41.
+ * Types the times of an incident, and not those of snapshots. These are from 12:23, 13:23, 14:23
+ * and 15:23. Good work was done at 13:00, and the incident happened at 13:41.
  */
 final class UndoTimesIT {
   private static final String DAY = "2025-12-24T";
@@ -34,7 +34,7 @@ final class UndoTimesIT {
   private static Map<String, String> variables;
 
   @BeforeAll
-  static void haveAnAccident() {
+  static void haveAnIncident() {
     vault = new OperatedCluster(1);
     variables = new HashMap<>(RecoverIT.newBucket("prod"));
     vault.enable("kv", "kv1");
@@ -54,7 +54,7 @@ final class UndoTimesIT {
   }
 
   @BeforeEach
-  void repeatTheAccident() {
+  void repeatTheIncident() {
     vault.delete("kv/db", "kv/later");
   }
 

@@ -16,11 +16,11 @@ import vaultsnapshot.support.simulation.RandomWork;
 @Tag("both-products")
 final class UndoUpgradeIT {
   @Test
-  void onlyTheAccidentGoesBack() {
+  void onlyTheIncidentGoesBack() {
     try (OperatedCluster vault = new OperatedCluster(LocalCluster.startOld())) {
       RandomWork work = new RandomWork(vault.admin(), 1);
       work.build();
-      String[] accident =
+      String[] incident =
           vault.around(() -> {
             LocalNode node = vault.cluster().leader();
             node.kill();
@@ -33,10 +33,10 @@ final class UndoUpgradeIT {
           });
       JsonObject tuning = vault.read("sys/mounts/identity/tune");
 
-      assertThat(vault.diff(accident[0]))
+      assertThat(vault.diff(incident[0]))
           .filteredOn(line -> !line.startsWith("+"))
           .containsExactly("- auth/userpass/users/ann");
-      JsonPlan plan = JsonPlan.of(vault.undo(accident[0], accident[1], "--json"), 0);
+      JsonPlan plan = JsonPlan.of(vault.undo(incident[0], incident[1], "--json"), 0);
       assertThat(plan.notices()).anyMatch(notice -> notice.is(Notice.SERVER_UPGRADED));
       assertThat(plan.written()).containsExactly("auth/userpass/users/ann");
       assertThat(plan.json().toString()).doesNotContain("transit/", "response-wrapping");
@@ -46,7 +46,7 @@ final class UndoUpgradeIT {
       JsonPlan rest =
           JsonPlan.of(
               vault.recover(
-                  accident[0], "transit/", "identity/", "--overwrite", "--dry-run", "--json"),
+                  incident[0], "transit/", "identity/", "--overwrite", "--dry-run", "--json"),
               0);
       assertThat(rest.changes()).isEmpty();
       assertThat(rest.skipped(Category.KEPT)).isEmpty();

@@ -14,8 +14,8 @@ final class PresentDataTest {
   /** Scripts restore several clusters at once from one folder. */
   @Test
   void backupsOfTheSameSecondGetFilesOfTheirOwn(@TempDir Path folder) throws IOException {
-    Path first = Files.writeString(PresentData.createFile(folder, Instant.EPOCH), "first");
-    Path second = PresentData.createFile(folder, Instant.EPOCH);
+    Path first = Files.writeString(CurrentData.createFile(folder, Instant.EPOCH), "first");
+    Path second = CurrentData.createFile(folder, Instant.EPOCH);
 
     assertThat(first).hasFileName("19700101T000000Z-before-restore.snap").hasContent("first");
     assertThat(second).hasFileName("19700101T000000Z-2-before-restore.snap").isEmptyFile();
@@ -23,7 +23,7 @@ final class PresentDataTest {
 
   @Test
   void folderThatCantBeWrittenIsNamed(@TempDir Path folder) {
-    assertThatThrownBy(() -> PresentData.createFile(folder.resolve("missing"), Instant.EPOCH))
+    assertThatThrownBy(() -> CurrentData.createFile(folder.resolve("missing"), Instant.EPOCH))
         .hasMessageContaining("Run the command in a writable directory");
   }
 }

@@ -234,17 +234,17 @@ final class RewrittenRestoreIT {
   }
 
   @Test
-  void snapshotFromBeforeRekeyLeavesThePresentKeys() {
+  void snapshotFromBeforeRekeyLeavesTheCurrentKeys() {
     try (LocalCluster cluster = LocalCluster.start(1)) {
       BaoApi admin = cluster.admin();
       KvStore store = new BaoSetup(admin).kv("app");
       store.write("db", VALUE);
       Path old = admin.snapshot(folder.resolve("before-rekey.snap"));
-      ClusterKeys present = rekey(cluster);
+      ClusterKeys current = rekey(cluster);
       store.write("db", Map.of("value", "changed"));
 
       List<String> answers = new ArrayList<>(keys(cluster));
-      answers.addAll(present.unsealKeys());
+      answers.addAll(current.unsealKeys());
       Result done =
           runner(cluster, BUCKET_SETTINGS)
               .answer(answers, "restore", old.toString(), "--confirm", "127.0.0.1");
@@ -252,7 +252,7 @@ final class RewrittenRestoreIT {
       LocalNode node = cluster.leader();
       node.kill();
       node.start();
-      node.unseal(present);
+      node.unseal(current);
       cluster.leader();
       assertThat(store.read("db")).isEqualTo(Optional.of(VALUE));
     }

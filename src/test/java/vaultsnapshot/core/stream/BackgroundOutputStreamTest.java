@@ -18,7 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.tasks.IoRunnable;
 
 final class BackgroundOutputStreamTest {
   private static final int MORE_THAN_FITS = (MAX_PIECES + 3) * PIECE_BYTES;
@@ -83,7 +83,7 @@ final class BackgroundOutputStreamTest {
     new CountDownLatch(1).await();
   }
 
-  private static OutputStream writingWith(Step write) {
+  private static OutputStream writingWith(IoRunnable write) {
     return new BackgroundOutputStream(
         new OutputStream() {
           @Override

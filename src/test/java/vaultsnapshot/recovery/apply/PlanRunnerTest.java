@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.access.AccessChange;
@@ -52,7 +52,7 @@ final class PlanRunnerTest {
   private final List<String> sent = new ArrayList<>();
   private final List<Integer> progress = new ArrayList<>();
   private Instant now = Instant.EPOCH;
-  private Step ping = () -> {};
+  private IoRunnable ping = () -> {};
 
   private enum Fault {
     NONE,

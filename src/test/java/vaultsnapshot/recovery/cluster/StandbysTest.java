@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.support.fakes.SimulatedCluster;
@@ -60,7 +60,8 @@ final class StandbysTest {
     OpenSnapshot older =
         OpenableSnapshots.sealed(OpenableSnapshots.read("before-disable.snap"))
             .unsealWith(OpenableSnapshots.openBao());
-    Engine gone = new Engine("", older.namespace("").engineOf("gone/").orElseThrow());
+    NamespacedMount gone =
+        new NamespacedMount("", older.namespace("").mountOf("gone/").orElseThrow());
     return new Standbys(cluster.session(), target, cluster.time())
         .check(List.of(Standbys.Expected.of(gone)));
   }

@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
 /** The group {@code dev} had the ID {@code old}. Now it has {@code new}, which items may name. */
 final class ReferenceCheckTest {
@@ -58,7 +58,8 @@ final class ReferenceCheckTest {
 
   private static ReferenceCheck.Result check(
       Map<String, ReferenceChange> changes, String... namingNewId) throws Exception {
-    Engine identity = new Engine("", new Mount("mounts", Json.of("path", "identity/")));
+    NamespacedMount identity =
+        new NamespacedMount("", new Mount("mounts", Json.of("path", "identity/")));
     IdOwner group = new IdOwner(IdOwner.Kind.IDENTITY, GROUP, identity, "group/id/old");
     ClusterIds cluster =
         new ClusterIds() {

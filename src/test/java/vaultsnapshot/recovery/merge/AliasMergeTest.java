@@ -134,7 +134,7 @@ final class AliasMergeTest {
           login M m/; entity A ann x=M/ann | entity A ann y=bob       | =   | path:entity/ann | A ann; LINK_LEFT_OUT entity/ann (auth/m/)
           login M m/; entity A ann x=M/ann | entity A ann y=ann       | =   | ''              | A ann x=M/ann; enable auth/m/
           """)
-  void aliasNeedsItsLoginMethod(String from, String to, String now, String options, String result) {
+  void aliasNeedsItsAuthMethod(String from, String to, String now, String options, String result) {
     assertThat(undo(states(from, to, now), options)).isEqualTo(result);
   }
 

@@ -67,7 +67,7 @@ final class IdentityMergeTest {
           # Deleting the other end of a membership is no edit.
           entity A ann    | entity B ann; group G g @B | entity B ann               | ''        | A ann; remove B for entity/ann
           """)
-  void onlyTheAccidentsUneditedSuccessorGivesWay(
+  void onlyTheIncidentsUneditedSuccessorGivesWay(
       String from, String to, String now, String options, String result) {
     assertThat(undo(states(from, to, now), options)).isEqualTo(result);
   }

@@ -66,7 +66,7 @@ final class ItemMergeTest {
           item U user/ann Password=a       | ''                               | item U user/ann Password=b       | old-credentials:auth/u | write auth/u/users/ann Password=a with old credentials
           item U user/ann Password=a       | ''                               | item U user/ann Password=a       | old-credentials:auth/u | ''
           """)
-  void userKeepsThePresentPassword(
+  void userKeepsTheCurrentPassword(
       String from, String to, String now, String options, String result) {
     assertThat(undo(states("login U u/", from, to, now), options)).isEqualTo(result);
   }

@@ -1,7 +1,7 @@
 package vaultsnapshot.recovery.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.recovery.merge.SampleMerge.choice;
+import static vaultsnapshot.recovery.merge.SampleMerge.selection;
 import static vaultsnapshot.recovery.merge.SampleMerge.states;
 import static vaultsnapshot.recovery.merge.SampleMerge.undo;
 
@@ -51,8 +51,8 @@ final class MergeTest {
   void partOfAnEngineLiesInsideIt(String path, boolean isPart) {
     FullPath engine = new FullPath("a/");
 
-    assertThat(choice("path:" + path).wantsPartOf(engine)).isEqualTo(isPart);
-    assertThat(choice("exclude:" + path).excludesPartOf(engine)).isEqualTo(isPart);
+    assertThat(selection("path:" + path).wantsPartOf(engine)).isEqualTo(isPart);
+    assertThat(selection("exclude:" + path).excludesPartOf(engine)).isEqualTo(isPart);
   }
 
   @ParameterizedTest
@@ -86,7 +86,8 @@ final class MergeTest {
           secret A s - version:1 | ''           | =            | true
           """)
   void mergeIsDoneWithoutWritesAndFailures(String from, String to, String now, boolean done) {
-    assertThat(Merge.of(states("engine A a/", from, to, now), choice("")).isDone()).isEqualTo(done);
+    assertThat(Merge.of(states("engine A a/", from, to, now), selection("")).isDone())
+        .isEqualTo(done);
   }
 
   @ParameterizedTest
@@ -106,8 +107,8 @@ final class MergeTest {
   void writeGoesToTheNamespaceOfItsEngine(String from, String to, String namespace) {
     String common = "namespace n; engine A a/ in:n; engine T t/ type:transit in:n";
 
-    assertThat(Merge.of(states(common, from, to, "="), choice("")).wanted())
-        .extracting(Wanted::namespace)
+    assertThat(Merge.of(states(common, from, to, "="), selection("")).wanted())
+        .extracting(Revert::namespace)
         .containsExactly(namespace);
   }
 
@@ -118,16 +119,11 @@ final class MergeTest {
             "engine A a/ description=hunter2; secret A s hunter2 custom_metadata=hunter2; policy p hunter2",
             "engine A a/",
             "=");
-    Merge merge = Merge.of(states, choice(""));
+    Merge merge = Merge.of(states, selection(""));
 
     assertThat(merge.wanted()).hasSize(3);
     assertThat(
-            List.of(
-                    merge,
-                    merge.wanted(),
-                    states.from,
-                    states.from.engines(),
-                    states.from.secrets())
+            List.of(merge, merge.wanted(), states.from, states.from.mounts(), states.from.secrets())
                 .toString())
         .doesNotContain("hunter2");
   }

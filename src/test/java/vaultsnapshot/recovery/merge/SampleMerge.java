@@ -23,7 +23,7 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
  * <ul>
  *   <li>In the column "now", = means no later work.
  *   <li>The options are {@code path:}, {@code line:}, {@code exclude:}, {@code old-credentials:},
- *       {@code refused:} and {@code namespace:}, as in {@link Choice}.
+ *       {@code refused:} and {@code namespace:}, as in {@link UndoSelection}.
  *   <li>In options and results, {@code entity/ann} is short for {@code identity/entity/name/ann},
  *       and so on for groups and quotas.
  * </ul>
@@ -49,9 +49,9 @@ final class SampleMerge {
         SampleState.of(common + ";" + (now.equals("=") ? to : now)));
   }
 
-  static Choice choice(String options) {
+  static UndoSelection selection(String options) {
     List<String> words = SampleState.words(options);
-    return new Choice(
+    return new UndoSelection(
             String.join("", SampleState.marked(words, "namespace:")),
             paths(words, "path:"),
             paths(words, "line:"),
@@ -76,34 +76,34 @@ final class SampleMerge {
   }
 
   static String undo(ThreeStates states, String options) {
-    return describe(Merge.of(states, choice(options)));
+    return describe(Merge.of(states, selection(options)));
   }
 
   /**
    * Merges entities and groups as {@code recover} does. The further options {@code overwrite},
-   * {@code old-ids} and {@code other-cluster} set the {@link Reach}.
+   * {@code old-ids} and {@code other-cluster} set the {@link IdentityScope}.
    */
   static MergedIdentities recover(String snapshot, String now, String options) {
     List<String> words = SampleState.words(options);
-    Reach reach =
-        new Reach(
+    IdentityScope scope =
+        new IdentityScope(
             words.contains("overwrite"),
             words.contains("old-ids"),
             words.contains("other-cluster"));
     ThreeStates states = states(snapshot, now, "=");
-    MountedEngine engine = states.now.engine("identity").orElseThrow();
-    if (!reach.givesOldIds()) {
-      ClusterState present = forApi(states.now, engine);
-      states = new ThreeStates(forApi(states.from, engine), present, present);
+    MountState engine = states.now.mount("identity").orElseThrow();
+    if (!scope.givesOldIds()) {
+      ClusterState current = forApi(states.now, engine);
+      states = new ThreeStates(forApi(states.from, engine), current, current);
     }
-    return IdentityMerge.of(states, engine, choice(options), reach, Set.of());
+    return IdentityMerge.of(states, engine, selection(options), scope, Set.of());
   }
 
-  private static ClusterState forApi(ClusterState state, MountedEngine engine) {
+  private static ClusterState forApi(ClusterState state, MountState engine) {
     Map<String, IdentityStore> identities =
         Map.of(engine.folder(), state.identitiesIn(engine.folder()).map(Identity::forApi));
     return new ClusterState(
-        state.engines(), Map.of(), Map.of(), Map.of(), Map.of(), identities, Map.of());
+        state.mounts(), Map.of(), Map.of(), Map.of(), Map.of(), identities, Map.of());
   }
 
   static String describe(Merge merge) {
@@ -125,34 +125,34 @@ final class SampleMerge {
         left.details().isEmpty() ? "" : "(" + String.join(" ", left.details()) + ")");
   }
 
-  private static String describe(Wanted wanted) {
+  private static String describe(Revert wanted) {
     String path = wanted.item().toString();
     return switch (wanted) {
-      case Wanted.WholeEngine write ->
+      case Revert.WholeMount write ->
           join(
               "enable " + path,
               write.successor().map(other -> "replacing " + other.uuid()).orElse(""),
               write.waitsForMove() ? "after a move" : "");
-      case Wanted.Move write ->
-          "move " + write.expected().fullPath() + " to " + write.original().fullPath();
-      case Wanted.FollowUp _ -> throw new AssertionError("The merge of records has none");
-      case Wanted.Settings write -> join("set " + path, changes(write));
-      case Wanted.Quota write ->
+      case Revert.Move write ->
+          "move " + write.expected().pathText() + " to " + write.original().pathText();
+      case Revert.FollowUp _ -> throw new AssertionError("The merge of records has none");
+      case Revert.Settings write -> join("set " + path, changes(write));
+      case Revert.Quota write ->
           join(
               "write " + path,
               "rate=" + write.wanted().fields().get("rate").getAsString(),
               write.limited().map(engine -> "for " + engine.uuid()).orElse(""));
-      case Wanted.Item write ->
+      case Revert.Item write ->
           join(
               (write.expected().isEmpty() ? "create " : "write ") + path,
               write.wanted().map(item -> describe(item.fields())).orElse("defaults"),
               write.expected().isPresent() && write.oldCredentials() ? "with old credentials" : "");
-      case Wanted.KvSecret write ->
+      case Revert.KvSecret write ->
           join(
               (write.expected().isEmpty() ? "create " : "write ") + path,
               write.getsOldValue() ? write.old().hash().orElse("-") : "",
               describe(write.settings()));
-      case Wanted.EntityOrGroup write ->
+      case Revert.EntityOrGroup write ->
           write
               .wanted()
               .map(identity -> describe(identity, write.oldMfaSecrets()))
@@ -160,7 +160,7 @@ final class SampleMerge {
     };
   }
 
-  private static String changes(Wanted.Settings write) {
+  private static String changes(Revert.Settings write) {
     JsonObject changed = new JsonObject();
     Fields rules = write.type().fields();
     for (String field : rules.differing(write.expected(), write.wanted())) {

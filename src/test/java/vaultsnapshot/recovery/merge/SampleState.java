@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.items.Autopilot;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
@@ -51,7 +51,7 @@ import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
  * <ul>
  *   <li>FIELDS are pairs such as {@code token_ttl=1}. Lists have plus signs.
  *   <li>COMMON is {@code [+POLICY] [#METADATA] [ALIAS_ID=[LOGIN_UUID/]NAME[#METADATA]] [local]}. An
- *       alias belongs to AppRole unless it names a login method. A group with one is external.
+ *       alias belongs to AppRole unless it names an auth method. A group with one is external.
  *   <li>A dash stands for a deleted VALUE, and for a quota without a PATH.
  *   <li>{@code limits:} is the path that the running server shows for a quota.
  * </ul>
@@ -59,7 +59,7 @@ import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
  * <p>Each state has the engines {@code sys}, {@code identity}, {@code approle} and {@code pki}.
  */
 final class SampleState {
-  private final Map<String, MountedEngine> engines = new TreeMap<>();
+  private final Map<String, MountState> engines = new TreeMap<>();
   private final Map<String, FullPath> namespaces = new TreeMap<>();
   private final Map<String, StoredItem> items = new TreeMap<>();
   private final Map<String, ItemPart> parts = new TreeMap<>();
@@ -173,7 +173,8 @@ final class SampleState {
     Mount mount = new Mount(table, description);
     String folder = folderOf(namespace) + mount.folder();
     engines.put(
-        uuid, new MountedEngine(new Engine(namespace, mount), folder, words.contains("empty")));
+        uuid,
+        new MountState(new NamespacedMount(namespace, mount), folder, words.contains("empty")));
   }
 
   private static SecretState secret(List<String> words, JsonObject settings) {
@@ -206,12 +207,12 @@ final class SampleState {
   }
 
   private RecordName record(String uuid, String name) {
-    MountedEngine mounted = engines.get(uuid);
-    Engine engine = mounted.engine();
+    MountState mounted = engines.get(uuid);
+    NamespacedMount engine = mounted.mount();
     return new RecordName(
-        ItemTable.find(ItemTable.kindOf(engine.mount()), name),
+        ItemTable.find(ItemTable.kindOf(engine.entry()), name),
         engine.namespacePrefix(),
-        engine.fullPath(),
+        engine.pathText(),
         mounted.folder(),
         name);
   }

@@ -8,11 +8,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
 final class ActivityTest {
-  private static final List<Engine> ENGINES =
+  private static final List<NamespacedMount> ENGINES =
       List.of(
           engine("", "mounts", "a/b/", "kv"),
           engine("", "mounts", "a-b/", "kv"),
@@ -56,7 +56,8 @@ final class ActivityTest {
     return Activity.ofCounters(counts, ENGINES, List.of(), List.of());
   }
 
-  private static Engine engine(String namespace, String table, String path, String type) {
-    return new Engine(namespace, new Mount("core/" + table, Json.of("path", path, "type", type)));
+  private static NamespacedMount engine(String namespace, String table, String path, String type) {
+    return new NamespacedMount(
+        namespace, new Mount("core/" + table, Json.of("path", path, "type", type)));
   }
 }

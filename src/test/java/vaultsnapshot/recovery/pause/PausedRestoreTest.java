@@ -33,10 +33,10 @@ import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.restore.Effect;
 import vaultsnapshot.recovery.restore.Stage;
 import vaultsnapshot.recovery.restore.TargetWarning;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
@@ -462,18 +462,19 @@ final class PausedRestoreTest {
 
   private PausePlan plan() throws IOException, InterruptedException {
     cluster.data().put("sys/plugins/catalog", Json.of("secret", List.of("kv")));
-    OpenSnapshot present =
+    OpenSnapshot current =
         OpenableSnapshots.sealed(archive)
             .unseal(SealKeyUnwrapper.of(OpenableSnapshots.shamirKey()));
     OpenSnapshot older =
-        OpenableSnapshots.sealed(OpenableSnapshots.read("before-disable.snap")).unsealWith(present);
-    Engine gone = new Engine("", older.namespace("").engineOf("gone/").orElseThrow());
+        OpenableSnapshots.sealed(OpenableSnapshots.read("before-disable.snap")).unsealWith(current);
+    NamespacedMount gone =
+        new NamespacedMount("", older.namespace("").mountOf("gone/").orElseThrow());
     return PausePlan.of(
-        new PresentCluster(
+        new CurrentCluster(
             cluster.session(),
             cluster.target(),
             RateLimits.read(cluster.session().data("")),
-            new Engines(present),
+            new SnapshotMounts(current),
             downloadTime,
             sizeBytes),
         older,

@@ -17,17 +17,17 @@ import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
 /** The way that each kind of path takes. The cluster has lost {@code auth/approle/}. */
 final class RouterTest {
   @AutoClose private static final SimulatedCluster VAULT = new SimulatedCluster(1);
 
-  @AutoClose private final OpenSnapshot snapshot = OpenableSnapshots.accident("before");
+  @AutoClose private final OpenSnapshot snapshot = OpenableSnapshots.incident("before");
 
   RouterTest() throws IOException {}
 
@@ -104,7 +104,8 @@ typo/app/db               |                   | absent: NOT_IN_SNAPSHOT
             Optional.of(1L).filter(_ -> options.contains("--secret-version")),
             options.contains("--whole") ? Set.of(Permission.WHOLE) : Set.of());
     try {
-      return describe(new Router(request, new Engines(snapshot), new Cluster()).routeOf(wanted));
+      return describe(
+          new Router(request, new SnapshotMounts(snapshot), new Cluster()).routeOf(wanted));
     } catch (ExplainedException failure) {
       return "error: " + failure.getMessage();
     }
@@ -112,14 +113,14 @@ typo/app/db               |                   | absent: NOT_IN_SNAPSHOT
 
   private static String describe(Route route) {
     return switch (route) {
-      case Route.Online(_, boolean whole, boolean records) ->
+      case Route.Api(_, boolean whole, boolean records) ->
           "API"
               + (whole || records ? ", in a pause " : "")
               + (whole ? "WHOLE" : "")
               + (whole && records ? "_OR_" : "")
               + (records ? "RECORDS" : "");
       case Route.Records _ -> "records";
-      case Route.WholeEngine _ -> "whole engine";
+      case Route.WholeMount _ -> "whole engine";
       case Route.Refused(Note reason) -> "refused: " + reason;
       case Route.Absent(List<Note> reason) -> "absent: " + reason;
     };
@@ -132,18 +133,18 @@ typo/app/db               |                   | absent: NOT_IN_SNAPSHOT
     }
 
     @Override
-    public boolean hasEngineAt(Engine engine) {
-      return !engine.fullPath().equals("auth/approle/");
+    public boolean hasMountAt(NamespacedMount engine) {
+      return !engine.pathText().equals("auth/approle/");
     }
 
     @Override
-    public boolean isAtOldPath(Engine engine) {
+    public boolean isAtOldPath(NamespacedMount engine) {
       return false;
     }
 
     @Override
-    public boolean isMovedOrHasData(Engine engine) {
-      return hasEngineAt(engine);
+    public boolean isMovedOrHasData(NamespacedMount engine) {
+      return hasMountAt(engine);
     }
   }
 }

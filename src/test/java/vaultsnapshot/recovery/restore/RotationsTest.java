@@ -53,16 +53,16 @@ final class RotationsTest {
 
   @Test
   void roleThatIsDueGetsNoRepair() {
-    Password present = role("newer", 950, 2000);
+    Password current = role("newer", 950, 2000);
 
-    assertThat(between(role("older", 800, 1001), present))
+    assertThat(between(role("older", 800, 1001), current))
         .isEqualTo(new Rotations(List.of(), List.of(ROLE), List.of()));
-    assertThat(between(role("older", 800, 1000), present))
+    assertThat(between(role("older", 800, 1000), current))
         .isEqualTo(new Rotations(List.of(), List.of(), List.of(ROLE)));
   }
 
-  private static List<Long> lostVersions(Map<Long, String> snapshot, Map<Long, String> present) {
-    return Rotations.between(key(snapshot), key(present), NOW).keys().stream()
+  private static List<Long> lostVersions(Map<Long, String> snapshot, Map<Long, String> current) {
+    return Rotations.between(key(snapshot), key(current), NOW).keys().stream()
         .flatMap(key -> key.versions().stream())
         .toList();
   }
@@ -90,10 +90,10 @@ final class RotationsTest {
         Optional.of(Instant.ofEpochSecond(dueAt)));
   }
 
-  private static Rotations between(Password snapshot, Password present) {
+  private static Rotations between(Password snapshot, Password current) {
     return Rotations.between(
         new SharedSecrets(Map.of(), Map.of(ROLE, snapshot), Set.of(), Set.of("")),
-        new SharedSecrets(Map.of(), Map.of(ROLE, present), Set.of(), Set.of("")),
+        new SharedSecrets(Map.of(), Map.of(ROLE, current), Set.of(), Set.of("")),
         NOW);
   }
 }

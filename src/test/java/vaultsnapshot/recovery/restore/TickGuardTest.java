@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.recovery.cluster.AutopilotTick;
@@ -106,7 +106,7 @@ final class TickGuardTest {
     return (Duration.between(tick, now()).toMillis() + 500) % 2_000;
   }
 
-  private long millisOf(Step step) throws IOException, InterruptedException {
+  private long millisOf(IoRunnable step) throws IOException, InterruptedException {
     Instant before = now();
     step.run();
     return Duration.between(before, now()).toMillis();

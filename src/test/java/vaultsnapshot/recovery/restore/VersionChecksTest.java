@@ -78,8 +78,8 @@ final class VersionChecksTest {
             Set.of(),
             simulated.plugins());
     OpenSnapshot fresh = OpenableSnapshots.openBao();
-    Incoming incoming =
-        new Incoming.MadeForTarget(snapshot, MountTableSize.with(fresh, List.of()), fresh);
+    IncomingSnapshot incoming =
+        new IncomingSnapshot.MadeForTarget(snapshot, MountTableSize.with(fresh, List.of()), fresh);
     return TargetCheck.runAll(cluster.session(), target, incoming).stream()
         .map(WarningTexts::inPlan)
         .toList();

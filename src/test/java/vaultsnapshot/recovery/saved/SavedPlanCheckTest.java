@@ -20,6 +20,7 @@ import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.SecretId;
 import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Omission;
@@ -28,7 +29,6 @@ import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.PlannedChange.Action;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.Skip.Category;
@@ -259,7 +259,7 @@ final class SavedPlanCheckTest {
     assertThat(
             outdated(
                 plan(create("kv/a")),
-                skipping("kv/", Category.CONFLICT, Reason.DELETED_LATER.note())))
+                skipping("kv/", Category.CONFLICT, MergeSkipReason.DELETED_LATER.note())))
         .isNotEmpty();
     coverage = _ -> false;
     assertThat(outdated(plan(create("kv/a")), plan()))
@@ -294,14 +294,17 @@ final class SavedPlanCheckTest {
 
   @Test
   void skipOfAListedPathMustBeListedOrFollowFromItsWrite() throws Exception {
-    Plan conflict = skipping("a", Category.CONFLICT, Reason.EDITED_LATER.note("ttl"), update("a"));
-    Plan otherPassword = skipping("a", Category.OMITTED, Reason.KEPT_CREDENTIALS.note("password"));
+    Plan conflict =
+        skipping("a", Category.CONFLICT, MergeSkipReason.EDITED_LATER.note("ttl"), update("a"));
+    Plan otherPassword =
+        skipping("a", Category.OMITTED, MergeSkipReason.KEPT_CREDENTIALS.note("password"));
 
     assertThat(outdated(conflict, conflict)).isEmpty();
     assertThat(
             outdated(
                 conflict,
-                skipping("a", Category.CONFLICT, Reason.EDITED_LATER.note("ttl", "policies"))))
+                skipping(
+                    "a", Category.CONFLICT, MergeSkipReason.EDITED_LATER.note("ttl", "policies"))))
         .containsExactly(Problem.CHANGED_SINCE_SAVED);
     assertThat(outdated(plan(create("a")), otherPassword)).isNotEmpty();
     assertThat(outdated(plan(create("a", SideEffect.ROTATES_PASSWORD.note())), otherPassword))

@@ -54,11 +54,11 @@ final class OlderSnapshotCheckTest {
     assertOnlyTheOriginalOpens(name, withSealOf(name, "static"));
   }
 
-  private static void assertOnlyTheOriginalOpens(String name, OpenSnapshot present)
+  private static void assertOnlyTheOriginalOpens(String name, OpenSnapshot current)
       throws IOException {
-    assertThat(sealed(read(name + ".snap")).unsealWith(present, KMS).isAuthentic()).isTrue();
+    assertThat(sealed(read(name + ".snap")).unsealWith(current, KMS).isAuthentic()).isTrue();
     SealedSnapshot changed = change(name, _ -> {}, (_, old) -> old);
-    assertThatThrownBy(() -> changed.unsealWith(present, KMS))
+    assertThatThrownBy(() -> changed.unsealWith(current, KMS))
         .hasMessageMatching(".*(%s|someone has modified the snapshot).*".formatted(CHANGED));
   }
 

@@ -108,11 +108,11 @@ public final class OpenableSnapshots {
 
   /**
    * Opens a snapshot of OpenBao with several kinds of engines. {@code SnapshotDiffTest} lists what
-   * the accident has changed.
+   * the incident has changed.
    *
    * @param time {@code before} or {@code after}
    */
-  public static OpenSnapshot accident(String time) throws IOException {
+  public static OpenSnapshot incident(String time) throws IOException {
     return open("accident-" + time + ".snap", "accident-shares.json");
   }
 

@@ -52,7 +52,7 @@ final class StoredFormsTest {
   @Test
   void changedMetadataIsReadOrRefused() throws IOException {
     Namespace root = OpenableSnapshots.openBao().namespace("");
-    KvMount mount = KvMount.of(root.engineOf("secret/").orElseThrow(), root).orElseThrow();
+    KvMount mount = KvMount.of(root.mountOf("secret/").orElseThrow(), root).orElseThrow();
     byte[] intact;
     try (EntryReader reader = root.open()) {
       assertThat(reader.next(mount.namePrefix())).isTrue();

@@ -54,10 +54,10 @@ final class UnknownSealTest {
   @ValueSource(strings = {"azurekeyvault", "gcpckms", "ocikms", "alicloudkms", "pkcs11"})
   void sealOfAnotherCloudOpensItsOwnSnapshots(String type) throws IOException {
     CraftedSnapshot earlier = withSeal(type, "key/cryptoKeyVersions/1");
-    Seal present = withSeal(type, "key/cryptoKeyVersions/2").origin().seal();
+    Seal current = withSeal(type, "key/cryptoKeyVersions/2").origin().seal();
 
     assertThat(unknownContent(earlier.archive())).isEmpty();
-    assertThat(present.opens(earlier.origin().seal())).isTrue();
+    assertThat(current.opens(earlier.origin().seal())).isTrue();
   }
 
   @Test

@@ -100,7 +100,7 @@ public final class KvSnapshot {
 
   private static KvMount mount(OpenSnapshot base) throws IOException {
     Namespace root = base.namespace("");
-    return KvMount.of(root.engineOf("secret/").orElseThrow(), root).orElseThrow();
+    return KvMount.of(root.mountOf("secret/").orElseThrow(), root).orElseThrow();
   }
 
   private static KvNames names(OpenSnapshot base) throws IOException {

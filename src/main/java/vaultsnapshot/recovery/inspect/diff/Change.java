@@ -39,8 +39,8 @@ public record Change(
         Optional.empty());
   }
 
-  /** Returns whether it is a whole engine or login method that was enabled, disabled or moved. */
-  public boolean isEngine() {
+  /** Returns whether it is a whole mount that was enabled, disabled or moved. */
+  public boolean isMount() {
     return subject == Subject.ENGINE || subject == Subject.LOGIN_METHOD;
   }
 

@@ -9,7 +9,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordName;
  *
  * @param source the item's main record, in the first snapshot if it is there
  * @param ids what identifies the item. One that was created again can have two
- * @param paths the item's complete paths in both snapshots, and that of the engine that it tunes
+ * @param paths the item's complete paths in both snapshots, and that of the mount that it tunes
  * @param policy both texts, if the item is a policy
  */
 public record ChangedItem(

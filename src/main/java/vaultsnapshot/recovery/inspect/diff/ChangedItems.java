@@ -38,8 +38,8 @@ final class ChangedItems {
   /** The salts by their keys. */
   final Map<String, String> salts = new HashMap<>();
 
-  /** The sizes of added and deleted engines by their folders. */
-  final Map<String, Long> engineEntries = new HashMap<>();
+  /** The sizes of added and deleted mounts by their folders. */
+  final Map<String, Long> mountEntries = new HashMap<>();
 
   private final Side before;
   private final Side after;
@@ -57,10 +57,10 @@ final class ChangedItems {
   /** The names of entities and groups by their IDs. */
   private final Map<String, String> names = new HashMap<>();
 
-  /** The hashes of the values of KV secrets whose engines were upgraded, by their IDs. */
+  /** The hashes of the values of KV secrets whose mounts were upgraded, by their IDs. */
   private final Map<String, String> upgradedValues = new HashMap<>();
 
-  /** The paths at which an engine was disabled, and another one enabled. */
+  /** The paths at which a mount was disabled, and another one enabled. */
   private final Set<String> enabledAgain = new HashSet<>();
 
   private record Version(RecordName name, Kind kind) {}
@@ -90,7 +90,7 @@ final class ChangedItems {
 
     Set<String> paths() {
       return all()
-          .flatMap(part -> Stream.concat(Stream.of(part.path()), part.describedEngine().stream()))
+          .flatMap(part -> Stream.concat(Stream.of(part.path()), part.describedMount().stream()))
           .collect(Collectors.toSet());
     }
 
@@ -180,7 +180,7 @@ final class ChangedItems {
   /** Passes on the changes in the scope, and returns the number of the others. */
   long describe(Scope scope, Consumer<ChangedItem> receiver) throws IOException {
     pairNamesakes();
-    findEnginesEnabledAgain();
+    findMountsEnabledAgain();
     findUnchangedItems();
     hashUpgradedValues();
     OidcClients.attach(
@@ -230,8 +230,8 @@ final class ChangedItems {
     }
   }
 
-  /** Such engines stay two changes, because each has its own entries. */
-  private void findEnginesEnabledAgain() {
+  /** Such mounts stay two changes, because each has its own entries. */
+  private void findMountsEnabledAgain() {
     Set<String> paths = new HashSet<>();
     for (Item item : items.values()) {
       if (item.any().type().form() == Form.MOUNTS
@@ -320,7 +320,7 @@ final class ChangedItems {
     }
     Kind kind = kind(item);
     if (form == Form.TUNING && kind != Kind.CHANGED) {
-      return Optional.empty(); // The engine has its own change.
+      return Optional.empty(); // The mount has its own change.
     }
     if (part.isAutomatic()
         && (kind == Kind.ADDED || (kind == Kind.DELETED && form == Form.MOUNTS))) {
@@ -350,7 +350,7 @@ final class ChangedItems {
     }
     Optional<Long> entries =
         form == Form.MOUNTS && kind != Kind.CHANGED
-            ? Optional.of(engineEntries.getOrDefault(part.id(), 0L))
+            ? Optional.of(mountEntries.getOrDefault(part.id(), 0L))
             : Optional.empty();
     Optional<Instant> at =
         item.now

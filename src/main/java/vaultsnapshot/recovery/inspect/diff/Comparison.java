@@ -102,11 +102,11 @@ final class Comparison {
       countNoise(ItemTable.BOOKKEEPING);
     } else if (form == Form.LOCKED || (inBoth && after.name().type().form() == Form.LOCKED)) {
       lockedNamespaces.merge(name.namespace(), 1L, Long::sum);
-    } else if (side.names.hasUserEngine(name.folder())
-        && !other.names.hasUserEngine(name.folder())
-        && (scope.contains(name.enginePath()) || !scope.touches(name.enginePath()))) {
-      // The whole engine is one change, so its records needn't be decrypted or kept.
-      items.engineEntries.merge(name.folder(), form.isEntry() ? 1L : 0L, Long::sum);
+    } else if (side.names.hasUserMount(name.folder())
+        && !other.names.hasUserMount(name.folder())
+        && (scope.contains(name.mountPath()) || !scope.touches(name.mountPath()))) {
+      // The whole mount is one change, so its records needn't be decrypted or kept.
+      items.mountEntries.merge(name.folder(), form.isEntry() ? 1L : 0L, Long::sum);
     } else if (inBoth && Arrays.equals(before.content(), after.content())) {
       countNoise(ChangedItems.REWRITES);
     } else {
@@ -219,7 +219,7 @@ final class Comparison {
     KnownDamage earlier = KnownDamage.behind(before.snapshot);
     UnreadableItems byLaterPaths = new UnreadableItems(after.snapshot, List.of(earlier));
     changes.removeIf(item ->
-        !item.change().isEngine()
+        !item.change().isMount()
             && item.source().type().form() != Form.TUNING
             && item.paths().stream()
                 .anyMatch(path -> unreadable.covers(path) || byLaterPaths.covers(path)));

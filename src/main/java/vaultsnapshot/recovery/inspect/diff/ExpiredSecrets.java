@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
@@ -32,10 +32,10 @@ final class ExpiredSecrets {
     this.before = before;
     this.after = after;
     this.scope = scope;
-    Engines engines = new Engines(before.snapshot);
-    for (Engine engine : engines.all()) {
-      if (scope.touches(engine.fullPath()) && after.names.hasUserEngine(engines.folderOf(engine))) {
-        KvMount.of(engine.mount(), engines.home(engine))
+    SnapshotMounts mounts = new SnapshotMounts(before.snapshot);
+    for (NamespacedMount engine : mounts.all()) {
+      if (scope.touches(engine.pathText()) && after.names.hasUserMount(mounts.folderOf(engine))) {
+        KvMount.of(engine.entry(), mounts.home(engine))
             .filter(KvMount::versioned)
             .ifPresent(mount -> metadataPrefixes.add(mount.namePrefix()));
       }
@@ -70,7 +70,7 @@ final class ExpiredSecrets {
   }
 
   private Optional<ChangedItem> describe(RecordName name, KvMetadata secret) {
-    String path = name.enginePath() + secret.name();
+    String path = name.mountPath() + secret.name();
     if (!scope.contains(path)) {
       return Optional.empty();
     }

@@ -27,7 +27,7 @@ final class KvUpgrades {
   }
 
   /**
-   * Returns the hashes of the present values by the secrets' IDs, as {@link ItemPart#DATA} has them
+   * Returns the hashes of the current values by the secrets' IDs, as {@link ItemPart#DATA} has them
    * for KV v1.
    *
    * @param salts by their keys

@@ -22,12 +22,12 @@ public final class StorageUsage {
   private final Map<Folder, Sum> folders = new HashMap<>();
   private final Map<String, Sum> leases = new HashMap<>();
 
-  /** The folder of the last engine or login method, because its entries follow each other. */
+  /** The folder of the last mount, because its entries follow each other. */
   private String mountFolder = "";
 
   private Sum mount = new Sum();
 
-  /** The names of namespaces, engines and login methods by their folders and UUIDs. */
+  /** The names of namespaces, engines and auth methods by their folders and UUIDs. */
   private final Map<String, String> names = new HashMap<>();
 
   /**
@@ -101,13 +101,13 @@ public final class StorageUsage {
     mountFolder = "";
     int root = key.startsWith(NAMESPACES) ? key.indexOf('/', NAMESPACES.length()) + 1 : 0;
     String namespace = names.getOrDefault(key.substring(0, root), key.substring(0, root));
-    boolean isLogin = key.startsWith("auth/", root);
+    boolean isAuthMethod = key.startsWith("auth/", root);
     int start = key.indexOf('/', root) + 1;
     int end = key.indexOf('/', start);
     int leaseEnd = key.lastIndexOf('/') + 1;
-    if ((isLogin || key.startsWith("logical/", root)) && end > start) {
+    if ((isAuthMethod || key.startsWith("logical/", root)) && end > start) {
       String uuid = key.substring(start, end);
-      String unknown = isLogin ? "login method " : "engine ";
+      String unknown = isAuthMethod ? "login method " : "engine ";
       mountFolder = key.substring(0, end + 1);
       mount = sum(parts, names.getOrDefault(uuid, namespace + unknown + uuid));
       mount.add(bytes);
@@ -133,7 +133,7 @@ public final class StorageUsage {
     return sums.computeIfAbsent(name, _ -> new Sum());
   }
 
-  /** Returns the sizes of engines, login methods, leases and tokens, the largest first. */
+  /** Returns the sizes of engines, auth methods, leases and tokens, the largest first. */
   public List<Size> parts() {
     return sorted(parts);
   }

@@ -11,19 +11,19 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.compare.ClusterIds;
 import vaultsnapshot.recovery.compare.IdOwner;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.write.api.LiveEngine;
-import vaultsnapshot.recovery.write.api.LiveEngines;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.LiveMounts;
 
 /** Asks the API for IDs, so that a run without a pause needs no snapshot of the cluster. */
 public final class ApiIds implements ClusterIds {
   private final DataApi api;
-  private final LiveEngines engines;
+  private final LiveMounts mounts;
   private final Map<String, Optional<Boolean>> answers = new HashMap<>();
 
-  public ApiIds(DataApi api, LiveEngines engines) {
+  public ApiIds(DataApi api, LiveMounts mounts) {
     this.api = api;
-    this.engines = engines;
+    this.mounts = mounts;
   }
 
   @Override
@@ -36,11 +36,11 @@ public final class ApiIds implements ClusterIds {
   }
 
   private Optional<Boolean> ask(String id, IdOwner owner) throws IOException, InterruptedException {
-    Engine engine = owner.engine();
-    if (!engine.mount().hasUserData()) {
+    NamespacedMount mount = owner.mount();
+    if (!mount.entry().hasUserData()) {
       // The paths of MFA methods begin at the namespace.
-      String folder = owner.path().startsWith(engine.fullPath()) ? engine.mount().path() : "";
-      DataApi home = api.in(engine.namespace());
+      String folder = owner.path().startsWith(mount.pathText()) ? mount.entry().path() : "";
+      DataApi home = api.in(mount.namespace());
       String path = folder + owner.apiPath();
       // OpenBao reports a missing external key with status 400.
       if (path.startsWith("sys/external-keys/") && home.answerTo(path).status() == 400) {
@@ -48,16 +48,16 @@ public final class ApiIds implements ClusterIds {
       }
       return Optional.of(home.read(path).isPresent());
     }
-    Optional<LiveEngine> live = engines.find(engine);
+    Optional<LiveMount> live = mounts.find(mount);
     if (live.isEmpty()) {
-      return engines.seesLoginMethods(engine.namespace()) ? Optional.of(false) : Optional.empty();
+      return mounts.seesAuthMethods(mount.namespace()) ? Optional.of(false) : Optional.empty();
     }
     return Optional.of(
         switch (owner.kind()) {
           case LOGIN_METHOD -> true;
           case ROLE -> {
             JsonObject role = live.get().read(owner.apiPath()).orElse(Json.of());
-            yield id.equals(engine.accessor() + "/" + Json.text(role, "role_id").orElse(""));
+            yield id.equals(mount.accessor() + "/" + Json.text(role, "role_id").orElse(""));
           }
           case IDENTITY, OTHER -> {
             // A missing issuer or key is an error, not an empty answer.

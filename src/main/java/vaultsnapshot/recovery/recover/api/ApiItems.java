@@ -9,12 +9,12 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
-import vaultsnapshot.recovery.write.api.Item;
+import vaultsnapshot.recovery.write.api.ApiItem;
 
 /** The items of one engine in a snapshot. There can be too many to keep them in memory. */
 public interface ApiItems {
-  /** Reads those that {@link OnlineEngine#wants}. It must ask that for each item that it finds. */
-  void read(Receiver<Item> receiver) throws IOException, InterruptedException;
+  /** Reads those that {@link ApiItemSource#wants}. It must ask that for each item that it finds. */
+  void read(Receiver<ApiItem> receiver) throws IOException, InterruptedException;
 
   /** Returns whether an item can need earlier ones, so that they are written one at a time. */
   default boolean areOrdered() {
@@ -22,12 +22,12 @@ public interface ApiItems {
   }
 
   /** Returns whether writing an item makes requests fail that run at the same time. */
-  default boolean disturbsOthers(Item item) {
+  default boolean disturbsOthers(ApiItem item) {
     return false;
   }
 
   /** Returns the engine's own settings. They are written first, because they limit new items. */
-  default List<Item> settings() throws IOException, InterruptedException {
+  default List<ApiItem> settings() throws IOException, InterruptedException {
     return List.of();
   }
 

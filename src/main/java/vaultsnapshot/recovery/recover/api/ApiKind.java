@@ -8,10 +8,10 @@ import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.items.Autopilot;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
-import vaultsnapshot.recovery.write.api.Item;
+import vaultsnapshot.recovery.write.api.ApiItem;
 
 /**
- * The engines whose items the API can write, with the paths of these items below the engine. All
+ * The mounts whose items the API can write, with the paths of these items below the mount. All
  * other items come back as their records. A new kind gets a line here, and a class that implements
  * {@link ApiItems}.
  */
@@ -31,7 +31,7 @@ public enum ApiKind {
   }
 
   public static Optional<ApiKind> of(Mount mount) {
-    if (mount.isLogin()) {
+    if (mount.isAuthMethod()) {
       return Optional.empty();
     }
     return switch (mount.rootType()) {
@@ -44,7 +44,7 @@ public enum ApiKind {
     };
   }
 
-  /** Returns whether the API can write the item with this path below the engine. */
+  /** Returns whether the API can write the item with this path below the mount. */
   public boolean owns(String name) {
     return paths.stream()
         .anyMatch(path ->
@@ -57,23 +57,23 @@ public enum ApiKind {
     return owns(name) || paths.stream().anyMatch(path -> path.startsWith(folder));
   }
 
-  ApiItems itemsOf(OnlineEngine engine) throws IOException, InterruptedException {
+  ApiItems itemsOf(ApiItemSource source) throws IOException, InterruptedException {
     return switch (this) {
-      case KV -> new KvItems(engine);
-      case TRANSIT -> new TransitKeys(engine);
-      case PKI -> PkiItems.of(engine);
-      case IDENTITY -> _ -> offerIdentities(engine);
-      case SYSTEM -> new SystemItems(engine);
+      case KV -> new KvItems(source);
+      case TRANSIT -> new TransitKeys(source);
+      case PKI -> PkiItems.of(source);
+      case IDENTITY -> _ -> offerIdentities(source);
+      case SYSTEM -> new SystemItems(source);
     };
   }
 
-  /** They name each other, so none is an {@link Item} that could be compared alone. */
-  private static void offerIdentities(OnlineEngine source) throws IOException {
+  /** They name each other, so none is an {@link ApiItem} that could be compared alone. */
+  private static void offerIdentities(ApiItemSource source) throws IOException {
     if (source.isCopy()) {
       throw new InvalidInputException("--to doesn't work for entities and groups");
     }
     for (Identity identity :
-        IdentityStore.read(source.older.snapshot(), source.older.folderOf(source.engine)).all()) {
+        IdentityStore.read(source.older.snapshot(), source.older.folderOf(source.mount)).all()) {
       identity.itemPaths().forEach(source::wants);
     }
   }

@@ -30,9 +30,9 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
-import vaultsnapshot.recovery.write.api.Item;
+import vaultsnapshot.recovery.write.api.ApiItem;
 import vaultsnapshot.recovery.write.api.JsonItem;
-import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.Products;
 
 /**
@@ -45,7 +45,7 @@ final class CertificateAuthorities {
   static final String DEFAULTS = "config/issuers";
 
   private final Map<String, JsonObject> records;
-  private final LiveEngine live;
+  private final LiveMount live;
   private final Products products;
   private final Predicate<String> isSelected;
   private final FullPath oldPath;
@@ -69,7 +69,7 @@ final class CertificateAuthorities {
   /** The parameters are those of {@link PkiItems}. */
   CertificateAuthorities(
       Map<String, JsonObject> records,
-      LiveEngine live,
+      LiveMount live,
       Products products,
       Predicate<String> isSelected,
       FullPath oldPath)
@@ -94,9 +94,9 @@ final class CertificateAuthorities {
   }
 
   /** Reads the live CAs, and returns all items in the order in which they can be written. */
-  List<Item> read() throws IOException, InterruptedException {
+  List<ApiItem> read() throws IOException, InterruptedException {
     readLiveIssuers();
-    List<Item> items = new ArrayList<>();
+    List<ApiItem> items = new ArrayList<>();
     Map<String, JsonObject> pending = PkiItems.inFolder(records, "config/key/");
     // A chain can only name CAs that exist, and those have shorter chains.
     List<StoredIssuer> ordered = new ArrayList<>(issuers.values());
@@ -104,7 +104,7 @@ final class CertificateAuthorities {
     for (StoredIssuer issuer : ordered) {
       issuer.keyId().ifPresent(pending::remove);
       items.add(
-          new Item(
+          new ApiItem(
                   nameOf(issuer),
                   _ -> compare(issuer),
                   () -> Difference.MISSING.marked(Difference.Mark.NEW_ID))
@@ -114,7 +114,7 @@ final class CertificateAuthorities {
     StoredIssuer defaultIssuer = issuers.get(text(oldDefaults(), "default"));
     if (defaultIssuer != null) {
       items.add(
-          new Item(
+          new ApiItem(
               DEFAULTS,
               _ ->
                   new LiveComparison(
@@ -243,20 +243,20 @@ final class CertificateAuthorities {
   }
 
   private Difference compareDefault(StoredIssuer issuer) throws IOException, InterruptedException {
-    JsonObject present = liveDefaults();
-    if (text(present, "default").isEmpty()) {
+    JsonObject current = liveDefaults();
+    if (text(current, "default").isEmpty()) {
       return whenMissing(issuer.id());
     }
     if (staysMissing(issuer)) {
       return Difference.SAME.losing(
           List.of(Omission.ISSUER_NOT_RECOVERED.about(oldPath.resolve(nameOf(issuer)))));
     }
-    if (!liveId(issuer.id()).equals(Optional.of(text(present, "default")))) {
+    if (!liveId(issuer.id()).equals(Optional.of(text(current, "default")))) {
       return Difference.of(State.DIFFERENT, List.of(SideEffect.SETS_DEFAULT_ISSUER.note()))
-          .seeing(text(present, "default"));
+          .seeing(text(current, "default"));
     }
     return new JsonItem(wantedDefaults(issuer), Fields.ofApi())
-        .differenceTo(present, State.DIFFERENT);
+        .differenceTo(current, State.DIFFERENT);
   }
 
   private JsonObject wantedDefaults(StoredIssuer issuer) throws ExplainedException {
@@ -287,24 +287,24 @@ final class CertificateAuthorities {
     if (hasNamesake(issuer)) {
       return Difference.because(Problem.ISSUER_NAME_IN_USE.note());
     }
-    JsonObject present = liveIssuers.get(issuer.certificate());
-    if (present == null) {
+    JsonObject current = liveIssuers.get(issuer.certificate());
+    if (current == null) {
       return Difference.MISSING.losing(lostId(issuer)).marked(Difference.Mark.NEW_ID);
     }
     Optional<JsonObject> key = keyOf(issuer);
-    if (key.isPresent() && text(present, "key_id").isEmpty()) {
+    if (key.isPresent() && text(current, "key_id").isEmpty()) {
       return Difference.MISSING.marked(Difference.Mark.NEW_ID);
     }
-    boolean isRevoked = Json.flag(present, "revoked").orElse(false);
+    boolean isRevoked = Json.flag(current, "revoked").orElse(false);
     if (isRevoked && !issuer.revoked().orElse(false)) {
       return Difference.because(Problem.ISSUER_REVOKED.note());
     }
     List<FieldDiff> changes = new ArrayList<>();
-    if (!liveChain(issuer).equals(Optional.of(Json.texts(present, "manual_chain")))) {
+    if (!liveChain(issuer).equals(Optional.of(Json.texts(current, "manual_chain")))) {
       changes.add(new FieldDiff.Sensitive("manual_chain", FieldDiff.Edit.CHANGE));
     }
     if (key.isPresent()) {
-      changes.addAll(keys.compareName(text(present, "key_id"), key.get()).fields());
+      changes.addAll(keys.compareName(text(current, "key_id"), key.get()).fields());
     }
     if (!isRevoked && issuer.revoked().orElse(false)) {
       changes.add(new FieldDiff.Value("revoked", "false", "true"));
@@ -319,7 +319,7 @@ final class CertificateAuthorities {
     }
     return issuer
         .asApiItem(recordOf(issuer), products.toOpenBao())
-        .differenceTo(present, State.DIFFERENT)
+        .differenceTo(current, State.DIFFERENT)
         .changing(State.DIFFERENT, changes);
   }
 
@@ -414,8 +414,8 @@ final class CertificateAuthorities {
 
   /** Vault makes the first imported CA the default. Any other was created since the plan. */
   private boolean hasForeignDefault() throws IOException, InterruptedException {
-    String present = text(liveDefaults(), "default");
-    return !present.isEmpty()
-        && issuers.keySet().stream().map(this::liveId).noneMatch(Optional.of(present)::equals);
+    String current = text(liveDefaults(), "default");
+    return !current.isEmpty()
+        && issuers.keySet().stream().map(this::liveId).noneMatch(Optional.of(current)::equals);
   }
 }

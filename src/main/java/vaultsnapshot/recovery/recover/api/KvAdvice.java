@@ -7,7 +7,7 @@ import java.util.Optional;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.write.api.HeldVersion;
-import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.LiveMount;
 
 /** Finds out without any key whether Vault itself still has the wanted version of a secret. */
 public final class KvAdvice {
@@ -29,7 +29,7 @@ public final class KvAdvice {
       return Optional.empty();
     }
     String path = request.show(wanted.path());
-    Optional<LiveEngine> engine = LiveEngine.find(request.api(), path);
+    Optional<LiveMount> engine = LiveMount.find(request.api(), path);
     if (engine.isEmpty() || !engine.get().isVersioned() || !path.startsWith(engine.get().path())) {
       return Optional.empty();
     }

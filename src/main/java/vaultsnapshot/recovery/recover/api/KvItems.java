@@ -28,7 +28,7 @@ import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
-import vaultsnapshot.recovery.write.api.Item;
+import vaultsnapshot.recovery.write.api.ApiItem;
 import vaultsnapshot.recovery.write.api.JsonItem;
 import vaultsnapshot.recovery.write.api.LiveSecret;
 import vaultsnapshot.recovery.write.api.SecretLimits;
@@ -37,7 +37,7 @@ import vaultsnapshot.recovery.write.api.SecretLimits;
 public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
   private static final String SETTINGS = "config";
 
-  private final OnlineEngine source;
+  private final ApiItemSource source;
   private final KvSecrets secrets;
   private final JsonObject oldSettings;
 
@@ -52,14 +52,14 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
 
   private boolean hasSecretNamedLikeSettings;
 
-  public KvItems(OnlineEngine source) throws IOException, InterruptedException {
+  public KvItems(ApiItemSource source) throws IOException, InterruptedException {
     this.source = source;
     this.secrets = new KvSecrets(source.home());
-    this.oldSettings = secrets.engineSettings(source.engine.mount());
+    this.oldSettings = secrets.engineSettings(source.mount.entry());
     requireNoApiPath();
     boolean getsOldSettings =
         !source.live.exists()
-            || (source.request.overwrites(source.engine.fullPath() + SETTINGS)
+            || (source.request.overwrites(source.mount.pathText() + SETTINGS)
                 && source.selects(SETTINGS)
                 && source.targetOf(SETTINGS).equals(SETTINGS)
                 && !oldSettings.isEmpty()
@@ -78,8 +78,8 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
   }
 
   @Override
-  public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
-    Mount mount = source.engine.mount();
+  public void read(Receiver<ApiItem> receiver) throws IOException, InterruptedException {
+    Mount mount = source.mount.entry();
     secrets.read(
         mount,
         source.typedNames(),
@@ -87,7 +87,7 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
         (path, secret) -> receiver.accept(item(path.substring(mount.path().length()), secret)));
     for (Map.Entry<String, JsonObject> secret : withoutVersions.entrySet()) {
       receiver.accept(
-          new Item(
+          new ApiItem(
               secret.getKey(),
               target ->
                   new LiveSecret(source.live, target, engineConfig)
@@ -125,9 +125,9 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
     return Optional.of(secret.numberOf(version));
   }
 
-  private Item item(String name, Content<KvSecret> secret) {
+  private ApiItem item(String name, Content<KvSecret> secret) {
     boolean isNamed = source.isNamed(name);
-    return new Item(
+    return new ApiItem(
         name,
         target -> {
           KvSecret wanted = secret.read();
@@ -140,8 +140,7 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
                     Difference.because(Problem.NEEDS_OVERWRITE.note())
                         .changing(State.FINAL, comparison.difference().fields()));
           }
-          boolean isAtOldPlace =
-              !source.isCopy() && source.live.uuid().equals(source.engine.uuid());
+          boolean isAtOldPlace = !source.isCopy() && source.live.uuid().equals(source.mount.uuid());
           return isAtOldPlace
                   && live.isCreatedAfter(wanted)
                   && !comparison.difference().has(SideEffect.HAS_NO_VERSION)
@@ -158,19 +157,19 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
 
   /** A saved diff also lists intended changes, so its lines don't replace a readable value. */
   private boolean needsOverwrite(String name) {
-    String path = source.engine.fullPath() + name;
+    String path = source.mount.pathText() + name;
     return !source.request.overwrites(path)
         && source.request.selection().names(path)
         && !source.request.typed().names(path);
   }
 
   @Override
-  public List<Item> settings() throws IOException, InterruptedException {
+  public List<ApiItem> settings() throws IOException, InterruptedException {
     if (!source.live.isVersioned() || oldSettings.isEmpty()) {
       return List.of();
     }
 
-    Item item = new JsonItem(oldSettings, SecretState.FIELDS).asSettings(SETTINGS, source.live);
+    ApiItem item = new JsonItem(oldSettings, SecretState.FIELDS).asSettings(SETTINGS, source.live);
     if (!hasSecretNamedLikeSettings) {
       return List.of(item);
     }
@@ -178,7 +177,7 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
     if (source.live.exists() && source.isNamed(SETTINGS) && source.live.readConfig().isEmpty()) {
       return List.of();
     }
-    return List.of(new Item(SETTINGS, item.comparer(), item.inNewEngine(), Findings.TWIN));
+    return List.of(new ApiItem(SETTINGS, item.comparer(), item.inNewEngine(), Findings.TWIN));
   }
 
   @Override
@@ -211,11 +210,11 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
         reasons.put(name, unreadable.get(name));
       } else {
         reasons.put(name, Problem.NOT_IN_SNAPSHOT.note());
-        unexplained.add(source.engine.mount().path() + name);
+        unexplained.add(source.mount.entry().path() + name);
       }
     }
     if (!unexplained.isEmpty()) {
-      secrets.requireAbsent(source.engine.mount(), unexplained);
+      secrets.requireAbsent(source.mount.entry(), unexplained);
     }
     return reasons;
   }

@@ -19,13 +19,13 @@ import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
-import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.LiveMount;
 
 /** A secrets engine of a snapshot that the live cluster no longer has. */
 final class MissingEngine {
   private static final Duration UPGRADE_LIMIT = Duration.ofSeconds(30);
 
-  private final LiveEngine live;
+  private final LiveMount live;
   private final Mount stored;
   private final String shownPath;
   private Optional<FullPath> listedAt = Optional.empty();
@@ -36,13 +36,13 @@ final class MissingEngine {
    * @param live where to enable it again, with the description from the snapshot
    * @param shownPath that path as the user types it
    */
-  MissingEngine(LiveEngine live, Mount stored, String shownPath) {
+  MissingEngine(LiveMount live, Mount stored, String shownPath) {
     this.live = live;
     this.stored = stored;
     this.shownPath = shownPath;
   }
 
-  LiveEngine live() {
+  LiveMount live() {
     return live;
   }
 
@@ -107,7 +107,7 @@ final class MissingEngine {
 
   /** A token can be allowed to enable a mount that it may not use. */
   private boolean isMounted() throws IOException, InterruptedException {
-    return LiveEngine.find(live.api(), live.path()).isPresent()
+    return LiveMount.find(live.api(), live.path()).isPresent()
         || live.api().readIfAllowed("sys/mounts").has(live.path());
   }
 

@@ -19,10 +19,10 @@ import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Fields;
-import vaultsnapshot.recovery.write.api.Item;
+import vaultsnapshot.recovery.write.api.ApiItem;
 import vaultsnapshot.recovery.write.api.JsonItem;
-import vaultsnapshot.recovery.write.api.LiveEngine;
-import vaultsnapshot.recovery.write.api.PkiForms;
+import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.PkiComparer;
 import vaultsnapshot.recovery.write.api.Products;
 
 /** The items of a PKI engine, in the order in which they need each other: CAs, keys, roles. */
@@ -31,20 +31,20 @@ public final class PkiItems implements ApiItems {
       Pattern.compile("config/(issuer/.+|key/.+|issuers|ca_bundle|cluster|crl)|urls|role/.+");
 
   private final Map<String, JsonObject> records;
-  private final LiveEngine live;
+  private final LiveMount live;
   private final Predicate<String> wants;
   private final CertificateAuthorities authorities;
   private final PkiRoles roles;
 
   /**
    * @param records those of the snapshot that match {@link #RECORDS}
-   * @param wants is {@link OnlineEngine#wants}
-   * @param selects is {@link OnlineEngine#selects}
+   * @param wants is {@link ApiItemSource#wants}
+   * @param selects is {@link ApiItemSource#selects}
    * @param oldPath the engine's path in the snapshot
    */
   PkiItems(
       Map<String, JsonObject> records,
-      LiveEngine live,
+      LiveMount live,
       Products products,
       Predicate<String> wants,
       Predicate<String> selects,
@@ -57,23 +57,23 @@ public final class PkiItems implements ApiItems {
     this.roles = new PkiRoles(live, products, authorities);
   }
 
-  public static PkiItems of(OnlineEngine source) throws IOException, InterruptedException {
+  public static PkiItems of(ApiItemSource source) throws IOException, InterruptedException {
     String typed = source.typedNames().getFirst();
     if (typed.matches("(?s)(issuer|key)/.*") && !source.targetOf(typed).equals(typed)) {
       throw new ExplainedException(
           "--to can copy an issuer or key to another mount, but can't rename it. Keep the same issuer/NAME or key/NAME at the end of the path.");
     }
     return new PkiItems(
-        source.home().entries(source.engine.mount(), RECORDS),
+        source.home().entries(source.mount.entry(), RECORDS),
         source.live,
         source.products(),
         name -> source.wants(name) && !isImplied(name, source),
         source::selects,
-        source.engine.path());
+        source.mount.path());
   }
 
   /** In a new engine, importing the default CA sets the default too. */
-  private static boolean isImplied(String name, OnlineEngine source) {
+  private static boolean isImplied(String name, ApiItemSource source) {
     return name.equals(CertificateAuthorities.DEFAULTS)
         && !source.live.exists()
         && !source.isNamed(name);
@@ -91,10 +91,10 @@ public final class PkiItems implements ApiItems {
   }
 
   @Override
-  public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
-    List<Item> items = new ArrayList<>(authorities.read());
+  public void read(Receiver<ApiItem> receiver) throws IOException, InterruptedException {
+    List<ApiItem> items = new ArrayList<>(authorities.read());
     inFolder(records, "role/").forEach((name, stored) -> items.add(roles.item(name, stored)));
-    for (Item item : items) {
+    for (ApiItem item : items) {
       if (wants.test(item.name())) {
         authorities.requireImportable(item.name());
         receiver.accept(item);
@@ -108,11 +108,11 @@ public final class PkiItems implements ApiItems {
   }
 
   @Override
-  public List<Item> settings() {
-    List<Item> items = new ArrayList<>();
-    for (Map.Entry<String, String> names : new TreeMap<>(PkiForms.SETTINGS).entrySet()) {
-      JsonObject wanted = PkiForms.settingsOf(records.getOrDefault(names.getValue(), Json.of()));
-      Item item = PkiForms.settingsItem(live, names.getKey(), wanted);
+  public List<ApiItem> settings() {
+    List<ApiItem> items = new ArrayList<>();
+    for (Map.Entry<String, String> names : new TreeMap<>(PkiComparer.SETTINGS).entrySet()) {
+      JsonObject wanted = PkiComparer.settingsOf(records.getOrDefault(names.getValue(), Json.of()));
+      ApiItem item = PkiComparer.settingsItem(live, names.getKey(), wanted);
       items.add(
           names.getKey().equals(ApiLimits.PKI_ADDRESSES) ? keepingAddresses(item, wanted) : item);
     }
@@ -120,15 +120,15 @@ public final class PkiItems implements ApiItems {
   }
 
   /** Leaves the addresses that the API can't unset, and says so. */
-  private Item keepingAddresses(Item item, JsonObject wanted) {
-    return new Item(
+  private ApiItem keepingAddresses(ApiItem item, JsonObject wanted) {
+    return new ApiItem(
         item.name(),
         target -> {
-          JsonObject present = live.read(target).orElse(Json.of());
+          JsonObject current = live.read(target).orElse(Json.of());
           JsonObject possible = wanted.deepCopy();
           List<Note> problems = new ArrayList<>();
-          for (String field : ApiLimits.toUnset(wanted, present)) {
-            possible.add(field, present.get(field));
+          for (String field : ApiLimits.toUnset(wanted, current)) {
+            possible.add(field, current.get(field));
             problems.add(Problem.NEEDS_EXACT.note(field));
           }
           LiveComparison comparison =

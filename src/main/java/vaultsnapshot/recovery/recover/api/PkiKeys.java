@@ -17,9 +17,9 @@ import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.products.StoredFields;
-import vaultsnapshot.recovery.write.api.Item;
+import vaultsnapshot.recovery.write.api.ApiItem;
 import vaultsnapshot.recovery.write.api.JsonItem;
-import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.LiveMount;
 
 /** The private keys of a PKI engine. The API gives an imported key a new ID. */
 final class PkiKeys {
@@ -34,7 +34,7 @@ final class PkiKeys {
           "external_key_ref",
           "external_key_type");
 
-  private final LiveEngine live;
+  private final LiveMount live;
 
   /** The old IDs of the keys that this run has imported. Another key can have the same name. */
   private final Set<String> imported = ConcurrentHashMap.newKeySet();
@@ -42,7 +42,7 @@ final class PkiKeys {
   /** The same for imports that have begun. Only their response identifies the key. */
   private final Set<String> sent = ConcurrentHashMap.newKeySet();
 
-  PkiKeys(LiveEngine live) {
+  PkiKeys(LiveMount live) {
     this.live = live;
   }
 
@@ -68,11 +68,11 @@ final class PkiKeys {
   }
 
   /** Returns a key without a certificate. It waits until another CA has signed its request. */
-  Item pending(String id, JsonObject key) {
+  ApiItem pending(String id, JsonObject key) {
     Difference missing =
         Difference.of(State.MISSING, List.of(SideEffect.IMPORTS_KEY.note()))
             .marked(Difference.Mark.NEW_ID);
-    return new Item(
+    return new ApiItem(
             pathOf(id, key),
             _ -> {
               if (imported.contains(id)) {
@@ -92,13 +92,13 @@ final class PkiKeys {
 
   /** Compares the only setting of a key, if the token may read it. */
   Difference compareName(String liveId, JsonObject key) throws IOException, InterruptedException {
-    Optional<JsonObject> present =
+    Optional<JsonObject> current =
         Task.unlessRefused(() -> live.read("key/" + liveId)).orElse(Optional.empty());
-    if (present.isEmpty()) {
+    if (current.isEmpty()) {
       return Difference.SAME;
     }
     return new JsonItem(Json.of("key_name", nameOf(key)), Fields.ofApi())
-        .differenceTo(Json.of("key_name", Json.text(present.get(), "key_name")), State.DIFFERENT);
+        .differenceTo(Json.of("key_name", Json.text(current.get(), "key_name")), State.DIFFERENT);
   }
 
   private void importKey(String id, JsonObject key) throws IOException, InterruptedException {

@@ -1,38 +1,38 @@
 package vaultsnapshot.recovery.recover.api;
 
-import static vaultsnapshot.recovery.write.api.PkiForms.ISSUER;
+import static vaultsnapshot.recovery.write.api.PkiComparer.ISSUER;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.snapshot.products.ProductOptions;
-import vaultsnapshot.recovery.write.api.Item;
-import vaultsnapshot.recovery.write.api.LiveEngine;
-import vaultsnapshot.recovery.write.api.PkiForms;
+import vaultsnapshot.recovery.write.api.ApiItem;
+import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.PkiComparer;
 import vaultsnapshot.recovery.write.api.Products;
 
 /** The roles of a PKI engine. Each names its CA by a name, by an ID, or as the default. */
 final class PkiRoles {
 
-  private final LiveEngine live;
+  private final LiveMount live;
   private final Products products;
   private final CertificateAuthorities authorities;
 
-  PkiRoles(LiveEngine live, Products products, CertificateAuthorities authorities) {
+  PkiRoles(LiveMount live, Products products, CertificateAuthorities authorities) {
     this.live = live;
     this.products = products;
     this.authorities = authorities;
   }
 
-  Item item(String name, JsonObject stored) {
-    JsonObject role = PkiForms.roleOf(stored);
+  ApiItem item(String name, JsonObject stored) {
+    JsonObject role = PkiComparer.roleOf(stored);
     String reference = Json.text(role, ISSUER).orElse("");
-    return new Item(
+    return new ApiItem(
             "roles/" + name,
             target -> compare(target, role),
             () -> authorities.whenMissing(reference))
@@ -49,20 +49,20 @@ final class PkiRoles {
       wanted.addProperty(ISSUER, liveReference.orElse(reference + " (missing)"));
     }
     // The API replaces all fields of a role.
-    Step write =
+    IoRunnable write =
         () -> {
           if (liveReference.isEmpty()) {
             throw new ExplainedException(CertificateAuthorities.CA_MISSING);
           }
           live.write(target, wanted);
         };
-    Optional<JsonObject> present = live.read(target);
-    if (present.isEmpty()) {
+    Optional<JsonObject> current = live.read(target);
+    if (current.isEmpty()) {
       return new LiveComparison(authorities.whenMissing(reference), write);
     }
     if (liveReference.isEmpty() && authorities.whenMissing(reference).state() == State.FINAL) {
       return LiveComparison.of(authorities.whenMissing(reference));
     }
-    return new LiveComparison(PkiForms.differenceOfRole(present.get(), wanted), write);
+    return new LiveComparison(PkiComparer.differenceOfRole(current.get(), wanted), write);
   }
 }

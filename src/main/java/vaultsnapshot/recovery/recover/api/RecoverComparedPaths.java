@@ -11,18 +11,18 @@ import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.recover.model.Findings;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.write.api.LiveEngine;
-import vaultsnapshot.recovery.write.api.LiveEngines;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.LiveMounts;
 
 /**
  * Knows where {@code recover} has looked. Only saved plans ask, so it reads the cluster on demand.
  */
 final class RecoverComparedPaths implements ComparedPaths {
-  private final Engines older;
-  private final LiveEngines liveEngines;
+  private final SnapshotMounts older;
+  private final LiveMounts liveMounts;
   private final Findings findings;
   private final Set<String> destinations = new HashSet<>();
   private final Map<String, Task<LiveComparison>> unrequestedSettings = new HashMap<>();
@@ -30,14 +30,14 @@ final class RecoverComparedPaths implements ComparedPaths {
   /** The current paths of the snapshot's mounts, by UUID. */
   private final Map<String, Optional<String>> places = new HashMap<>();
 
-  RecoverComparedPaths(Engines older, LiveEngines liveEngines, Findings findings) {
+  RecoverComparedPaths(SnapshotMounts older, LiveMounts liveMounts, Findings findings) {
     this.older = older;
-    this.liveEngines = liveEngines;
+    this.liveMounts = liveMounts;
     this.findings = findings;
   }
 
   /** Adds an existing mount in which items were compared through the API. */
-  void addDestination(LiveEngine mount) {
+  void addDestination(LiveMount mount) {
     destinations.add(mount.fullPath());
   }
 
@@ -54,30 +54,30 @@ final class RecoverComparedPaths implements ComparedPaths {
           .filter(now -> now.difference().state() == Difference.State.SAME)
           .isPresent();
     }
-    Optional<Engine> tuned =
+    Optional<NamespacedMount> tuned =
         older.all().stream()
             .filter(old -> path.text().endsWith("/tune") && old.tuningPath().equals(path))
             .findFirst();
     if (tuned.isPresent()) {
-      return !findings.isInPause(tuned.get().fullPath())
-          && liveEngines.findOrSuccessor(tuned.get()).isPresent();
+      return !findings.isInPause(tuned.get().pathText())
+          && liveMounts.findOrSuccessor(tuned.get()).isPresent();
     }
-    Optional<Engine> owner = older.owning(path.text());
+    Optional<NamespacedMount> owner = older.owning(path.text());
     if (findings.isInPause(path.text())
-        || owner.filter(old -> !old.mount().hasUserData()).isPresent()) {
+        || owner.filter(old -> !old.entry().hasUserData()).isPresent()) {
       return true;
     }
     // Writes through the API are listed under the path that their mount has now.
     Optional<String> place = owner.isEmpty() ? Optional.empty() : placeOf(owner.get());
     return place.isPresent()
-        ? place.get().equals(owner.get().fullPath()) && !findings.isInPause(place.get())
+        ? place.get().equals(owner.get().pathText()) && !findings.isInPause(place.get())
         : path.withFolders().stream().map(FullPath::text).anyMatch(destinations::contains);
   }
 
-  private Optional<String> placeOf(Engine engine) throws IOException, InterruptedException {
-    if (!places.containsKey(engine.uuid())) {
-      places.put(engine.uuid(), liveEngines.find(engine).map(LiveEngine::fullPath));
+  private Optional<String> placeOf(NamespacedMount mount) throws IOException, InterruptedException {
+    if (!places.containsKey(mount.uuid())) {
+      places.put(mount.uuid(), liveMounts.find(mount).map(LiveMount::fullPath));
     }
-    return places.getOrDefault(engine.uuid(), Optional.empty());
+    return places.getOrDefault(mount.uuid(), Optional.empty());
   }
 }

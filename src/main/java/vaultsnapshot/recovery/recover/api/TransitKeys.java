@@ -11,46 +11,46 @@ import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.snapshot.products.ProductOptions;
 import vaultsnapshot.recovery.snapshot.products.TransitBackups;
-import vaultsnapshot.recovery.write.api.Item;
+import vaultsnapshot.recovery.write.api.ApiItem;
 import vaultsnapshot.recovery.write.api.Products;
-import vaultsnapshot.recovery.write.api.TransitForms;
+import vaultsnapshot.recovery.write.api.TransitComparer;
 
 /** The keys of a transit engine, with all their versions. */
 final class TransitKeys implements ApiItems {
 
-  private final OnlineEngine source;
+  private final ApiItemSource source;
 
   private final Products products;
 
-  TransitKeys(OnlineEngine source) throws IOException, InterruptedException {
+  TransitKeys(ApiItemSource source) throws IOException, InterruptedException {
     this.source = source;
 
     this.products = source.products();
   }
 
   @Override
-  public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
-    new TransitBackups(source.home(), source.engine.mount())
+  public void read(Receiver<ApiItem> receiver) throws IOException, InterruptedException {
+    new TransitBackups(source.home(), source.mount.entry())
         .readFor(
             products.toOpenBao(),
             (key, backup) -> {
               if (source.wants("keys/" + key)) {
                 receiver.accept(
-                    new Item(
+                    new ApiItem(
                             "keys/" + key,
                             target -> compare(target, backup.read()),
-                            () -> TransitForms.MISSING)
+                            () -> TransitComparer.MISSING)
                         .losing(() ->
                             products.lostOptions(
-                                ProductOptions.TRANSIT, TransitForms.policyOf(backup.read()))));
+                                ProductOptions.TRANSIT, TransitComparer.policyOf(backup.read()))));
               }
             });
   }
 
   private LiveComparison compare(String target, JsonObject backup)
       throws IOException, InterruptedException {
-    LiveComparison key = TransitForms.compare(source.live, target, backup);
-    Set<String> needed = Dependencies.ofKey(source.engine, TransitForms.policyOf(backup));
+    LiveComparison key = TransitComparer.compare(source.live, target, backup);
+    Set<String> needed = Dependencies.ofKey(source.mount, TransitComparer.policyOf(backup));
     return new LiveComparison(key.difference(), ReferenceChange.NONE.needing(needed), key.write());
   }
 

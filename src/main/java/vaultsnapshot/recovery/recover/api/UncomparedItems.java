@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
@@ -22,14 +22,15 @@ final class UncomparedItems {
    *
    * @param isWanted gets the complete path of each item
    */
-  static Set<String> find(Engines older, Engine engine, ApiKind kind, Predicate<String> isWanted)
+  static Set<String> find(
+      SnapshotMounts older, NamespacedMount mount, ApiKind kind, Predicate<String> isWanted)
       throws IOException {
     RecordNames names = new RecordNames(older.snapshot());
     Set<String> paths = new TreeSet<>();
     older
         .snapshot()
         .scan(
-            older.storesOf(engine),
+            older.storesOf(mount),
             (key, _) -> {
               RecordName name = names.of(key);
               RecordType.Form form = name.type().form();
@@ -37,8 +38,8 @@ final class UncomparedItems {
                 return;
               }
               String path = name.path();
-              if (path.startsWith(engine.fullPath())
-                  && !kind.owns(path.substring(engine.fullPath().length()))
+              if (path.startsWith(mount.pathText())
+                  && !kind.owns(path.substring(mount.pathText().length()))
                   && isWanted.test(path)) {
                 boolean isAlone = form.hasDefaults() || form == RecordType.Form.UNKNOWN;
                 paths.add(isAlone ? path : path.substring(0, path.lastIndexOf('/') + 1));

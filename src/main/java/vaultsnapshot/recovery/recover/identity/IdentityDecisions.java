@@ -14,11 +14,11 @@ import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.Ids;
 import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.merge.Leftover;
-import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.merge.Revert;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.identity.IdentityPlanner.Outcome;
 import vaultsnapshot.recovery.recover.model.Decision;
@@ -59,8 +59,8 @@ final class IdentityDecisions {
    * @param wanted by their complete paths. The path of a local alias has its entity
    */
   Map<String, Set<String>> decide(Map<String, Identity> wanted) {
-    Map<String, List<Wanted.EntityOrGroup>> writes = outcome.merged().writesByOriginal();
-    Map<String, List<Wanted.EntityOrGroup>> keptWrites = kept.merged().writesByOriginal();
+    Map<String, List<Revert.EntityOrGroup>> writes = outcome.merged().writesByOriginal();
+    Map<String, List<Revert.EntityOrGroup>> keptWrites = kept.merged().writesByOriginal();
     Map<String, List<Leftover>> notes =
         outcome.merged().merge().leftovers().stream()
             .collect(Collectors.groupingBy(note -> note.item().id()));
@@ -69,7 +69,7 @@ final class IdentityDecisions {
       boolean isNamed = request.selection().names(path);
       Leftover conflict = kept.blocked().get(original.id());
       String id = outcome.merged().idOf(original);
-      List<Wanted.EntityOrGroup> own = writes.getOrDefault(id, List.of());
+      List<Revert.EntityOrGroup> own = writes.getOrDefault(id, List.of());
       lines.put(path, idsOf(id, own));
       boolean exists = outcome.before().get(id).isPresent();
       Difference difference;
@@ -78,7 +78,7 @@ final class IdentityDecisions {
         boolean mayStay =
             !isNamed
                 && !request.overwrite()
-                && (exists || conflict.reason() == Reason.CREATED_AGAIN);
+                && (exists || conflict.reason() == MergeSkipReason.CREATED_AGAIN);
         difference = explain(conflict, mayStay ? State.LOSES_VALUE : State.FINAL);
       } else if (!own.isEmpty()
           && (request.overwrite() || !exists || !path.endsWith(original.path()))) {
@@ -101,8 +101,8 @@ final class IdentityDecisions {
     // A child group stores its link to the parent. A group that only gains a member is named on
     // that member's line.
     wanted.values().forEach(original -> keptWrites.remove(kept.merged().idOf(original)));
-    for (List<Wanted.EntityOrGroup> others : (request.overwrite() ? writes : keptWrites).values()) {
-      Wanted.EntityOrGroup write = others.getFirst();
+    for (List<Revert.EntityOrGroup> others : (request.overwrite() ? writes : keptWrites).values()) {
+      Revert.EntityOrGroup write = others.getFirst();
       if (remarks.changesOf(write).stream().anyMatch(field -> !field.removed().isEmpty())) {
         String path =
             write.item().path().text()
@@ -115,7 +115,7 @@ final class IdentityDecisions {
     return lines;
   }
 
-  private static Set<String> idsOf(String id, List<Wanted.EntityOrGroup> writes) {
+  private static Set<String> idsOf(String id, List<Revert.EntityOrGroup> writes) {
     return Stream.concat(Stream.of(id), writes.stream().map(write -> write.item().id()))
         .collect(Collectors.toSet());
   }
@@ -124,10 +124,10 @@ final class IdentityDecisions {
    * @param writes its own, and the removal of those that give way to it
    */
   private Difference describe(
-      Identity original, List<Wanted.EntityOrGroup> writes, Outcome merge, State state) {
-    boolean keepsIds = merge.reach().givesOldIds();
+      Identity original, List<Revert.EntityOrGroup> writes, Outcome merge, State state) {
+    boolean keepsIds = merge.scope().givesOldIds();
     Difference difference = Difference.SAME;
-    for (Wanted.EntityOrGroup write : writes) {
+    for (Revert.EntityOrGroup write : writes) {
       if (write.expected().isEmpty()) {
         difference =
             difference.plus(
@@ -178,7 +178,7 @@ final class IdentityDecisions {
 
   /** Adds the IDs and secrets that only a pause brings back. */
   private Difference withLostIds(Difference difference, Identity original) {
-    boolean byName = outcome.reach().trustsNames();
+    boolean byName = outcome.scope().trustsNames();
     if (kept.merged().copies().containsKey(original.id())) {
 
       Difference ofCopy =
@@ -191,7 +191,7 @@ final class IdentityDecisions {
     List<Note> lost = new ArrayList<>();
     // With --overwrite, the merge itself reports the secrets that it leaves.
     boolean leavesMfaSecrets =
-        outcome.reach().givesOldIds()
+        outcome.scope().givesOldIds()
             ? (!request.overwrite()
                 && outcome
                     .before()
@@ -202,7 +202,7 @@ final class IdentityDecisions {
     if (leavesMfaSecrets) {
       lost.add(Omission.MFA_SECRETS.note());
     }
-    if (!outcome.reach().givesOldIds()
+    if (!outcome.scope().givesOldIds()
         && outcome
             .before()
             .get(original.id())
@@ -223,7 +223,7 @@ final class IdentityDecisions {
         case LINK_TO_NAMESAKE -> problems.add(note.asNote());
         case LINKED_TO_COPY ->
             copies.add(
-                outcome.reach().trustsNames()
+                outcome.scope().trustsNames()
                     ? SideEffect.MATCHED_BY_NAME.about(note.asNote().paths())
                     : note.asNote());
         default -> lost.add(note.asNote());
@@ -241,22 +241,22 @@ final class IdentityDecisions {
           default -> Problem.GROUP_CYCLE;
         };
     Difference difference = Difference.of(state, List.of(problem.about(conflict.asNote().paths())));
-    return conflict.reason() == Reason.CREATED_AGAIN && request.overwrite()
+    return conflict.reason() == MergeSkipReason.CREATED_AGAIN && request.overwrite()
         ? difference.marked(Mark.NEW_ID)
         : difference;
   }
 
-  private ReferenceChange referencesOf(List<Wanted.EntityOrGroup> writes) {
-    return outcome.reach().givesOldIds()
+  private ReferenceChange referencesOf(List<Revert.EntityOrGroup> writes) {
+    return outcome.scope().givesOldIds()
         ? IdentityRecords.referencesOf(writes)
         : referencesOfAliases(writes);
   }
 
   /** The API brings no ID back, and removes none. Only an alias can name a dead one. */
-  private static ReferenceChange referencesOfAliases(List<Wanted.EntityOrGroup> writes) {
+  private static ReferenceChange referencesOfAliases(List<Revert.EntityOrGroup> writes) {
     Set<String> now = new HashSet<>();
     Set<String> afterwards = new HashSet<>();
-    for (Wanted.EntityOrGroup write : writes) {
+    for (Revert.EntityOrGroup write : writes) {
       write.expected().ifPresent(each -> now.addAll(Ids.in(each.fields().get("aliases"))));
       write.wanted().ifPresent(each -> afterwards.addAll(Ids.in(each.fields().get("aliases"))));
     }

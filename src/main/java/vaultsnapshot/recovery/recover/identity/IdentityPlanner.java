@@ -11,64 +11,64 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.merge.Choice;
 import vaultsnapshot.recovery.merge.ClusterState;
 import vaultsnapshot.recovery.merge.IdentityMerge;
+import vaultsnapshot.recovery.merge.IdentityScope;
 import vaultsnapshot.recovery.merge.Leftover;
 import vaultsnapshot.recovery.merge.MergedIdentities;
-import vaultsnapshot.recovery.merge.MountedEngine;
-import vaultsnapshot.recovery.merge.Reach;
+import vaultsnapshot.recovery.merge.MountState;
 import vaultsnapshot.recovery.merge.ThreeStates;
+import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.recover.model.Findings;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.write.IdentityRemarks;
-import vaultsnapshot.recovery.write.api.LiveEngine;
-import vaultsnapshot.recovery.write.api.LiveEngines;
+import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.LiveMounts;
 
 /**
- * Plans the entities and groups of a namespace, as a merge in which the accident ends now. With a
- * fresh snapshot, they get their old IDs. Otherwise the API shows the present state, and gives new
+ * Plans the entities and groups of a namespace, as a merge in which the incident ends now. With a
+ * fresh snapshot, they get their old IDs. Otherwise the API shows the current state, and gives new
  * IDs.
  */
 public final class IdentityPlanner {
   private final RecoveryRequest request;
-  private final Engines older;
-  private final MountedEngine engine;
-  private final Optional<Engines> fresh;
+  private final SnapshotMounts older;
+  private final MountState mount;
+  private final Optional<SnapshotMounts> fresh;
   private final boolean isOtherCluster;
   private final IdentityStore old;
   private final IdentityStore now;
 
-  /** The login methods of the snapshot, and those of them that the cluster has, by their UUIDs. */
-  private final Map<String, MountedEngine> methods = new HashMap<>();
+  /** The auth methods of the snapshot, and those of them that the cluster has, by their UUIDs. */
+  private final Map<String, MountState> methods = new HashMap<>();
 
-  private final Map<String, MountedEngine> presentMethods = new HashMap<>();
+  private final Map<String, MountState> currentMethods = new HashMap<>();
 
   /** The wanted ones by their complete paths. The path of a local alias has its entity. */
   private final Map<String, Identity> wanted = new TreeMap<>();
 
   /**
-   * Reads the present state.
+   * Reads the current state.
    *
    * @param paths the complete paths of the wanted entities, groups and local aliases
    * @param pause the snapshot of the cluster, if the run may pause
-   * @param returning the UUIDs of the login methods that come back in this run
+   * @param returning the UUIDs of the auth methods that come back in this run
    */
   public IdentityPlanner(
       RecoveryRequest request,
-      Engines older,
-      Engine identities,
+      SnapshotMounts older,
+      NamespacedMount identities,
       Set<String> paths,
-      Optional<Engines> pause,
+      Optional<SnapshotMounts> pause,
       Set<String> returning,
       Runnable onRead)
       throws IOException, InterruptedException {
@@ -77,61 +77,60 @@ public final class IdentityPlanner {
         paths.stream().allMatch(request::overwrites) ? request.with(Permission.OVERWRITE) : request;
     this.older = older;
 
-    this.engine = new MountedEngine(identities, older.folderOf(identities), false);
-    LiveEngines live = new LiveEngines(request.api());
-    // A cluster that was restored from this one has the same engine, and the same IDs.
+    this.mount = new MountState(identities, older.folderOf(identities), false);
+    LiveMounts live = new LiveMounts(request.api());
+    // A cluster that was restored from this one has the same mount, and the same IDs.
     this.isOtherCluster =
         live.atPathOf(identities)
             .filter(other -> !other.uuid().equals(identities.uuid()))
             .isPresent();
     this.fresh = isOtherCluster ? Optional.empty() : pause;
-    this.old = IdentityStore.read(older.snapshot(), engine.folder());
+    this.old = IdentityStore.read(older.snapshot(), mount.folder());
     for (Identity identity : old.all()) {
       identity
           .itemPaths()
-          .map(identities.fullPath()::concat)
+          .map(identities.pathText()::concat)
           .filter(paths::contains)
 
           // A local alias needs a line of its own only without its entity.
           .filter(path ->
               path.endsWith(identity.path())
-                  || !paths.contains(identities.fullPath() + identity.path()))
+                  || !paths.contains(identities.pathText() + identity.path()))
           .forEach(path -> wanted.put(path, identity));
     }
     this.now =
         fresh.isPresent()
-            ? IdentityStore.read(fresh.get().snapshot(), engine.folder())
+            ? IdentityStore.read(fresh.get().snapshot(), mount.folder())
             : LiveIdentities.read(
-                LiveEngine.of(request.api(), identities),
+                LiveMount.of(request.api(), identities),
                 old,
                 new LinkedHashSet<>(wanted.values()),
                 onRead);
 
-    for (Engine method : older.all()) {
-      if (method.mount().isLogin() && method.namespace().equals(identities.namespace())) {
-        methods.put(method.uuid(), new MountedEngine(method, older.folderOf(method), false));
+    for (NamespacedMount method : older.all()) {
+      if (method.entry().isAuthMethod() && method.namespace().equals(identities.namespace())) {
+        methods.put(method.uuid(), new MountState(method, older.folderOf(method), false));
         if (returning.contains(method.uuid()) || live.mayHave(method)) {
-          presentMethods.put(method.uuid(), methods.get(method.uuid()));
+          currentMethods.put(method.uuid(), methods.get(method.uuid()));
         }
       }
     }
   }
 
-  private ThreeStates statesWith(IdentityStore present, Reach reach) {
-    UnaryOperator<Identity> visible = reach.givesOldIds() ? identity -> identity : Identity::forApi;
-    ClusterState end = stateOf(presentMethods, present.map(visible));
+  private ThreeStates statesWith(IdentityStore current, IdentityScope scope) {
+    UnaryOperator<Identity> visible = scope.givesOldIds() ? identity -> identity : Identity::forApi;
+    ClusterState end = stateOf(currentMethods, current.map(visible));
     return new ThreeStates(stateOf(methods, old.map(visible)), end, end);
   }
 
-  private ClusterState stateOf(Map<String, MountedEngine> methods, IdentityStore identities) {
+  private ClusterState stateOf(Map<String, MountState> methods, IdentityStore identities) {
     return new ClusterState(
         methods,
-        Map.of(
-            older.home(engine.engine()).folder(), new FullPath(engine.engine().namespacePrefix())),
+        Map.of(older.home(mount.mount()).folder(), new FullPath(mount.mount().namespacePrefix())),
         Map.of(),
         Map.of(),
         Map.of(),
-        Map.of(engine.folder(), identities),
+        Map.of(mount.folder(), identities),
         Map.of());
   }
 
@@ -144,12 +143,12 @@ public final class IdentityPlanner {
     Outcome outcome =
         merge(
             now,
-            new Reach(request.overwrite(), fresh.isPresent(), isOtherCluster),
+            new IdentityScope(request.overwrite(), fresh.isPresent(), isOtherCluster),
             refused,
             findings.withheld());
     // Without --overwrite, the plan shows what that option would change afterwards.
-    Reach overwriting =
-        new Reach(true, fresh.isPresent() && request.may(Permission.EXACT), isOtherCluster);
+    IdentityScope overwriting =
+        new IdentityScope(true, fresh.isPresent() && request.may(Permission.EXACT), isOtherCluster);
     Outcome kept =
         request.overwrite()
             ? outcome
@@ -158,12 +157,12 @@ public final class IdentityPlanner {
     RecordNames names = new RecordNames(older.snapshot());
     IdentityRemarks remarks =
         new IdentityRemarks(
-            statesWith(now, outcome.reach()),
+            statesWith(now, outcome.scope()),
             names,
             fresh.isPresent() ? new RecordNames(fresh.get().snapshot()) : names);
     PlannedIdentities planned =
         new PlannedIdentities(
-            engine.engine(),
+            mount.mount(),
             outcome.merged().writes(),
             new IdentityDecisions(request, remarks, findings, outcome, kept).decide(wanted),
             fresh);
@@ -180,7 +179,10 @@ public final class IdentityPlanner {
    * @param blocked why it can't, by their IDs in the snapshot
    */
   record Outcome(
-      IdentityStore before, MergedIdentities merged, Reach reach, Map<String, Leftover> blocked) {
+      IdentityStore before,
+      MergedIdentities merged,
+      IdentityScope scope,
+      Map<String, Leftover> blocked) {
     boolean replacesNamesakeOf(Identity original) {
       return before
           .namesakeOf(original)
@@ -191,19 +193,20 @@ public final class IdentityPlanner {
 
   /** Through the API, one that came back only in part would be a namesake from then on. */
   private Outcome merge(
-      IdentityStore present, Reach reach, Set<String> refused, PathsLeftOut withheld) {
+      IdentityStore current, IdentityScope scope, Set<String> refused, PathsLeftOut withheld) {
     Map<String, Leftover> blocked = new HashMap<>();
     while (true) {
       MergedIdentities merged =
           IdentityMerge.of(
-              statesWith(present, reach),
-              engine,
-              choiceWithout(blocked.keySet(), refused, withheld),
-              reach,
+              statesWith(current, scope),
+              mount,
+              selectionWithout(blocked.keySet(), refused, withheld),
+              scope,
               Set.of());
       Map<String, Leftover> conflicts = new HashMap<>();
       merged.merge().leftovers().stream()
-          .filter(leftover -> leftover.isFailure() && leftover.reason() != Reason.LINK_TO_NAMESAKE)
+          .filter(leftover ->
+              leftover.isFailure() && leftover.reason() != MergeSkipReason.LINK_TO_NAMESAKE)
           .forEach(conflict -> conflicts.putIfAbsent(conflict.item().id(), conflict));
       int before = blocked.size();
       for (Identity original : wanted.values()) {
@@ -211,14 +214,15 @@ public final class IdentityPlanner {
             .ifPresent(conflict -> blocked.putIfAbsent(original.id(), conflict));
       }
       if (blocked.size() == before) {
-        return new Outcome(present, merged, reach, blocked);
+        return new Outcome(current, merged, scope, blocked);
       }
     }
   }
 
-  private Choice choiceWithout(Set<String> blocked, Set<String> refused, PathsLeftOut withheld) {
+  private UndoSelection selectionWithout(
+      Set<String> blocked, Set<String> refused, PathsLeftOut withheld) {
     // Without any line, the choice would be everything.
-    Set<FullPath> lines = new HashSet<>(Set.of(engine.path()));
+    Set<FullPath> lines = new HashSet<>(Set.of(mount.path()));
     Set<FullPath> oldCredentials = new HashSet<>();
     wanted.forEach((path, identity) -> {
       if (!blocked.contains(identity.id())) {
@@ -240,7 +244,7 @@ public final class IdentityPlanner {
             .filter(path -> !path.isFolder() && prefixes.contains(path.asFolder()))
             .collect(Collectors.toSet());
     excluded.removeAll(exact);
-    return new Choice(
+    return new UndoSelection(
         "",
         Set.of(),
         lines,

@@ -16,7 +16,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
-import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.LiveMount;
 
 /**
  * Reads through the API what the merge must know about some entities and groups: they themselves,
@@ -26,7 +26,7 @@ final class LiveIdentities {
   /** From so many members on, one list of all entities is faster than a request for each. */
   private static final int MANY = 100;
 
-  private final LiveEngine engine;
+  private final LiveMount mount;
   private final IdentityStore old;
   private final Set<String> chosen;
   private final Runnable onRead;
@@ -40,23 +40,22 @@ final class LiveIdentities {
   /** The IDs of all entities, if they were listed. */
   private Optional<Set<String>> listed = Optional.empty();
 
-  private LiveIdentities(
-      LiveEngine engine, IdentityStore old, Set<String> chosen, Runnable onRead) {
-    this.engine = engine;
+  private LiveIdentities(LiveMount mount, IdentityStore old, Set<String> chosen, Runnable onRead) {
+    this.mount = mount;
     this.old = old;
     this.chosen = chosen;
     this.onRead = onRead;
   }
 
   static IdentityStore read(
-      LiveEngine engine, IdentityStore old, Set<Identity> chosen, Runnable onRead)
+      LiveMount mount, IdentityStore old, Set<Identity> chosen, Runnable onRead)
       throws IOException, InterruptedException {
     LiveIdentities live =
         new LiveIdentities(
-            engine, old, chosen.stream().map(Identity::id).collect(Collectors.toSet()), onRead);
+            mount, old, chosen.stream().map(Identity::id).collect(Collectors.toSet()), onRead);
     if (chosen.stream().mapToInt(group -> group.members().size()).sum() >= MANY) {
       live.listed =
-          Task.unlessRefused(() -> Set.copyOf(engine.api().list(engine.path() + "entity/id")));
+          Task.unlessRefused(() -> Set.copyOf(mount.api().list(mount.path() + "entity/id")));
     }
     for (Identity identity : chosen) {
       live.readAround(identity);
@@ -66,12 +65,12 @@ final class LiveIdentities {
 
   private void readAround(Identity original) throws IOException, InterruptedException {
     readAll(List.of(original.idPath()));
-    Optional<Identity> present = Optional.ofNullable(found.get(original.id()));
-    if (present.filter(renamed -> !renamed.nameKey().equals(original.nameKey())).isPresent()) {
+    Optional<Identity> current = Optional.ofNullable(found.get(original.id()));
+    if (current.filter(renamed -> !renamed.nameKey().equals(original.nameKey())).isPresent()) {
       readAll(List.of(original.path()));
     }
     List<String> ends = old.linkedTo(original).stream().map(Identity::idPath).toList();
-    if (present.isPresent() && original.isEntity()) {
+    if (current.isPresent() && original.isEntity()) {
       // It gets no memberships, so its token needn't be allowed to read groups.
       Task.unlessRefused(() -> readAll(ends));
       open.clear();
@@ -79,15 +78,15 @@ final class LiveIdentities {
       readAll(ends);
     }
     for (Alias alias : original.aliases()) {
-      if (present.stream()
+      if (current.stream()
           .flatMap(now -> now.aliases().stream())
           .map(Alias::login)
           .noneMatch(alias.login()::equals)) {
         JsonObject body =
             Json.of("alias_name", alias.name(), "alias_mount_accessor", alias.accessor());
-        String path = engine.path() + "lookup/" + (original.isEntity() ? "entity" : "group");
+        String path = mount.path() + "lookup/" + (original.isEntity() ? "entity" : "group");
         // This request only reads.
-        Task.unlessRefused(() -> engine.api().write(path, body, body))
+        Task.unlessRefused(() -> mount.api().write(path, body, body))
             .filter(holder -> !holder.isEmpty())
             .ifPresent(this::add);
         readAll(List.of());
@@ -119,25 +118,25 @@ final class LiveIdentities {
       return;
     }
     Optional<JsonObject> answer =
-        isListable && !listed.get().contains(id) ? Optional.empty() : engine.readIdentity(path);
+        isListable && !listed.get().contains(id) ? Optional.empty() : mount.readIdentity(path);
     answer.ifPresentOrElse(this::add, () -> original.map(Identity::path).ifPresent(open::add));
   }
 
   private void add(JsonObject answer) {
-    Identity present = Identity.fromApi(answer);
-    found.put(present.id(), present);
-    asked.add(present.idPath());
+    Identity current = Identity.fromApi(answer);
+    found.put(current.id(), current);
+    asked.add(current.idPath());
     // With all groups above it, the merge notices one that would contain itself.
-    present.parents().forEach(id -> open.add("group/id/" + id));
-    boolean isNew = old.get(present.id()).isEmpty();
-    Optional<Identity> original = old.namesakeOf(present).filter(_ -> isNew);
+    current.parents().forEach(id -> open.add("group/id/" + id));
+    boolean isNew = old.get(current.id()).isEmpty();
+    Optional<Identity> original = old.namesakeOf(current).filter(_ -> isNew);
     original.map(Identity::idPath).ifPresent(open::add);
     // Its memberships decide whether it is a true copy, or only the work of a login.
     if (original.isPresent()
-        || present.isFromLogin()
-        || (chosen.contains(present.id()) && !present.isEntity())) {
-      present.members().forEach(id -> open.add("entity/id/" + id));
-      Json.texts(answer, present.isEntity() ? "direct_group_ids" : "member_group_ids")
+        || current.isFromLogin()
+        || (chosen.contains(current.id()) && !current.isEntity())) {
+      current.members().forEach(id -> open.add("entity/id/" + id));
+      Json.texts(answer, current.isEntity() ? "direct_group_ids" : "member_group_ids")
           .forEach(id -> open.add("group/id/" + id));
     }
   }

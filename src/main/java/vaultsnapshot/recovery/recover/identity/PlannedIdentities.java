@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.apply.WriteStep;
-import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.recover.model.Findings;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.write.IdentityRecords;
 import vaultsnapshot.recovery.write.api.OwnAccess;
 import vaultsnapshot.recovery.write.identity.IdentitySteps;
@@ -26,10 +26,10 @@ import vaultsnapshot.recovery.write.identity.IdentitySteps;
  * @param fresh a snapshot of the cluster, if they can be written in a pause
  */
 public record PlannedIdentities(
-    Engine engine,
-    List<Wanted.EntityOrGroup> writes,
+    NamespacedMount mount,
+    List<Revert.EntityOrGroup> writes,
     Map<String, Set<String>> lines,
-    Optional<Engines> fresh) {
+    Optional<SnapshotMounts> fresh) {
 
   public boolean needsPause() {
     return writes.stream().anyMatch(IdentityRecords::needsPause);
@@ -40,7 +40,7 @@ public record PlannedIdentities(
   }
 
   /** Moves them into the pause, if they can be written there. */
-  public void putInPause(Findings findings, Engines older) throws IOException {
+  public void putInPause(Findings findings, SnapshotMounts older) throws IOException {
     if (fresh.isEmpty() || isInPause(findings)) {
       return;
     }
@@ -67,7 +67,7 @@ public record PlannedIdentities(
       }
     });
     return new IdentitySteps(
-            engine, writes, byId, path -> changes.containsKey(path.text()), own, () -> api)
+            mount, writes, byId, path -> changes.containsKey(path.text()), own, () -> api)
         .build();
   }
 }

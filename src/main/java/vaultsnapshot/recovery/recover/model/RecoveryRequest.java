@@ -26,7 +26,7 @@ public record RecoveryRequest(
   public enum Permission {
     /** Replace values that Vault would lose. */
     OVERWRITE,
-    /** Bring engines back as a whole, also if the API could write their data. */
+    /** Bring mounts back as a whole, also if the API could write their data. */
     WHOLE,
     /** Pause the clients so that items keep their IDs, also if nothing else needs a pause. */
     EXACT,

@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 /**
  * A path that the user has asked for.
  *
- * @param path a path in the snapshot. With a slash at its end, it means a folder or an engine
+ * @param path a path in the snapshot. With a slash at its end, it means a folder or a mount
  * @param target where it goes. It differs only with {@code --to}
- * @param onlyPlace whether it means where an engine is mounted, and not what is inside
+ * @param onlyPlace whether it means where a mount is, and not what is inside
  */
 public record WantedPath(String path, String target, boolean onlyPlace) {
   private static final Pattern POLICY = Pattern.compile("sys/polic(?:y|ies/acl)(?:/(.*))?");

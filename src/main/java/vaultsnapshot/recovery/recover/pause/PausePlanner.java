@@ -12,128 +12,131 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.IdIndexes;
+import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.pause.PauseContent;
-import vaultsnapshot.recovery.pause.PresentCluster;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.model.Findings;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
-import vaultsnapshot.recovery.write.EngineItem;
+import vaultsnapshot.recovery.write.MountItem;
 
 /**
- * The steps that plan what comes back in the pause: whole engines, and items as their records
+ * The steps that plan what comes back in the pause: whole mounts, and items as their records
  * ({@link RecordPlanner}). A snapshot of the cluster is taken only when one of them needs it.
  */
 public final class PausePlanner {
   final RecoveryRequest request;
-  final Engines older;
+  final SnapshotMounts older;
   final Findings findings;
   public final IdIndexes ids;
 
   /** Whether the API could write the item of a record too. */
-  final BiPredicate<Engine, RecordName> isWritableByApi;
+  final BiPredicate<NamespacedMount, RecordName> isWritableByApi;
 
-  private final Task<PresentCluster> clusterReader;
-  private @Nullable PresentCluster present;
+  private final Task<CurrentCluster> clusterReader;
+  private @Nullable CurrentCluster current;
 
   public PausePlanner(
       RecoveryRequest request,
-      Engines older,
+      SnapshotMounts older,
       Findings findings,
-      BiPredicate<Engine, RecordName> isWritableByApi,
-      Task<PresentCluster> clusterReader) {
+      BiPredicate<NamespacedMount, RecordName> isWritableByApi,
+      Task<CurrentCluster> clusterReader) {
     this.request = request;
     this.older = older;
     this.findings = findings;
     this.isWritableByApi = isWritableByApi;
     this.clusterReader = clusterReader;
-    this.ids = new IdIndexes(older, this::presentEngines);
+    this.ids = new IdIndexes(older, this::currentMounts);
   }
 
-  public boolean isWhole(Engine engine) {
-    return findings.isInPause(engine.fullPath());
+  public boolean isWhole(NamespacedMount mount) {
+    return findings.isInPause(mount.pathText());
   }
 
   /**
-   * Plans an engine or login method as a whole.
+   * Plans a mount as a whole.
    *
    * @param hasApi whether the API would have written its data, had the run not paused
    */
-  public void planWhole(Engine engine, boolean hasApi) throws IOException, InterruptedException {
-    String path = engine.fullPath();
+  public void planWhole(NamespacedMount mount, boolean hasApi)
+      throws IOException, InterruptedException {
+    String path = mount.pathText();
     findings.forgetFolder(path);
-    List<EngineItem> leftOut = findExcluded(engine);
+    List<MountItem> leftOut = findExcluded(mount);
     findings.putInPause(
         path,
         new PauseContent(
-            List.of(engine),
+            List.of(mount),
             leftOut.stream().flatMap(item -> item.keys().stream()).collect(Collectors.toSet()),
             Map.of(),
             List.of(),
             List.of()),
         hasApi);
-    if (!MountConflicts.hasNamespaceOf(engine, older, presentEngines())) {
-      findings.refuse(path, Reason.NAMESPACE_DELETED.note());
+    if (!MountConflicts.hasNamespaceOf(mount, older, currentMounts())) {
+      findings.refuse(path, MergeSkipReason.NAMESPACE_DELETED.note());
       return;
     }
-    Difference difference = EngineItem.describeMount(older, engine, leftOut);
-    List<Engine> replaced = MountConflicts.find(presentEngines(), engine, Set.of()).remains();
-    for (Engine empty : replaced) {
-      Note remark = SideEffect.REPLACES_EMPTY_MOUNT.note(empty.mount().type());
+    Difference difference = MountItem.describeMount(older, mount, leftOut);
+    List<NamespacedMount> replaced =
+        MountConflicts.find(currentMounts(), mount, Set.of()).remains();
+    for (NamespacedMount empty : replaced) {
+      Note remark = SideEffect.REPLACES_EMPTY_MOUNT.note(empty.entry().type());
       difference = difference.plus(State.MISSING, List.of(remark)).seeing(empty.uuid());
-      difference = empty.uuid().equals(engine.uuid()) ? difference : difference.createdAgain();
+      difference = empty.uuid().equals(mount.uuid()) ? difference : difference.createdAgain();
     }
-    findings.add(path, difference, false, ids.ofEngine(engine, replaced));
+    findings.add(path, difference, false, ids.ofMount(mount, replaced));
   }
 
-  private List<EngineItem> findExcluded(Engine engine) throws IOException {
+  private List<MountItem> findExcluded(NamespacedMount mount) throws IOException {
     Selection selection = request.selection();
-    if (!selection.excludesPartOf(engine.fullPath())) {
+    if (!selection.excludesPartOf(mount.pathText())) {
       return List.of();
     }
-    findings.markFound(selection, engine.fullPath());
-    return EngineItem.allOf(older, engine).stream()
+    findings.markFound(selection, mount.pathText());
+    return MountItem.allOf(older, mount).stream()
         .filter(each -> !findings.wants(selection, each.item().path().text()))
         .toList();
   }
 
-  /** Plans an engine as a whole instead of through the API, if it was disabled and has room. */
-  public void planWholeIfDisabled(Engine engine) throws IOException, InterruptedException {
-    Engines now = presentEngines();
-    if (!isWhole(engine)
-        && now.byUuid(engine.uuid()).isEmpty()
-        && MountConflicts.hasNamespaceOf(engine, older, now)
-        && MountConflicts.find(now, engine, Set.of()).obstacles().isEmpty()
-        && !older.home(engine).isEmpty(engine.mount())) {
-      planWhole(engine, true);
+  /** Plans a mount as a whole instead of through the API, if it was disabled and has room. */
+  public void planWholeIfDisabled(NamespacedMount mount) throws IOException, InterruptedException {
+    SnapshotMounts now = currentMounts();
+    if (!isWhole(mount)
+        && now.byUuid(mount.uuid()).isEmpty()
+        && MountConflicts.hasNamespaceOf(mount, older, now)
+        && MountConflicts.find(now, mount, Set.of()).obstacles().isEmpty()
+        && !older.home(mount).isEmpty(mount.entry())) {
+      planWhole(mount, true);
     }
   }
 
   /** Plans the items at these paths as their records. */
-  public void planRecords(Map<WantedPath, Engine> paths) throws IOException, InterruptedException {
+  public void planRecords(Map<WantedPath, NamespacedMount> paths)
+      throws IOException, InterruptedException {
     if (!paths.isEmpty()) {
       new RecordPlanner(this, paths).planAll();
     }
   }
 
   /** Plans those items at these paths that records bring back more exactly than the API. */
-  public void planWhereApiIsNotExact(Map<WantedPath, Engine> paths)
+  public void planWhereApiIsNotExact(Map<WantedPath, NamespacedMount> paths)
       throws IOException, InterruptedException {
-    Map<WantedPath, Engine> mounted = new LinkedHashMap<>();
-    for (Map.Entry<WantedPath, Engine> path : paths.entrySet()) {
-      Engine engine = path.getValue();
-      if (presentEngines()
-          .byUuid(engine.uuid())
-          .filter(now -> now.namespace().equals(engine.namespace()))
+    Map<WantedPath, NamespacedMount> mounted = new LinkedHashMap<>();
+    for (Map.Entry<WantedPath, NamespacedMount> path : paths.entrySet()) {
+      NamespacedMount mount = path.getValue();
+      if (currentMounts()
+          .byUuid(mount.uuid())
+          .filter(now -> now.namespace().equals(mount.namespace()))
           .isPresent()) {
-        mounted.put(path.getKey(), engine);
+        mounted.put(path.getKey(), mount);
       }
     }
     if (!mounted.isEmpty()) {
@@ -141,18 +144,18 @@ public final class PausePlanner {
     }
   }
 
-  public PresentCluster present() throws IOException, InterruptedException {
-    if (present == null) {
-      present = clusterReader.run();
+  public CurrentCluster current() throws IOException, InterruptedException {
+    if (current == null) {
+      current = clusterReader.run();
     }
-    return present;
+    return current;
   }
 
   public boolean hasReadCluster() {
-    return present != null;
+    return current != null;
   }
 
-  public Engines presentEngines() throws IOException, InterruptedException {
-    return present().engines();
+  public SnapshotMounts currentMounts() throws IOException, InterruptedException {
+    return current().mounts();
   }
 }

@@ -12,9 +12,9 @@ import java.util.Set;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.pause.MergedItem;
 import vaultsnapshot.recovery.pause.PauseContent;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.write.api.Policies;
 
@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.write.api.Policies;
  * Puts ACL policies into a pause that happens anyway. Otherwise, a role could return while its
  * policy is still too wide.
  */
-public record PoliciesInPause(Engines older, Engines fresh) {
+public record PoliciesInPause(SnapshotMounts older, SnapshotMounts fresh) {
 
   /** Returns what the pause writes for each of these paths that is a policy. */
   public Map<FullPath, PauseContent> inPause(Set<FullPath> paths) throws IOException {
@@ -32,7 +32,7 @@ public record PoliciesInPause(Engines older, Engines fresh) {
           || paths.stream().noneMatch(path -> Policies.isPolicy(namespace, path))) {
         continue;
       }
-      Engine system = fresh.system(namespace);
+      NamespacedMount system = fresh.system(namespace);
       String folder = fresh.folderOf(system);
       Map<String, byte[]> current = new HashMap<>();
       fresh

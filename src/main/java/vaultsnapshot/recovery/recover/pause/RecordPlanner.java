@@ -22,15 +22,15 @@ import vaultsnapshot.recovery.merge.CaRecords;
 import vaultsnapshot.recovery.merge.Successors;
 import vaultsnapshot.recovery.pause.MergedItem;
 import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.model.Findings;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
-import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
@@ -41,7 +41,7 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /**
  * Compares the items at some paths as their stored records. It reads each snapshot once, however
- * many paths and engines there are. Entities and groups share their records, so they have a planner
+ * many paths and mounts there are. Entities and groups share their records, so they have a planner
  * of their own.
  */
 final class RecordPlanner {
@@ -49,27 +49,27 @@ final class RecordPlanner {
   private final PausePlanner pause;
   private final RecoveryRequest request;
   private final Findings findings;
-  private final Map<WantedPath, Engine> paths;
+  private final Map<WantedPath, NamespacedMount> paths;
   private final Selection selection;
 
-  /** Those of the older snapshot. With them, items of moved engines keep their paths. */
+  /** Those of the older snapshot. With them, items of moved mounts keep their paths. */
   private final RecordNames names;
 
-  /** The engines to search, by their folders. */
-  private final Map<String, Engine> engines = new HashMap<>();
+  /** The mounts to search, by their folders. */
+  private final Map<String, NamespacedMount> mounts = new HashMap<>();
 
   private final Map<String, StoredItem> old = new LinkedHashMap<>();
   private final Map<String, StoredItem> now = new LinkedHashMap<>();
 
   /** What the cluster has at the keys of the old records. */
-  private final Map<String, byte[]> presentRecords = new HashMap<>();
+  private final Map<String, byte[]> currentRecords = new HashMap<>();
 
   private final CaRecords cas = new CaRecords(old, now);
 
   /**
-   * @param paths each with its engine
+   * @param paths each with its mount
    */
-  RecordPlanner(PausePlanner pause, Map<WantedPath, Engine> paths) throws IOException {
+  RecordPlanner(PausePlanner pause, Map<WantedPath, NamespacedMount> paths) throws IOException {
     this.pause = pause;
     this.request = pause.request;
     this.findings = pause.findings;
@@ -77,10 +77,10 @@ final class RecordPlanner {
     this.selection = request.selection().with(paths.keySet());
     this.names = new RecordNames(pause.older.snapshot());
     Set<String> folders = new HashSet<>();
-    paths.values().forEach(engine -> folders.addAll(pause.older.storesOf(engine)));
-    for (Engine engine : pause.older.all()) {
-      if (folders.contains(pause.older.folderOf(engine))) {
-        engines.put(pause.older.folderOf(engine), engine);
+    paths.values().forEach(mount -> folders.addAll(pause.older.storesOf(mount)));
+    for (NamespacedMount mount : pause.older.all()) {
+      if (folders.contains(pause.older.folderOf(mount))) {
+        mounts.put(pause.older.folderOf(mount), mount);
       }
     }
   }
@@ -89,9 +89,9 @@ final class RecordPlanner {
   void planAll() throws IOException, InterruptedException {
     // Settings exist also without a record.
     Set<String> settings = new HashSet<>();
-    paths.forEach((path, engine) -> {
+    paths.forEach((path, mount) -> {
       if (ItemTable.namesSettings(
-          engine.mount(), path.path().substring(engine.fullPath().length()))) {
+          mount.entry(), path.path().substring(mount.pathText().length()))) {
         settings.add(path.path());
       }
     });
@@ -114,7 +114,7 @@ final class RecordPlanner {
       }
     }
     if (compared.stream().anyMatch(this::canGoBack) || !settings.isEmpty()) {
-      readPresent();
+      readCurrent();
       plan(compared);
     }
     for (String path : settings) {
@@ -130,32 +130,32 @@ final class RecordPlanner {
    */
   void planWhereApiIsNotExact() throws IOException, InterruptedException {
     List<StoredItem> wanted = readOld();
-    readPresent();
+    readCurrent();
     // The roles and settings of a PKI engine name its CAs, so they take the same way.
-    Set<Engine> withCas = new HashSet<>();
+    Set<NamespacedMount> withCas = new HashSet<>();
     for (StoredItem item : wanted) {
       if (CaRecords.materialOf(item).isPresent() && !now.containsKey(item.id())) {
-        withCas.add(engineOf(item));
+        withCas.add(mountOf(item));
       }
     }
     plan(
         wanted.stream()
-            .filter(item -> !hasApi(item) || withCas.contains(engineOf(item)) || needsRecords(item))
+            .filter(item -> !hasApi(item) || withCas.contains(mountOf(item)) || needsRecords(item))
             .toList());
   }
 
   private boolean hasApi(StoredItem item) {
-    return pause.isWritableByApi.test(engineOf(item), item.source());
+    return pause.isWritableByApi.test(mountOf(item), item.source());
   }
 
   private boolean needsRecords(StoredItem item) {
-    StoredItem present = now.get(item.id());
-    if (present == null || present.main().isEmpty()) {
+    StoredItem current = now.get(item.id());
+    if (current == null || current.main().isEmpty()) {
       return false;
     }
-    return (item.source().isTransitKey() && !item.isSameItemAs(present))
+    return (item.source().isTransitKey() && !item.isSameItemAs(current))
         ? request.oldCredentials().contains(item.path())
-        : ApiLimits.needsPause(item.source(), item.fields(), present.fields());
+        : ApiLimits.needsPause(item.source(), item.fields(), current.fields());
   }
 
   /** Returns the wanted items of the older snapshot that nothing has compared yet. */
@@ -164,7 +164,7 @@ final class RecordPlanner {
         StoredItem.find(
             pause.older.snapshot(),
             names,
-            engines.keySet(),
+            mounts.keySet(),
             (path, name) -> isWanted(path, name) || CaRecords.isNeeded(name)));
     old.values().removeIf(item -> item.main().isEmpty());
     List<StoredItem> wanted = new ArrayList<>();
@@ -184,16 +184,16 @@ final class RecordPlanner {
         && (!name.type().isOnlyByName() || selection.names(path));
   }
 
-  private void readPresent() throws IOException, InterruptedException {
-    OpenSnapshot present = pause.present().snapshot();
+  private void readCurrent() throws IOException, InterruptedException {
+    OpenSnapshot current = pause.current().snapshot();
     Set<String> keys = new HashSet<>();
     old.values().forEach(item -> keys.addAll(item.records().keySet()));
-    presentRecords.putAll(present.getAll(keys));
+    currentRecords.putAll(current.getAll(keys));
     now.putAll(
         StoredItem.find(
-            present,
+            current,
             names,
-            engines.keySet(),
+            mounts.keySet(),
             (path, name) ->
                 keys.contains(name.key())
                     || selection.contains(path)
@@ -218,7 +218,7 @@ final class RecordPlanner {
       if (canGoBack(item)) {
         plan(item, successors, broughtAlong.contains(item.id()));
       } else if (item.records().keySet().stream()
-          .anyMatch(key -> !Arrays.equals(item.records().get(key), presentRecords.get(key)))) {
+          .anyMatch(key -> !Arrays.equals(item.records().get(key), currentRecords.get(key)))) {
         // In a folder, salts and the like count only if they differ, as in 'diff'.
         refuseFixed(item);
       }
@@ -240,28 +240,28 @@ final class RecordPlanner {
   }
 
   private void refuseFixed(StoredItem item) {
-    refuse(item.path(), Reason.FIXED_RECORD.note());
+    refuse(item.path(), MergeSkipReason.FIXED_RECORD.note());
   }
 
-  private Engine engineOf(StoredItem item) {
-    return Objects.requireNonNull(engines.get(item.source().folder()));
+  private NamespacedMount mountOf(StoredItem item) {
+    return Objects.requireNonNull(mounts.get(item.source().folder()));
   }
 
   /** Plans settings that had their defaults in the older snapshot. */
-  private void planDefaults(StoredItem present) throws IOException, InterruptedException {
-    findings.markFound(selection, present.path());
+  private void planDefaults(StoredItem current) throws IOException, InterruptedException {
+    findings.markFound(selection, current.path());
     RecordComparison comparison =
-        new RecordComparison(Optional.empty(), Optional.of(present), false);
-    decide(present, comparison, comparison.difference(), List.of());
+        new RecordComparison(Optional.empty(), Optional.of(current), false);
+    decide(current, comparison, comparison.difference(), List.of());
   }
 
   private void plan(StoredItem item, Successors successors, boolean isBroughtAlong)
       throws IOException, InterruptedException {
-    Optional<StoredItem> present = successors.inPlaceOf(item);
+    Optional<StoredItem> current = successors.inPlaceOf(item);
     Optional<StoredItem> namesake = successors.namesakeOf(item);
     // Another key can have encrypted or signed something, so it never loses its name.
     boolean givesWay =
-        namesake.equals(present)
+        namesake.equals(current)
             && namesake
                 .filter(other ->
                     !item.source().type().isKey() || CaRecords.haveSameMaterial(item, other))
@@ -270,24 +270,24 @@ final class RecordPlanner {
       refuse(item.path(), Problem.NAME_IN_USE.note());
       return;
     }
-    if (present.isPresent() && CaRecords.isRevokedSince(item, present.get())) {
+    if (current.isPresent() && CaRecords.isRevokedSince(item, current.get())) {
       refuse(item.path(), Problem.ISSUER_REVOKED.note());
       return;
     }
     RecordComparison comparison =
         new RecordComparison(
-            Optional.of(item), present, request.oldCredentials().contains(item.path()));
+            Optional.of(item), current, request.oldCredentials().contains(item.path()));
     Difference difference = comparison.difference();
     if (item.source().type().form() == RecordType.Form.UNKNOWN
         && difference.state() == State.LOSES_VALUE
         && (request.overwrite() || selection.names(item.path()))
         && !request.typed().names(item.path())) {
-      difference = Difference.because(Reason.UNKNOWN_RECORD.note());
+      difference = Difference.because(MergeSkipReason.UNKNOWN_RECORD.note());
     }
     if (isBroughtAlong && item.isSettings()) {
       difference = Difference.MISSING;
     }
-    decide(item, comparison, difference, cas.chainsWith(item, item.path(), engineOf(item).uuid()));
+    decide(item, comparison, difference, cas.chainsWith(item, item.path(), mountOf(item).uuid()));
   }
 
   /**
@@ -300,28 +300,28 @@ final class RecordPlanner {
       List<RecordChange> alongside)
       throws IOException, InterruptedException {
     String path = item.path();
-    Engine engine = engineOf(item);
-    Optional<Engine> live = pause.presentEngines().byUuid(engine.uuid());
-    if (live.isEmpty() || !live.get().namespace().equals(engine.namespace())) {
+    NamespacedMount mount = mountOf(item);
+    Optional<NamespacedMount> live = pause.currentMounts().byUuid(mount.uuid());
+    if (live.isEmpty() || !live.get().namespace().equals(mount.namespace())) {
       refuse(
           path,
           live.isPresent()
               ? Problem.MOUNT_IN_OTHER_NAMESPACE.note()
-              : Problem.MOUNT_REPLACED.about(engine.path()));
+              : Problem.MOUNT_REPLACED.about(mount.path()));
       return;
     }
-    if (comparison.takesFromOthers(presentRecords)) {
+    if (comparison.takesFromOthers(currentRecords)) {
       refuse(path, Problem.ROLE_ID_TAKEN.note());
       return;
     }
     Difference difference = planned;
-    if (difference.state() != State.SAME && !live.get().fullPath().equals(engine.fullPath())) {
+    if (difference.state() != State.SAME && !live.get().pathText().equals(mount.pathText())) {
       difference =
           difference.plus(
               difference.state(), List.of(SideEffect.IN_MOVED_MOUNT.about(live.get().path())));
     }
     MergedItem merged = MergedItem.of(path, live.get(), item, comparison);
-    ReferenceChange references = comparison.references(engine);
+    ReferenceChange references = comparison.references(mount);
     if (difference.state() == State.MISSING) {
       references =
           references.needing(Dependencies.deletedWith(item.source(), pause.older.snapshot()));

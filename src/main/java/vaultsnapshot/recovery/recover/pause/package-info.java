@@ -1,6 +1,6 @@
 /**
- * Plans what comes back as stored records, which needs a pause and no code for each engine. Start
- * reading at {@link vaultsnapshot.recovery.recover.pause.PausePlanner}. The package {@code
+ * Plans what comes back as stored records, which needs a pause and no code for each type of mount.
+ * Start reading at {@link vaultsnapshot.recovery.recover.pause.PausePlanner}. The package {@code
  * recovery.pause} writes the result.
  */
 @NullMarked

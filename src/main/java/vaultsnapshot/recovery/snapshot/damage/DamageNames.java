@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.DamagedArchiveException;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FilteredArchive;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord.Reading;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord.Risk;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
@@ -64,22 +64,22 @@ final class DamageNames {
     Map<String, List<RecordName>> byMount =
         keys.stream().map(names::of).collect(Collectors.groupingBy(RecordName::folder));
     byMount.values().forEach(records -> records.forEach(this::nameByKey));
-    Engines engines = new Engines(intact);
-    for (Engine engine : engines.all()) {
-      List<RecordName> records = byMount.get(engines.folderOf(engine));
-      if (records != null && engine.mount().kind().equals(Mount.KV_V2)) {
-        KvMount mount = KvMount.of(engine.mount(), engines.home(engine)).orElseThrow();
-        nameMetadata(engines.home(engine), mount, records);
-        nameVersions(mount);
-      } else if (records != null && engine.mount().type().equals("approle")) {
-        nameRoles(engines.folderOf(engine), records);
+    SnapshotMounts mounts = new SnapshotMounts(intact);
+    for (NamespacedMount mount : mounts.all()) {
+      List<RecordName> records = byMount.get(mounts.folderOf(mount));
+      if (records != null && mount.entry().kind().equals(Mount.KV_V2)) {
+        KvMount kv = KvMount.of(mount.entry(), mounts.home(mount)).orElseThrow();
+        nameMetadata(mounts.home(mount), kv, records);
+        nameVersions(kv);
+      } else if (records != null && mount.entry().type().equals("approle")) {
+        nameRoles(mounts.folderOf(mount), records);
       }
     }
     return found.values().stream().sorted(Comparator.comparing(DamagedRecord::name)).toList();
   }
 
   private void nameByKey(RecordName record) {
-    String mount = record.enginePath();
+    String mount = record.mountPath();
     switch (record.type().form()) {
       case JSON, SETTINGS, OPAQUE, APP_ROLE, OIDC_KEY, UNKNOWN ->
           add(record, record.path(), "", Reading.ITEM_UNREADABLE);
@@ -108,7 +108,7 @@ final class DamageNames {
     } else if (isInSystem(record, "token/(id|accessor)/.+")) {
       add(
           record,
-          record.enginePath() + record.name(),
+          record.mountPath() + record.name(),
           record.isToken() ? "token" : "token accessor",
           Reading.SKIPPED);
     } else {
@@ -116,43 +116,43 @@ final class DamageNames {
       boolean isSensitive = Set.of("lockouts", "cubbyholes").contains(record.type().path());
       add(
           record,
-          record.enginePath(),
+          record.mountPath(),
           isSensitive ? record.type().path() : record.name(),
           Reading.FAILS);
     }
   }
 
-  private void nameMetadata(Namespace namespace, KvMount mount, List<RecordName> records)
+  private void nameMetadata(Namespace namespace, KvMount kv, List<RecordName> records)
       throws IOException {
-    Optional<KvNames> secrets = KvNames.of(namespace, mount);
+    Optional<KvNames> secrets = KvNames.of(namespace, kv);
     for (RecordName record : records) {
-      if (secrets.isPresent() && record.key().startsWith(mount.namePrefix())) {
+      if (secrets.isPresent() && record.key().startsWith(kv.namePrefix())) {
         secrets
             .get()
             .nameOf(record.key())
             .ifPresent(name ->
-                add(record, record.enginePath() + name, "metadata", Reading.ITEM_UNREADABLE));
+                add(record, record.mountPath() + name, "metadata", Reading.ITEM_UNREADABLE));
       }
     }
   }
 
-  private void nameVersions(KvMount mount) throws IOException {
-    String saltKey = mount.storage() + "salt";
+  private void nameVersions(KvMount kv) throws IOException {
+    String saltKey = kv.storage() + "salt";
     String salt =
         new String(
             intact.getAll(Set.of(saltKey)).getOrDefault(saltKey, new byte[0]),
             StandardCharsets.UTF_8);
     intact.scan(
-        List.of(mount.namePrefix()),
+        List.of(kv.namePrefix()),
         (metadataKey, content) -> {
           KvMetadata secret = KvMetadata.read(metadataKey, content.read());
           for (long version : secret.readableVersions()) {
-            String key = KvVersions.key(mount, salt, secret.name(), version);
+            String key = KvVersions.key(kv, salt, secret.name(), version);
             if (keys.contains(key)) {
               RecordName record = names.of(key);
               add(
                   record,
-                  record.enginePath() + secret.name(),
+                  record.mountPath() + secret.name(),
                   "version " + version,
                   version == secret.currentVersion() ? Reading.ITEM_UNREADABLE : Reading.SKIPPED);
             }
@@ -183,8 +183,7 @@ final class DamageNames {
   private void add(RecordName record, String path, String detail, Reading reading) {
     found.put(
         record.key(),
-        new DamagedRecord(
-            record.key(), record.enginePath(), path, detail, riskOf(record), reading));
+        new DamagedRecord(record.key(), record.mountPath(), path, detail, riskOf(record), reading));
   }
 
   private static Risk riskOf(RecordName record) {

@@ -39,8 +39,8 @@ public record DamagedRecord(
   /** Returns its path in another snapshot, where its mount can be elsewhere. */
   String pathIn(RecordNames names) {
     RecordName there = names.of(key);
-    return names.hasUserEngine(there.folder()) && path.startsWith(mount)
-        ? there.enginePath() + path.substring(mount.length())
+    return names.hasUserMount(there.folder()) && path.startsWith(mount)
+        ? there.mountPath() + path.substring(mount.length())
         : path;
   }
 

@@ -110,7 +110,7 @@ record DataFilter(
       if ((sameProduct && !mount.hasUserData()) || canRun(mount)) {
         kept.put(folder + mount.folder(), new KeptMount(namespace, mount));
         if (purpose == Purpose.COPY
-            && !mount.isLogin()
+            && !mount.isAuthMethod()
             && mount.hasUserData()
             && !mount.isSelfContained()) {
           report.addTask(

@@ -11,7 +11,7 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
-/** Finds the rate limits and leases of the engines and namespaces that a cluster doesn't get. */
+/** Finds the rate limits and leases of the mounts and namespaces that a cluster doesn't get. */
 final class Dependents {
   private static final String RATE_LIMITS = "sys/quotas/rate-limit/";
   private static final String LEASES = "sys/expire/id/";

@@ -30,20 +30,20 @@ final class IdentityBuckets {
   static Map<String, byte[]> with(OpenSnapshot paused, List<IdentityChange> changes)
       throws IOException {
     Map<String, byte[]> buckets = new HashMap<>();
-    for (Map.Entry<String, List<IdentityChange>> engine :
+    for (Map.Entry<String, List<IdentityChange>> mount :
         changes.stream().collect(Collectors.groupingBy(IdentityChange::folder)).entrySet()) {
-      String folder = engine.getKey();
+      String folder = mount.getKey();
       IdentityStore before = IdentityStore.read(paused, folder);
-      IdentityStore after = before.with(engine.getValue());
+      IdentityStore after = before.with(mount.getValue());
       Set<String> duplicates = after.duplicates();
-      for (IdentityChange change : engine.getValue()) {
+      for (IdentityChange change : mount.getValue()) {
         if (!change.appliesTo(before.get(change.id())) || duplicates.contains(change.id())) {
           throw SnapshotMerge.changedSincePlan(change.item());
         }
       }
       for (IdentityBucket.Kind kind : IdentityBucket.Kind.values()) {
         Map<String, List<String>> idsByKey =
-            engine.getValue().stream()
+            mount.getValue().stream()
                 .map(IdentityChange::id)
                 .filter(id ->
                     storedIn(kind, before, id).isPresent() || storedIn(kind, after, id).isPresent())

@@ -6,52 +6,52 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /**
- * What a cluster has in the place of an engine or login method from an older snapshot. With two
- * mounts on one path, it would seal itself, and never become active again.
+ * What a cluster has in the place of a mount from an older snapshot. With two mounts on one path,
+ * it would seal itself, and never become active again.
  *
  * @param remains the half removed or empty mount that the older one replaces
  * @param obstacles all that is in its way, and what to do about it
  */
-public record MountConflicts(List<Engine> remains, List<String> obstacles) {
+public record MountConflicts(List<NamespacedMount> remains, List<String> obstacles) {
   /**
-   * Finds what is in the way of an engine.
+   * Finds what is in the way of a mount.
    *
-   * @param movedAside the UUIDs of the present engines that get other paths
+   * @param movedAside the UUIDs of the current mounts that get other paths
    */
-  public static MountConflicts find(Engines present, Engine added, Set<String> movedAside)
-      throws IOException {
-    List<Engine> remains = new ArrayList<>();
+  public static MountConflicts find(
+      SnapshotMounts current, NamespacedMount added, Set<String> movedAside) throws IOException {
+    List<NamespacedMount> remains = new ArrayList<>();
     List<String> obstacles = new ArrayList<>();
-    String path = added.fullPath();
-    for (Engine other : present.all()) {
+    String path = added.pathText();
+    for (NamespacedMount other : current.all()) {
       if (movedAside.contains(other.uuid())) {
         continue;
       }
-      if (other.fullPath().equals(path)) {
-        if (other.mount().isHalfRemoved() || present.home(other).isEmpty(other.mount())) {
+      if (other.pathText().equals(path)) {
+        if (other.entry().isHalfRemoved() || current.home(other).isEmpty(other.entry())) {
           remains.add(other);
         } else {
-          obstacles.add(inUse(other, present.countLeases(other)));
+          obstacles.add(inUse(other, current.countLeases(other)));
         }
       } else if (other.uuid().equals(added.uuid()) || other.accessor().equals(added.accessor())) {
         obstacles.add(
             Printable.line(
                 "The mount %s wasn't deleted. It was moved to %s. To get the old path back, use '%s move'."
-                    .formatted(added.mount().path(), other.fullPath(), commandFor(other.mount()))));
-      } else if (overlap(other.fullPath(), path)) {
+                    .formatted(added.entry().path(), other.pathText(), commandFor(other.entry()))));
+      } else if (overlap(other.pathText(), path)) {
         obstacles.add(
-            overlapping(other.fullPath(), path)
+            overlapping(other.pathText(), path)
                 + " Move the existing mount with '%s move', then retry."
-                    .formatted(commandFor(other.mount())));
+                    .formatted(commandFor(other.entry())));
       }
     }
-    for (String namespace : present.snapshot().namespaces()) {
+    for (String namespace : current.snapshot().namespaces()) {
       if (!added.namespacePrefix().startsWith(namespace) && overlap(namespace, path)) {
         obstacles.add(
             overlapping("the namespace " + namespace, path)
@@ -62,25 +62,24 @@ public record MountConflicts(List<Engine> remains, List<String> obstacles) {
   }
 
   /** A namespace that was deleted and created again has another folder. */
-  public static boolean hasNamespaceOf(Engine engine, Engines older, Engines present) {
-    return present
-        .namespace(engine.namespace())
+  public static boolean hasNamespaceOf(
+      NamespacedMount mount, SnapshotMounts older, SnapshotMounts current) {
+    return current
+        .namespace(mount.namespace())
         .map(Namespace::folder)
-        .equals(Optional.of(older.home(engine).folder()));
+        .equals(Optional.of(older.home(mount).folder()));
   }
 
   private static boolean overlap(String one, String other) {
     return one.startsWith(other) || other.startsWith(one);
   }
 
-  /** An engine that is in use has newer data, and newer passwords for other systems. */
-  private static String inUse(Engine engine, long leases) {
-    Mount mount = engine.mount();
-    String command = commandFor(mount);
+  /** A mount that is in use has newer data, and newer passwords for other systems. */
+  private static String inUse(NamespacedMount mount, long leases) {
+    Mount entry = mount.entry();
+    String command = commandFor(entry);
     String namespace =
-        engine.namespace().isEmpty()
-            ? ""
-            : " -namespace=" + Printable.shellWord(engine.namespace());
+        mount.namespace().isEmpty() ? "" : " -namespace=" + Printable.shellWord(mount.namespace());
     return """
     %s is already mounted and contains data. To replace it with the snapshot's mount, move or disable it, then try again. Either command revokes its %s (currently %d).
     To keep its data at another path:
@@ -90,20 +89,20 @@ public record MountConflicts(List<Engine> remains, List<String> obstacles) {
     To keep the mount where it is, use 'recover' on individual items in it (without --whole).\
     """
         .formatted(
-            Printable.line(mount.path()),
-            mount.isLogin() ? "tokens" : "leases",
+            Printable.line(entry.path()),
+            entry.isAuthMethod() ? "tokens" : "leases",
             leases,
             command,
             namespace,
-            Printable.shellWord(mount.path()),
-            Printable.shellWord(mount.path().replaceFirst("/$", "-replaced/")),
+            Printable.shellWord(entry.path()),
+            Printable.shellWord(entry.path().replaceFirst("/$", "-replaced/")),
             command,
             namespace,
-            Printable.shellWord(mount.path().replaceFirst("^auth/", "")));
+            Printable.shellWord(entry.path().replaceFirst("^auth/", "")));
   }
 
-  private static String commandFor(Mount mount) {
-    return mount.isLogin() ? "vault auth" : "vault secrets";
+  private static String commandFor(Mount entry) {
+    return entry.isAuthMethod() ? "vault auth" : "vault secrets";
   }
 
   private static String overlapping(String other, String path) {

@@ -13,7 +13,8 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /**
- * The size of the largest list of engines or login methods. Vault stores each list as one entry.
+ * The size of the largest list of secrets engines or auth methods. Vault stores each list as one
+ * entry.
  *
  * @param isNew whether this program has made the list. Then no Vault has ever stored it
  */

@@ -14,7 +14,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.MountTables;
 
-/** Changes the lists of a namespace's secrets engines and login methods. */
+/** Changes the lists of a namespace's secrets engines and auth methods. */
 record MountTableWriter(MountTables tables, ChangedEntries changes) {
   /**
    * Writes the entries that change if the namespace has exactly these mounts. Each mount stays in

@@ -11,7 +11,7 @@ import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
 
 /**
- * The plugin of an engine, login method or database connection.
+ * The plugin of an engine, auth method or database connection.
  *
  * @param name its place in the catalog, such as {@code auth/ldap}
  * @param version empty for a plugin that is built in, or was registered without one

@@ -7,11 +7,11 @@ import java.util.Optional;
  * A record that gets other content. Nothing means that there is no such record.
  *
  * @param item the path of the item that it belongs to
- * @param engineId the UUID of the item's engine
+ * @param mountId the UUID of the item's mount
  * @param before its decrypted content when the plan was made
  */
 public record RecordChange(
-    String item, String engineId, String key, Optional<byte[]> before, Optional<byte[]> after) {
+    String item, String mountId, String key, Optional<byte[]> before, Optional<byte[]> after) {
   /** Returns whether replacing this content loses nothing that the plan didn't know. */
   boolean appliesTo(Optional<byte[]> content) {
     return isSame(content, before) || isSame(content, after);

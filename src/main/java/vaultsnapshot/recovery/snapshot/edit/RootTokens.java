@@ -67,7 +67,7 @@ public final class RootTokens {
     return Json.texts(token, "policies").equals(List.of("root"));
   }
 
-  /** Returns the new names of all root tokens and their accessors, by their present names. */
+  /** Returns the new names of all root tokens and their accessors, by their current names. */
   private static Map<String, String> newNames(OpenSnapshot cluster, byte[] newSalt)
       throws IOException {
     byte[] salt = cluster.content(SALT).orElseThrow();

@@ -19,22 +19,22 @@ import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.Content;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.MountTables;
 import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.UnknownContent;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.StalePasswords;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /**
- * Adds lost engines, login methods and records from an older snapshot to a fresh snapshot of the
- * same cluster. After a restore, these are as they were, and all other data as it is now.
+ * Adds lost mounts and records from an older snapshot to a fresh snapshot of the same cluster.
+ * After a restore, these are as they were, and all other data as it is now.
  *
  * <p>The fresh snapshot contains the rate limits that pause the clients. So the rate limits come
  * from a third snapshot, which is taken just before the pause. Their configuration stays in the
@@ -56,12 +56,12 @@ public final class SnapshotMerge {
   private final Map<String, RecordChange> records = new HashMap<>();
 
   /** The empty and half removed mounts that the lost ones replace. */
-  private final List<Engine> replaced = new ArrayList<>();
+  private final List<NamespacedMount> replaced = new ArrayList<>();
 
   /** Encrypted values that replace entries of the lost mounts. See {@link StalePasswords}. */
   private final Map<String, byte[]> marked = new HashMap<>();
 
-  private final Engines planned;
+  private final SnapshotMounts planned;
   private final ByteArrayOutputStream quotas = new ByteArrayOutputStream();
   private final ByteArrayOutputStream limits = new ByteArrayOutputStream();
   private final byte[] hashOfMounts;
@@ -69,13 +69,13 @@ public final class SnapshotMerge {
   /**
    * What the merged snapshot gets.
    *
-   * @param engines those of the older snapshot that come back as a whole
+   * @param mounts those of the older snapshot that come back as a whole
    * @param leftOut the keys of those of their records that don't come back
-   * @param movedAside the new paths of the present engines that give way to these, by their UUIDs
+   * @param movedAside the new paths of the current mounts that give way to these, by their UUIDs
    * @param records if two have the same key, the later one counts
    */
   public record Changes(
-      List<Engine> engines,
+      List<NamespacedMount> mounts,
       Set<String> leftOut,
       Map<String, String> movedAside,
       List<RecordChange> records,
@@ -94,19 +94,19 @@ public final class SnapshotMerge {
     UnknownContent.requireNone(UnknownContent.OF_SNAPSHOT, older);
     this.older = older;
     this.changes = changes;
-    Engines oldEngines = new Engines(older);
-    changes.engines().forEach(engine -> folders.add(oldEngines.folderOf(engine)));
+    SnapshotMounts oldMounts = new SnapshotMounts(older);
+    changes.mounts().forEach(mount -> folders.add(oldMounts.folderOf(mount)));
     changes.records().forEach(change -> records.put(change.key(), change));
     requireSameCluster(beforePause, older, folders);
-    planned = new Engines(beforePause);
-    for (Engine engine : changes.engines()) {
-      if (!MountConflicts.hasNamespaceOf(engine, oldEngines, planned)) {
+    planned = new SnapshotMounts(beforePause);
+    for (NamespacedMount mount : changes.mounts()) {
+      if (!MountConflicts.hasNamespaceOf(mount, oldMounts, planned)) {
         throw new ExplainedException(
             "The namespace '%s' was deleted after the snapshot was taken, so its mounts can't be recovered. To read their data, run 'vault-snapshot open'."
-                .formatted(engine.namespace()));
+                .formatted(mount.namespace()));
       }
-      replaced.addAll(findRemains(planned, engine));
-      StalePasswords.markAll(oldEngines, engine)
+      replaced.addAll(findRemains(planned, mount));
+      StalePasswords.markAll(oldMounts, mount)
           .forEach((key, content) -> marked.put(key, beforePause.keyring().encrypt(key, content)));
     }
     copy(beforePause, QUOTAS, quotas);
@@ -127,8 +127,9 @@ public final class SnapshotMerge {
             .sum();
   }
 
-  private List<Engine> findRemains(Engines present, Engine added) throws IOException {
-    MountConflicts conflicts = MountConflicts.find(present, added, changes.movedAside().keySet());
+  private List<NamespacedMount> findRemains(SnapshotMounts current, NamespacedMount added)
+      throws IOException {
+    MountConflicts conflicts = MountConflicts.find(current, added, changes.movedAside().keySet());
     if (!conflicts.obstacles().isEmpty()) {
       throw new ExplainedException(String.join("\n", conflicts.obstacles()));
     }
@@ -137,20 +138,20 @@ public final class SnapshotMerge {
 
   /** The entries are copied as they are stored, so the cluster must have their keys and format. */
   public static void requireSameCluster(
-      OpenSnapshot present, OpenSnapshot older, List<String> copied) throws IOException {
+      OpenSnapshot current, OpenSnapshot older, List<String> copied) throws IOException {
     List<String> prefixes = new ArrayList<>(copied);
     prefixes.add("core/mounts");
     try (EntryReader reader = new EntryReader(older.archive().open())) {
       for (String prefix : EntryReader.inStoredOrder(prefixes)) {
         while (reader.next(prefix)) {
-          present.keyring().decrypt(reader.key(), reader.value());
+          current.keyring().decrypt(reader.key(), reader.value());
         }
       }
     } catch (DamagedArchiveException otherKeys) {
       throw new ExplainedException(SealedSnapshot.OTHER_CLUSTER, otherKeys);
     }
     ServerVersion then = ServerVersion.of(older);
-    ServerVersion now = ServerVersion.of(present);
+    ServerVersion now = ServerVersion.of(current);
     if (then.openBao() != now.openBao() || now.isOlderThan(then)) {
       throw new ExplainedException(
           "The snapshot comes from %s, but the cluster runs %s. From a newer version or a different product, you can recover only KV secrets, transit keys, CAs and policies. For other items, use a snapshot from the cluster's version or an older one."
@@ -158,11 +159,11 @@ public final class SnapshotMerge {
     }
   }
 
-  /** Returns the present engines that give way, with their new paths. */
-  public List<Engine> movedAside() {
+  /** Returns the current mounts that give way, with their new paths. */
+  public List<NamespacedMount> movedAside() {
     return planned.all().stream()
-        .filter(engine -> changes.movedAside().containsKey(engine.uuid()))
-        .map(engine -> new Engine(engine.namespace(), withNewPath(engine.mount())))
+        .filter(mount -> changes.movedAside().containsKey(mount.uuid()))
+        .map(mount -> new NamespacedMount(mount.namespace(), withNewPath(mount.entry())))
         .toList();
   }
 
@@ -177,7 +178,7 @@ public final class SnapshotMerge {
             .formatted(Printable.line(path)));
   }
 
-  /** Writes the present data without the pause. */
+  /** Writes the current data without the pause. */
   public void writeBackup(OpenSnapshot paused, OutputStream out) throws IOException {
     ChangedEntries entries = new ChangedEntries(paused);
     entries.replace(QUOTAS, quotas::writeTo);
@@ -185,14 +186,14 @@ public final class SnapshotMerge {
   }
 
   /**
-   * Writes the present data with the lost data and without the pause, and checks what it wrote.
+   * Writes the current data with the lost data and without the pause, and checks what it wrote.
    *
    * @param written reads what {@code out} has received
    */
   public void writeMerged(OpenSnapshot paused, OutputStream out, SealedSnapshot.Archive written)
       throws IOException {
-    Engines present = new Engines(paused);
-    requireAsPlanned(present);
+    SnapshotMounts current = new SnapshotMounts(paused);
+    requireAsPlanned(current);
     Map<String, Optional<byte[]>> contents = new HashMap<>();
     records.forEach((key, record) -> contents.put(key, record.after()));
     IdentityBuckets.with(paused, changes.identities())
@@ -201,19 +202,19 @@ public final class SnapshotMerge {
     ChangedEntries entries = new ChangedEntries(paused);
     Map<String, List<Mount>> expected = new HashMap<>();
     List<String> removed = new ArrayList<>();
-    for (Engine engine : changes.engines()) {
-      Namespace namespace = paused.namespace(engine.namespace());
+    for (NamespacedMount mount : changes.mounts()) {
+      Namespace namespace = paused.namespace(mount.namespace());
       if (!expected.containsKey(namespace.folder())) {
         List<Mount> all = new MountTables(paused, namespace.folder()).mounts();
         all.replaceAll(this::withNewPath);
         expected.put(namespace.folder(), all);
       }
       List<Mount> mounts = Objects.requireNonNull(expected.get(namespace.folder()));
-      for (Engine remain : plannedRemains(present, engine)) {
-        mounts.remove(remain.mount());
-        removed.add(present.folderOf(remain));
+      for (NamespacedMount remain : plannedRemains(current, mount)) {
+        mounts.remove(remain.entry());
+        removed.add(current.folderOf(remain));
       }
-      mounts.add(engine.mount());
+      mounts.add(mount.entry());
     }
     for (Map.Entry<String, List<Mount>> namespace : expected.entrySet()) {
       MountTables tables = new MountTables(paused, namespace.getKey());
@@ -229,49 +230,50 @@ public final class SnapshotMerge {
   }
 
   /** Fails as {@link #writeMerged} would if something has changed since the plan. */
-  public void requireApplicableTo(OpenSnapshot current) throws IOException {
-    Engines present = new Engines(current);
-    requireAsPlanned(present);
-    IdentityBuckets.with(current, changes.identities());
-    for (Engine engine : changes.engines()) {
-      plannedRemains(present, engine);
+  public void requireApplicableTo(OpenSnapshot fresh) throws IOException {
+    SnapshotMounts current = new SnapshotMounts(fresh);
+    requireAsPlanned(current);
+    IdentityBuckets.with(fresh, changes.identities());
+    for (NamespacedMount mount : changes.mounts()) {
+      plannedRemains(current, mount);
     }
   }
 
-  private List<Engine> plannedRemains(Engines present, Engine added) throws IOException {
-    List<Engine> remains = findRemains(present, added);
-    for (Engine remain : remains) {
+  private List<NamespacedMount> plannedRemains(SnapshotMounts current, NamespacedMount added)
+      throws IOException {
+    List<NamespacedMount> remains = findRemains(current, added);
+    for (NamespacedMount remain : remains) {
       if (!replaced.contains(remain)) {
-        throw changedSincePlan(remain.fullPath());
+        throw changedSincePlan(remain.pathText());
       }
     }
     return remains;
   }
 
   /** A password that was rotated since the plan must not be replaced by the one before. */
-  private void requireAsPlanned(Engines present) throws IOException {
-    Map<String, byte[]> found = present.snapshot().getAll(records.keySet());
+  private void requireAsPlanned(SnapshotMounts current) throws IOException {
+    Map<String, byte[]> found = current.snapshot().getAll(records.keySet());
     for (RecordChange record : records.values()) {
       if (!record.appliesTo(Optional.ofNullable(found.get(record.key())))
-          || !isAtPlannedPath(present, record.engineId())) {
+          || !isAtPlannedPath(current, record.mountId())) {
         throw changedSincePlan(record.item());
       }
     }
-    // Only the table changes, so leases would go to the engine that gets the old path.
-    for (Engine moved : movedAside()) {
-      Engine before = planned.byUuid(moved.uuid()).orElseThrow();
-      if (!isAtPlannedPath(present, moved.uuid())
-          || present.countLeases(before) > 0
-          || !MountConflicts.find(present, moved, Set.of(moved.uuid()))
+    // Only the table changes, so leases would go to the mount that gets the old path.
+    for (NamespacedMount moved : movedAside()) {
+      NamespacedMount before = planned.byUuid(moved.uuid()).orElseThrow();
+      if (!isAtPlannedPath(current, moved.uuid())
+          || current.countLeases(before) > 0
+          || !MountConflicts.find(current, moved, Set.of(moved.uuid()))
               .equals(new MountConflicts(List.of(), List.of()))) {
-        throw changedSincePlan(before.fullPath());
+        throw changedSincePlan(before.pathText());
       }
     }
   }
 
-  private boolean isAtPlannedPath(Engines present, String uuid) {
-    Optional<String> path = present.byUuid(uuid).map(Engine::fullPath);
-    return path.isPresent() && path.equals(planned.byUuid(uuid).map(Engine::fullPath));
+  private boolean isAtPlannedPath(SnapshotMounts current, String uuid) {
+    Optional<String> path = current.byUuid(uuid).map(NamespacedMount::pathText);
+    return path.isPresent() && path.equals(planned.byUuid(uuid).map(NamespacedMount::pathText));
   }
 
   /**
@@ -330,7 +332,7 @@ public final class SnapshotMerge {
     MessageDigest mounts = Sha256.newDigest();
     Map<String, byte[]> found = new HashMap<>();
     try (EntryReader written = new EntryReader(merged.archive().open());
-        EntryReader present = new EntryReader(paused.archive().open())) {
+        EntryReader current = new EntryReader(paused.archive().open())) {
       while (written.next("")) {
         String key = written.key();
         if (inMounts.test(key)) {
@@ -340,11 +342,11 @@ public final class SnapshotMerge {
           found.put(key, merged.keyring().decrypt(key, written.value()));
         }
         if (others.test(key)
-            && !(next(present, kept) && Arrays.equals(written.entry(), present.entry()))) {
+            && !(next(current, kept) && Arrays.equals(written.entry(), current.entry()))) {
           return false;
         }
       }
-      if (next(present, kept)) {
+      if (next(current, kept)) {
         return false;
       }
     }

@@ -1,4 +1,4 @@
-/** Changes a decrypted snapshot: for another cluster, or to add lost engines to it. */
+/** Changes a decrypted snapshot: for another cluster, or to add lost mounts to it. */
 @NullMarked
 package vaultsnapshot.recovery.snapshot.edit;
 

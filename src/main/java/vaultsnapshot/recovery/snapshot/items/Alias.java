@@ -6,7 +6,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 
 /**
- * The name of an entity or group at a login method. The numbers of the fields are those of Vault's
+ * The name of an entity or group at an auth method. The numbers of the fields are those of Vault's
  * {@code helper/identity/types.proto}.
  */
 public final class Alias {
@@ -50,7 +50,7 @@ public final class Alias {
     return Identity.map(stored.messages(12));
   }
 
-  /** Returns whether its login method is local, so that it is stored apart from its entity. */
+  /** Returns whether its auth method is local, so that it is stored apart from its entity. */
   public boolean isLocal() {
     return stored.number(13) != 0;
   }

@@ -5,7 +5,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import vaultsnapshot.core.text.Json;
 
-/** The settings of Raft's autopilot. They belong to no engine. */
+/** The settings of Raft's autopilot. They belong to no mount. */
 public final class Autopilot {
   /** Its path below {@code sys/}. */
   public static final String NAME = "storage/raft/autopilot/configuration";

@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
  * The rows of the {@link ItemTable} for the secrets engines that Vault and OpenBao have built in.
  */
 final class EngineRows {
-  /** What an Azure engine or login method replaces when it rotates its own secret. */
+  /** What an Azure engine or auth method replaces when it rotates its own secret. */
   static final String AZURE_ROTATION =
       "client_secret_key_id new_client_secret new_client_secret_key_id new_client_secret_created new_client_secret_expiration_date root_password_expiration_date";
 

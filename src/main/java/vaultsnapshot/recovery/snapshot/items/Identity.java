@@ -36,7 +36,7 @@ public final class Identity {
     ENTITY,
     INTERNAL_GROUP,
     EXTERNAL_GROUP,
-    /** The alias of a local login method. */
+    /** The alias of a local auth method. */
     LOCAL_ALIAS
   }
 
@@ -225,7 +225,7 @@ public final class Identity {
     return with(stored.withMessages(isEntity() ? 1 : 11, aliases.map(Alias::stored).toList()));
   }
 
-  /** Returns it with this alias. An entity can have only one at each login method. */
+  /** Returns it with this alias. An entity can have only one at each auth method. */
   public Identity withAlias(Alias alias) {
     Stream<Alias> others =
         aliases().stream().filter(other -> !other.accessor().equals(alias.accessor()));
@@ -412,7 +412,7 @@ public final class Identity {
 
   ItemPart toPart(RecordName source) {
     ItemPart part =
-        new ItemPart(source, source.type(), id(), source.enginePath() + path(), fields());
+        new ItemPart(source, source.type(), id(), source.mountPath() + path(), fields());
     part.isAutomatic = kind == Kind.LOCAL_ALIAS || isFromLogin();
     return part;
   }

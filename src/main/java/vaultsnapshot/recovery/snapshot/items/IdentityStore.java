@@ -52,7 +52,7 @@ public final class IdentityStore {
     return new IdentityStore(all);
   }
 
-  /** Reads the identities in the folder of an engine {@code identity/}. */
+  /** Reads the identities in the folder of an {@code identity/} mount. */
   public static IdentityStore read(OpenSnapshot snapshot, String folder) throws IOException {
     Map<String, Identity> all = new LinkedHashMap<>();
     List<Alias> local = new ArrayList<>();
@@ -83,7 +83,7 @@ public final class IdentityStore {
     Map<String, Identity> all = new LinkedHashMap<>(byId);
     for (IdentityChange change : changes) {
       all.remove(change.id());
-      change.after().ifPresent(after -> all.put(change.id(), withPresentMembers(after)));
+      change.after().ifPresent(after -> all.put(change.id(), withCurrentMembers(after)));
     }
     return new IdentityStore(all);
   }
@@ -104,7 +104,7 @@ public final class IdentityStore {
   }
 
   /** Returns an identity as {@link #with} stores it. */
-  public Identity withPresentMembers(Identity identity) {
+  public Identity withCurrentMembers(Identity identity) {
     if (identity.kind() != Identity.Kind.EXTERNAL_GROUP) {
       return identity;
     }

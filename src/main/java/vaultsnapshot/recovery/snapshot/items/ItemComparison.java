@@ -36,7 +36,7 @@ public record ItemComparison(List<FieldChange> fields, boolean isCreatedAgain) {
 
   /**
    * Returns whether a transit key has only lost its newest versions, as after a restore. It must be
-   * replaced like one that was created again, but none of its present versions is lost by that.
+   * replaced like one that was created again, but none of its current versions is lost by that.
    */
   public static boolean isSetBack(ItemPart earlier, ItemPart later) {
     return Recreation.isTransitKeySetBack(earlier, later);

@@ -35,7 +35,7 @@ public final class ItemPart {
   boolean isAutomatic;
   OidcClients oidcClients = OidcClients.NONE;
   Optional<Instant> changedAt = Optional.empty();
-  Optional<String> describedEngine = Optional.empty();
+  Optional<String> describedMount = Optional.empty();
 
   ItemPart(RecordName source, RecordType type, String id, String path, JsonObject content) {
     this.source = source;
@@ -54,8 +54,8 @@ public final class ItemPart {
   }
 
   /**
-   * Returns what identifies the item in all its records and snapshots, also after its engine was
-   * moved. In an engine that was enabled again, items have other IDs.
+   * Returns what identifies the item in all its records and snapshots, also after its mount was
+   * moved. In a mount that was enabled again, items have other IDs.
    */
   public String id() {
     return id;
@@ -97,9 +97,9 @@ public final class ItemPart {
     return changedAt;
   }
 
-  /** Returns the path of the engine whose settings these are. */
-  public Optional<String> describedEngine() {
-    return describedEngine;
+  /** Returns the path of the mount whose settings these are. */
+  public Optional<String> describedMount() {
+    return describedMount;
   }
 
   /** Returns the time of its snapshot. */
@@ -120,8 +120,8 @@ public final class ItemPart {
   }
 
   private String versionKey(String salt, long version) {
-    KvMount mount = new KvMount(source.enginePath(), kvFolder(), true);
-    return KvVersions.key(mount, salt, path.substring(source.enginePath().length()), version);
+    KvMount mount = new KvMount(source.mountPath(), kvFolder(), true);
+    return KvVersions.key(mount, salt, path.substring(source.mountPath().length()), version);
   }
 
   /** Returns the keys and folders of further records without which the item doesn't work. */
@@ -151,7 +151,7 @@ public final class ItemPart {
       String own = Json.text(fields, "name").orElse("");
       return own.isEmpty() ? id : source.folder() + type.form() + " " + own;
     }
-    String name = path.substring(source.enginePath().length());
+    String name = path.substring(source.mountPath().length());
     return source.folder()
         + (type.form() == Form.IDENTITIES ? name.toLowerCase(Locale.ROOT) : name);
   }

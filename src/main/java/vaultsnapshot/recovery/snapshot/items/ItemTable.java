@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 /**
  * Says which records form an item, which of its fields may be shown, and which are credentials.
  * This class has the rows of what each cluster has, {@link EngineRows} those of secrets engines,
- * and {@link LoginRows} those of login methods.
+ * and {@link AuthMethodRows} those of auth methods.
  *
  * <p>A row such as {@code json("role/(.+)", "roles/$1")} has the record's name in the storage and
  * the item's path in the API. {@link RecordType} explains what you can add to it. A row is all that
@@ -33,7 +33,7 @@ public final class ItemTable {
   /** The noise of records that servers keep for their own work. */
   public static final String BOOKKEEPING = "bookkeeping";
 
-  /** The engine of the records that lie outside all engines. */
+  /** The mount of the records that lie outside all mounts. */
   static final String NO_ENGINE = "";
 
   /** Vault's {@code sys/}, which has one more built-in policy than OpenBao's. */
@@ -53,21 +53,21 @@ public final class ItemTable {
           .withCredentials("mfa_secrets")
           .ignores(Identity.ALIAS_IDS);
 
-  /** In these login methods, an alias has a person's or service's name. In AppRole, the role ID. */
+  /** In these auth methods, an alias has a person's or service's name. In AppRole, the role ID. */
   static final Set<String> SHOWN_ALIASES =
       Set.of("userpass", "ldap", "jwt", "oidc", "cert", "kubernetes", "github", "okta", "radius");
 
-  /** All engines except KV v1 keep their unfinished work here. */
+  /** All mounts except KV v1 keep their unfinished work here. */
   private static final RecordType UNFINISHED_WORK = noise("wal/[0-9a-f-]{36}", BOOKKEEPING);
 
-  /** The rows of each type of engine. The first one that matches counts. */
+  /** The rows of each type of mount. The first one that matches counts. */
   private static final Map<String, List<RecordType>> ROWS = allRows();
 
   private ItemTable() {}
 
   private static Map<String, List<RecordType>> allRows() {
     Map<String, List<RecordType>> rows = new HashMap<>(EngineRows.all());
-    rows.putAll(LoginRows.all());
+    rows.putAll(AuthMethodRows.all());
     rows.put(NO_ENGINE, core());
     rows.put("system", system());
     rows.put(
@@ -196,11 +196,11 @@ public final class ItemTable {
   /**
    * Returns the row of a record.
    *
-   * @param engine such as {@code KV v2}, {@code pki} or {@code auth/ldap}
-   * @param name the record's name below the engine's folder
+   * @param mount such as {@code KV v2}, {@code pki} or {@code auth/ldap}
+   * @param name the record's name below the mount's folder
    */
-  public static RecordType find(String engine, String name) {
-    for (RecordType row : ROWS.getOrDefault(engine, List.of())) {
+  public static RecordType find(String mount, String name) {
+    for (RecordType row : ROWS.getOrDefault(mount, List.of())) {
       if (row.matches(name)) {
         return row;
       }
@@ -208,12 +208,12 @@ public final class ItemTable {
     return UNFINISHED_WORK.matches(name) ? UNFINISHED_WORK : UNKNOWN;
   }
 
-  /** Returns the name by which the table knows the type of an engine. */
+  /** Returns the name by which the table knows the type of a mount. */
   public static String kindOf(Mount mount) {
-    return (mount.isLogin() ? "auth/" : "") + mount.kind().replaceFirst("^ns_", "");
+    return (mount.isAuthMethod() ? "auth/" : "") + mount.kind().replaceFirst("^ns_", "");
   }
 
-  /** Returns whether a path below an engine names settings, which exist also without a record. */
+  /** Returns whether a path below a mount names settings, which exist also without a record. */
   public static boolean namesSettings(Mount mount, String path) {
     return ROWS.getOrDefault(kindOf(mount), List.of()).stream()
         .filter(row -> row.form() == Form.SETTINGS)
@@ -221,7 +221,7 @@ public final class ItemTable {
   }
 
   /**
-   * Returns the path of a record or folder below its engine in the API, by its name in the storage.
+   * Returns the path of a record or folder below its mount in the API, by its name in the storage.
    */
   public static String apiPathOf(Mount mount, String name) {
     String member = name.endsWith("/") ? "x" : "";

@@ -15,21 +15,21 @@ public final class Quotas {
 
   /** Returns what a quota limits, as the API has it. */
   public static String pathOf(JsonObject stored) {
-    return enginePathOf(stored) + suffixOf(stored);
+    return mountPathOf(stored) + suffixOf(stored);
   }
 
-  /** Returns the namespace and the engine that a quota limits. Both can be empty. */
-  public static String enginePathOf(JsonObject stored) {
+  /** Returns the namespace and the mount that a quota limits. Both can be empty. */
+  public static String mountPathOf(JsonObject stored) {
     return Json.text(stored, "namespace_path").filter(path -> !path.equals("root")).orElse("")
         + Json.text(stored, "mount_path").orElse("");
   }
 
-  /** Returns whether a quota limits an engine, and not the cluster or a namespace. */
-  public static boolean limitsEngine(JsonObject stored) {
+  /** Returns whether a quota limits a mount, and not the cluster or a namespace. */
+  public static boolean limitsMount(JsonObject stored) {
     return !Json.text(stored, "mount_path").orElse("").isEmpty();
   }
 
-  /** Returns the path inside the engine that a quota limits, or an empty text. */
+  /** Returns the path inside the mount that a quota limits, or an empty text. */
   public static String suffixOf(JsonObject stored) {
     return Json.text(stored, "path_suffix").orElse("");
   }

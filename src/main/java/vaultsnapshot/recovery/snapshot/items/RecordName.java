@@ -6,19 +6,19 @@ import vaultsnapshot.recovery.snapshot.Namespace;
  * What a record's key shows, without decrypting the record.
  *
  * @param namespace the namespace's path, with a slash at its end; empty for the root namespace
- * @param enginePath the engine's path with its namespace. Outside engines, it ends with {@code
+ * @param mountPath the mount's path with its namespace. Outside mounts, it ends with {@code
  *     sys/raw/}
- * @param folder the engine's folder in the storage, which contains its UUID
+ * @param folder the mount's folder in the storage, which contains its UUID
  * @param name the rest of the key
  */
 public record RecordName(
-    RecordType type, String namespace, String enginePath, String folder, String name) {
+    RecordType type, String namespace, String mountPath, String folder, String name) {
 
   public String key() {
     return storageFolder() + name;
   }
 
-  /** Returns what its key has before its name. Workflows lie outside their engine's folder. */
+  /** Returns what its key has before its name. Workflows lie outside their mount's folder. */
   public String storageFolder() {
     return name.startsWith(Namespace.WORKFLOWS) && folder.endsWith("sys/")
         ? folder.substring(0, folder.length() - "sys/".length())
@@ -27,17 +27,17 @@ public record RecordName(
 
   /** Returns the path that the table gives it. Some types have the rest in their content. */
   public String path() {
-    return (type.path().startsWith("/") ? namespace : enginePath) + itemName();
+    return (type.path().startsWith("/") ? namespace : mountPath) + itemName();
   }
 
-  /** Returns its path below its engine, or below its namespace if the row says so. */
+  /** Returns its path below its mount, or below its namespace if the row says so. */
   public String itemName() {
     return type.fill(type.path().startsWith("/") ? type.path().substring(1) : type.path(), name);
   }
 
   /** Returns the same record with its name in the storage as its path. */
   public RecordName asUnknown() {
-    return new RecordName(ItemTable.UNKNOWN, namespace, enginePath, folder, name);
+    return new RecordName(ItemTable.UNKNOWN, namespace, mountPath, folder, name);
   }
 
   /** Returns what {@link ItemPart#secretIdFolder} returns for the role of this secret ID. */
@@ -63,13 +63,13 @@ public record RecordName(
     return type.form() == RecordType.Form.COMPANION && name.startsWith("archive/");
   }
 
-  /** Returns whether it belongs to a login method. */
-  public boolean isOfLoginMethod() {
+  /** Returns whether it belongs to an auth method. */
+  public boolean isOfAuthMethod() {
     return folder.matches("(namespaces/[^/]+/)?auth/.+");
   }
 
-  /** Returns whether it lists the certificates that a login method refuses. */
+  /** Returns whether it lists the certificates that an auth method refuses. */
   public boolean isRevocationList() {
-    return isOfLoginMethod() && name.startsWith("crls/");
+    return isOfAuthMethod() && name.startsWith("crls/");
   }
 }

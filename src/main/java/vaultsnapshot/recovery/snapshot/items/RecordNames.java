@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 
-/** Finds the namespace, the engine and the row of the {@link ItemTable} for a snapshot's keys. */
+/** Finds the namespace, the mount and the row of the {@link ItemTable} for a snapshot's keys. */
 public final class RecordNames {
   /** The paths of all namespaces by their folders. */
   private final Map<String, String> namespaces = new HashMap<>(Map.of("", ""));
@@ -36,42 +36,42 @@ public final class RecordNames {
       readableFolders.add(namespace.folder());
       for (Mount mount : namespace.mounts()) {
 
-        Owner engine =
+        Owner owner =
             new Owner(
                 FullPath.of(path, mount.path()).text(),
                 ItemTable.kindOf(mount),
                 mount.isPermanent(),
                 mount.isSelfContained());
-        byFolder.put(namespace.folderOf(mount), engine);
-        byAccessor.put(Json.text(mount.description(), "accessor").orElse(""), engine);
+        byFolder.put(namespace.folderOf(mount), owner);
+        byAccessor.put(Json.text(mount.description(), "accessor").orElse(""), owner);
       }
     }
   }
 
   public RecordName of(String key) {
     String home = key.substring(0, endOfChild(key, 0, "namespaces/"));
-    String engineFolder = key.substring(0, endOfEngine(key, home.length()));
+    String mountFolder = key.substring(0, endOfMount(key, home.length()));
     String namespace = namespaces.getOrDefault(home, "sys/raw/" + home);
     boolean readable = readableFolders.contains(home);
     boolean isWorkflow = key.startsWith(Namespace.WORKFLOWS, home.length());
     // Tokens and leases can be told by their names, also where nothing can be decrypted.
-    Owner engine =
+    Owner owner =
         isWorkflow || key.startsWith("sys/", home.length())
             ? new Owner(namespace + "sys/", systemKind, true, true)
-            : byFolder.get(engineFolder);
-    String folder = engine == null ? home : engineFolder;
+            : byFolder.get(mountFolder);
+    String folder = owner == null ? home : mountFolder;
     String name = key.substring(folder.length());
-    RecordType type = ItemTable.find(engine == null ? ItemTable.NO_ENGINE : engine.type(), name);
+    RecordType type = ItemTable.find(owner == null ? ItemTable.NO_ENGINE : owner.type(), name);
     return new RecordName(
         readable || type.form() == Form.NOISE ? type : ItemTable.LOCKED,
         namespace,
-        engine == null ? "sys/raw/" + home : engine.path(),
+        owner == null ? "sys/raw/" + home : owner.path(),
         isWorkflow ? home + "sys/" : folder,
         name);
   }
 
   /** Uses no regular expression, because commands look up millions of keys. */
-  private static int endOfEngine(String key, int start) {
+  private static int endOfMount(String key, int start) {
     return key.startsWith("sys/", start)
         ? start + "sys/".length()
         : Math.max(endOfChild(key, start, "logical/"), endOfChild(key, start, "auth/"));
@@ -91,8 +91,8 @@ public final class RecordNames {
    * record, also an old keyring or salt, and then can't read its newer data.
    */
   public boolean canGoBack(RecordName record) {
-    Owner engine = byFolder.get(record.folder());
-    return engine != null
+    Owner owner = byFolder.get(record.folder());
+    return owner != null
         && switch (record.type().form()) {
           case JSON,
               NAMED_JSON,
@@ -108,27 +108,27 @@ public final class RecordNames {
               SECRET_ID_ACCESSOR ->
               true;
           case UNKNOWN ->
-              !engine.isBuiltIn()
-                  && !engine.isSelfContained()
+              !owner.isBuiltIn()
+                  && !owner.isSelfContained()
                   && !record.name().matches("(?s)(.*/)?salt");
           default -> false;
         };
   }
 
-  /** Returns an alias as it may be shown, or else the accessor of its login method. */
+  /** Returns an alias as it may be shown, or else the accessor of its auth method. */
   public String showAlias(String alias) {
     return describeAlias(alias).orElse(alias.substring(0, alias.indexOf('/')));
   }
 
-  /** Returns whether a user has enabled the engine with this folder. */
-  public boolean hasUserEngine(String folder) {
-    Owner engine = byFolder.get(folder);
-    return engine != null && !engine.isBuiltIn();
+  /** Returns whether a user has enabled the mount with this folder. */
+  public boolean hasUserMount(String folder) {
+    Owner owner = byFolder.get(folder);
+    return owner != null && !owner.isBuiltIn();
   }
 
   /**
    * Returns a value of the field {@code aliases} as it may be shown, such as {@code
-   * auth/userpass/ann}, or nothing if the snapshot doesn't have its login method.
+   * auth/userpass/ann}, or nothing if the snapshot doesn't have its auth method.
    */
   public Optional<String> describeAlias(String alias) {
     int slash = alias.indexOf('/');

@@ -149,9 +149,9 @@ public final class RecordReader {
       String path = source.namespace() + mount.path();
       String folder = source.folder() + mount.folder();
       JsonObject place = Json.of("path", path, "tainted", mount.isHalfRemoved());
-      ItemPart engine = new ItemPart(source, source.type(), folder, path, place);
-      engine.isAutomatic = mount.isPermanent();
-      String tune = (mount.isLogin() ? "sys/" : "sys/mounts/") + mount.path() + "tune";
+      ItemPart part = new ItemPart(source, source.type(), folder, path, place);
+      part.isAutomatic = mount.isPermanent();
+      String tune = (mount.isAuthMethod() ? "sys/" : "sys/mounts/") + mount.path() + "tune";
       ItemPart tuning =
           new ItemPart(
               source,
@@ -159,8 +159,8 @@ public final class RecordReader {
               "tuning " + folder,
               source.namespace() + tune,
               Upgrades.withOwnHeader(entry));
-      tuning.describedEngine = Optional.of(path);
-      parts.addAll(List.of(engine, tuning));
+      tuning.describedMount = Optional.of(path);
+      parts.addAll(List.of(part, tuning));
     }
     return parts;
   }

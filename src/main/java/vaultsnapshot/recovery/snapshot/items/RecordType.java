@@ -9,12 +9,12 @@ import java.util.regex.Pattern;
 public final class RecordType {
   private final Form form;
 
-  /** The records' names below their engine's folder. */
+  /** The records' names below their mount's folder. */
   private final Pattern names;
 
   /**
-   * The item's path below its engine, with {@code $1} for a group of {@link #names}. With a slash
-   * in front, it is below the namespace. For noise, this is the kind of noise.
+   * The item's path below its mount, with {@code $1} for a group of {@link #names}. With a slash in
+   * front, it is below the namespace. For noise, this is the kind of noise.
    */
   private final String path;
 
@@ -66,7 +66,7 @@ public final class RecordType {
     TUNING,
     AUDIT_DEVICES,
     NAMESPACE,
-    /** A salt or key that an engine creates for itself, once. */
+    /** A salt or key that a mount creates for itself, once. */
     ENGINE_KEY,
     /** Changes with the unseal keys or the seal. */
     SEAL,
@@ -76,7 +76,7 @@ public final class RecordType {
     LOCKED,
     /** Comes and goes while the cluster works. */
     NOISE,
-    /** The table doesn't know it. Its path is the engine's path and its name in the storage. */
+    /** The table doesn't know it. Its path is the mount's path and its name in the storage. */
     UNKNOWN;
 
     /** Returns whether its item exists also without a record, and then has its defaults. */
@@ -101,7 +101,7 @@ public final class RecordType {
           || this == APP_ROLE;
     }
 
-    /** Returns whether people would count such a record as one entry of its engine. */
+    /** Returns whether people would count such a record as one entry of its mount. */
     public boolean isEntry() {
       return switch (this) {
         case JSON,
@@ -278,7 +278,7 @@ public final class RecordType {
     return form.isStoredById() || (!recreation.equals(Recreation.UNKNOWN) && form != Form.OIDC_KEY);
   }
 
-  /** Returns whether users give its items their names, as for roles. An engine has one config. */
+  /** Returns whether users give its items their names, as for roles. A mount has one config. */
   public boolean hasManyItems() {
     return names.pattern().contains(".+");
   }

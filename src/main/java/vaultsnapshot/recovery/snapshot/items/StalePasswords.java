@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /**
  * Marks recovered static roles and library accounts, whose passwords may have changed since the
@@ -39,18 +39,19 @@ public final class StalePasswords {
     return Set.of("ldap", "openldap", "ad").contains(ItemTable.kindOf(mount));
   }
 
-  /** Returns the marked versions of a whole engine's records, by key. */
-  public static Map<String, byte[]> markAll(Engines snapshot, Engine engine) throws IOException {
-    String folder = snapshot.folderOf(engine);
+  /** Returns the marked versions of a whole mount's records, by key. */
+  public static Map<String, byte[]> markAll(SnapshotMounts snapshot, NamespacedMount mount)
+      throws IOException {
+    String folder = snapshot.folderOf(mount);
     Map<String, byte[]> marked = new HashMap<>();
-    if (hasStaticRoles(engine.mount())) {
+    if (hasStaticRoles(mount.entry())) {
       snapshot
           .snapshot()
           .scan(
               List.of(folder + STATIC_ROLES),
               (key, role) -> marked.put(key, markRole(role.read())));
     }
-    if (hasLibraries(engine.mount())) {
+    if (hasLibraries(mount.entry())) {
       snapshot
           .snapshot()
           .scan(List.of(folder + CHECK_OUTS), (key, _) -> marked.put(key, heldCheckOut()));
@@ -76,8 +77,9 @@ public final class StalePasswords {
   }
 
   /** Returns the accounts that have a {@link #heldCheckOut}. */
-  public static Set<String> heldAccounts(Engines snapshot, Engine engine) throws IOException {
-    String prefix = snapshot.folderOf(engine) + CHECK_OUTS;
+  public static Set<String> heldAccounts(SnapshotMounts snapshot, NamespacedMount mount)
+      throws IOException {
+    String prefix = snapshot.folderOf(mount) + CHECK_OUTS;
     Set<String> accounts = new HashSet<>();
     snapshot
         .snapshot()

@@ -49,8 +49,8 @@ public final class StoredItem {
   /**
    * Reads items, and returns them by their IDs.
    *
-   * @param names may be those of an older snapshot, so that moved engines keep their paths
-   * @param folders of the engines to search
+   * @param names may be those of an older snapshot, so that moved mounts keep their paths
+   * @param folders of the mounts to search
    * @param wanted gets the path of an item, and the name of one of its records
    */
   public static Map<String, StoredItem> find(
@@ -266,7 +266,7 @@ public final class StoredItem {
     return !ItemComparison.forward(main.orElseThrow(), later.main.orElseThrow()).isCreatedAgain();
   }
 
-  /** Returns whether the engine has default settings without it. */
+  /** Returns whether the mount has default settings without it. */
   public boolean isSettings() {
     return source().type().form() == RecordType.Form.SETTINGS;
   }

@@ -9,7 +9,7 @@ import vaultsnapshot.core.text.Json;
 
 /**
  * What servers change by themselves when a newer version starts or writes an item. That is no
- * accident, and taking it back would only last until the next start.
+ * incident, and taking it back would only last until the next start.
  *
  * <table>
  *   <caption>The known changes</caption>
@@ -54,7 +54,7 @@ public final class Upgrades {
   }
 
   /**
-   * Returns an engine's entry as it is after the server has allowed its own header.
+   * Returns a mount's entry as it is after the server has allowed its own header.
    *
    * @param entry from the mount table or from the API
    */

@@ -67,7 +67,7 @@ public record KvSecrets(Namespace namespace) {
   }
 
   private void requireComplete(KvMount mount) throws IOException {
-    namespace.requireComplete(namespace.engineOf(mount.path()).orElseThrow());
+    namespace.requireComplete(namespace.mountOf(mount.path()).orElseThrow());
     requireUpgraded(mount);
   }
 
@@ -256,7 +256,7 @@ public record KvSecrets(Namespace namespace) {
   }
 
   private KvMount mountOf(String path) throws IOException {
-    Optional<Mount> engine = namespace.engineOf(path);
+    Optional<Mount> engine = namespace.mountOf(path);
     if (engine.isEmpty()) {
       throw notFound(path);
     }

@@ -7,7 +7,7 @@ import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
- * An entry of a secrets engine or login method, or of {@code sys/}.
+ * An entry of a secrets engine or auth method, or of {@code sys/}.
  *
  * @param mountPath the mount's path with its namespace, such as {@code team/transit/}
  * @param folder the beginning of the keys of all its entries

@@ -38,7 +38,7 @@ public final class ProductOptions {
   /** The settings of KV v2, which aren't stored as JSON. */
   public static final Place KV = new Place("kv", "", "config");
 
-  /** The settings of any engine or login method, in the mount table. */
+  /** The settings of any mount, in the mount table. */
   public static final Place MOUNT = new Place("", "", "tune");
 
   private static final long ACME_MAX_TTL = Duration.ofDays(90).toNanos();
@@ -160,11 +160,11 @@ public final class ProductOptions {
    */
   public record Place(String type, String key, String path) {
     boolean contains(MountEntry entry) {
-      // The login method oidc is another name of jwt.
+      // The auth method oidc is another name of jwt.
       boolean hasType = entry.mount().rootType().replaceFirst("^oidc$", "jwt").equals(type);
-      // Kubernetes is a login method and an engine.
+      // Kubernetes is an auth method and an engine.
       return hasType
-          && (entry.mount().isLogin() || !type.equals("kubernetes"))
+          && (entry.mount().isAuthMethod() || !type.equals("kubernetes"))
           && (key.endsWith("/") ? entry.name().startsWith(key) : entry.name().equals(key));
     }
   }

@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 /**
  * The keys of a transit engine, in the form that {@code transit/restore} accepts.
  *
- * <p>A key's present versions are in the entry {@code policy/NAME}, all versions in {@code
+ * <p>A key's current versions are in the entry {@code policy/NAME}, all versions in {@code
  * archive/NAME}.
  */
 public record TransitBackups(Namespace namespace, Mount engine) {

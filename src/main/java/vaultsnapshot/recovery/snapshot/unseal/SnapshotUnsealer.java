@@ -129,25 +129,25 @@ public final class SnapshotUnsealer implements AutoCloseable {
   }
 
   /**
-   * Decrypts an older snapshot of a cluster with its present keys, also after a rekey. Unlike
+   * Decrypts an older snapshot of a cluster with its current keys, also after a rekey. Unlike
    * {@link #unsealOlder}, it asks for no key that is only needed to check the snapshot, because in
    * scripts for {@code recover}, the next line is the answer to a question.
    *
    * @throws OtherClusterException if these keys don't open it
    */
-  public OpenSnapshot unsealWith(SealedSnapshot older, OpenSnapshot present)
+  public OpenSnapshot unsealWith(SealedSnapshot older, OpenSnapshot current)
       throws IOException, InterruptedException {
-    return unsealWith(older, present, false);
+    return unsealWith(older, current, false);
   }
 
   private OpenSnapshot unsealWith(
-      SealedSnapshot older, OpenSnapshot present, boolean asksForFormerKey)
+      SealedSnapshot older, OpenSnapshot current, boolean asksForFormerKey)
       throws IOException, InterruptedException {
     OpenSnapshot opened;
     try {
-      opened = older.unsealWith(present, services.of(older.seal()));
+      opened = older.unsealWith(current, services.of(older.seal()));
     } catch (UnavailableKeyException unavailable) {
-      return unsealWithoutService(older, present, unavailable);
+      return unsealWithoutService(older, current, unavailable);
     }
     if (opened.isAuthentic()) {
       return opened;
@@ -158,7 +158,7 @@ public final class SnapshotUnsealer implements AutoCloseable {
       if (checked.isPresent()) {
         return checked.get();
       }
-      return unsealWith(older, present, false);
+      return unsealWith(older, current, false);
     }
     dialog.show(new UnsealNotice.NotChecked(older.seal()));
     return opened;
@@ -166,18 +166,18 @@ public final class SnapshotUnsealer implements AutoCloseable {
 
   /** The check for forgery needs a key that no service has given. */
   private OpenSnapshot unsealWithoutService(
-      SealedSnapshot older, OpenSnapshot present, UnavailableKeyException unavailable)
+      SealedSnapshot older, OpenSnapshot current, UnavailableKeyException unavailable)
       throws IOException, InterruptedException {
     if (older.seal().isStatic()) {
       byte[] key = entered.staticKey(older, older.staticKeyIds().getLast(), Owner.SNAPSHOT);
       try {
-        return older.unsealWith(present, SealKeyUnwrapper.of(key));
+        return older.unsealWith(current, SealKeyUnwrapper.of(key));
       } finally {
         Arrays.fill(key, (byte) 0);
       }
     }
-    if (!present.isAuthentic()) {
-      // KMS didn't open the present snapshot either.
+    if (!current.isAuthentic()) {
+      // KMS didn't open the current snapshot either.
       return unseal(older);
     }
     String failure =

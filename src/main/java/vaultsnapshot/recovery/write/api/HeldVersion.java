@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.apply.Phase;
@@ -32,12 +32,12 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * snapshot. After a restore, the snapshot may contain a different version.
  */
 public final class HeldVersion {
-  private final LiveEngine engine;
+  private final LiveMount engine;
   private final String name;
   private final LiveSecret secret;
   private final long number;
 
-  private HeldVersion(LiveEngine engine, String name, LiveSecret secret, long number) {
+  private HeldVersion(LiveMount engine, String name, LiveSecret secret, long number) {
     this.engine = engine;
     this.name = name;
     this.secret = secret;
@@ -50,7 +50,7 @@ public final class HeldVersion {
    * @param version the version that the user wants instead
    */
   public static Optional<HeldVersion> find(
-      LiveEngine engine, String name, Instant time, Optional<Long> version)
+      LiveMount engine, String name, Instant time, Optional<Long> version)
       throws IOException, InterruptedException {
     LiveSecret secret = new LiveSecret(engine, name, engine.readConfig());
     SecretVersions versions = secret.versions();
@@ -116,7 +116,7 @@ public final class HeldVersion {
   /**
    * @param result the version that is current afterwards
    */
-  private WritePlan planOf(Difference difference, Step write, long result)
+  private WritePlan planOf(Difference difference, IoRunnable write, long result)
       throws IOException, InterruptedException {
     PlannedChange change =
         difference.asChange(new FullPath(engine.fullPath() + name), Optional.empty(), false);

@@ -46,8 +46,8 @@ public final class JsonItem {
   /**
    * Returns an item of settings that the engine has from its start, at first with their defaults.
    */
-  public Item asSettings(String name, LiveEngine engine) {
-    return new Item(
+  public ApiItem asSettings(String name, LiveMount engine) {
+    return new ApiItem(
         name,
         target -> {
           JsonObject live = engine.read(target).orElse(Json.of());

@@ -17,9 +17,9 @@ import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
@@ -43,7 +43,7 @@ public final class LiveSecret {
 
   private static final Fields SETTINGS = Fields.ofApi().withDefaults(NEW_METADATA);
 
-  private final LiveEngine engine;
+  private final LiveMount engine;
   private final String name;
   private final JsonObject engineConfig;
   private final Optional<JsonObject> metadata;
@@ -55,7 +55,7 @@ public final class LiveSecret {
    * @param name its path below the engine
    * @param engineConfig the live engine's settings that limit versions
    */
-  public LiveSecret(LiveEngine engine, String name, JsonObject engineConfig)
+  public LiveSecret(LiveMount engine, String name, JsonObject engineConfig)
       throws IOException, InterruptedException {
     this.engine = engine;
     this.name = name;
@@ -87,7 +87,8 @@ public final class LiveSecret {
     // Versions have the same numbers only in the same secret.
     List<Long> destroyed = versionOf(wanted).map(versions::destroyedBefore).orElse(List.of());
     if (named && !destroyed.isEmpty()) {
-      difference = difference.losing(List.of(Reason.DESTROYED_VERSIONS.listing(destroyed)));
+      difference =
+          difference.losing(List.of(MergeSkipReason.DESTROYED_VERSIONS.listing(destroyed)));
     }
     return new LiveComparison(difference, undeletes ? this::undelete : () -> write(wanted, value));
   }
@@ -126,7 +127,7 @@ public final class LiveSecret {
   }
 
   /**
-   * Compares it with a secret that has settings, but never had a version. A present value stays.
+   * Compares it with a secret that has settings, but never had a version. A current value stays.
    */
   public LiveComparison compareWithoutValue(JsonObject settings) {
     List<Note> warning = limitsWith(settings).destruction(versions.count()).stream().toList();
@@ -229,7 +230,7 @@ public final class LiveSecret {
         .seeing(value.get());
   }
 
-  /** Returns when Vault will delete the present version, if the snapshot's version had no end. */
+  /** Returns when Vault will delete the current version, if the snapshot's version had no end. */
   private Optional<Instant> unwantedEnd(KvSecret wanted) {
     boolean hadEnd =
         wanted
@@ -241,13 +242,13 @@ public final class LiveSecret {
         : versions.deletionTime(versions.current());
   }
 
-  /** A secret of KV v1 has no settings, so the present ones stay. */
+  /** A secret of KV v1 has no settings, so the current ones stay. */
   private SecretLimits limitsWith(JsonObject wanted) {
-    JsonObject present = metadata.orElse(NEW_METADATA);
-    return new SecretLimits(present, wanted.isEmpty() ? present : wanted, engineConfig);
+    JsonObject current = metadata.orElse(NEW_METADATA);
+    return new SecretLimits(current, wanted.isEmpty() ? current : wanted, engineConfig);
   }
 
-  /** Returns the present value, or nothing if there is none or if it is deleted. */
+  /** Returns the current value, or nothing if there is none or if it is deleted. */
   private Optional<JsonElement> readValue(KvSecret wanted)
       throws IOException, InterruptedException {
     if (!engine.isVersioned()) {
@@ -305,7 +306,7 @@ public final class LiveSecret {
     return engine.isVersioned() ? live.equals(wanted) : Json.isIdentical(live, wanted);
   }
 
-  /** A secret of KV v1 has no settings, so the present ones stay. */
+  /** A secret of KV v1 has no settings, so the current ones stay. */
   private Difference compareSettings(JsonObject wanted) {
     if (wanted.isEmpty()) {
       return Difference.SAME;
@@ -377,7 +378,7 @@ public final class LiveSecret {
   private void writeSettings(JsonObject wanted) throws VaultException, InterruptedException {
     JsonObject body = NEW_METADATA.deepCopy();
     body.asMap().putAll(wanted.asMap());
-    // OpenBao can demand the number of the present settings. Vault ignores it.
+    // OpenBao can demand the number of the current settings. Vault ignores it.
     body.addProperty(
         "metadata_cas",
         Json.wholeNumber(metadata.orElse(NEW_METADATA), "current_metadata_version").orElse(0L));

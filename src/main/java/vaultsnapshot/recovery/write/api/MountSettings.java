@@ -16,14 +16,14 @@ import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.Upgrades;
 import vaultsnapshot.recovery.snapshot.products.StoredFields;
 
-/** The settings of an engine or login method that {@code vault secrets tune} changes. */
+/** The settings of a mount that {@code vault secrets tune} changes. */
 public final class MountSettings {
   /** The fields of the mount table that are written, or that the server computes. */
   private static final Set<String> KNOWN =
@@ -55,12 +55,12 @@ public final class MountSettings {
 
   private MountSettings() {}
 
-  /** Returns the item for the path of an engine itself. */
-  public static Item ofEngine(Mount stored, LiveEngine live) {
-    return new Item(
+  /** Returns the item for the path of a mount itself. */
+  public static ApiItem ofMount(Mount stored, LiveMount live) {
+    return new ApiItem(
         "",
         _ -> {
-          LiveEngine now = LiveEngine.find(live.api(), live.path()).orElse(live);
+          LiveMount now = LiveMount.find(live.api(), live.path()).orElse(live);
           return compare(stored, now, live.exists() ? State.LOSES_VALUE : State.MISSING);
         },
         () ->
@@ -69,63 +69,63 @@ public final class MountSettings {
                     StoredFields.otherThan(KNOWN, stored.description()))));
   }
 
-  /** Returns the item below {@code sys/} that {@code diff} shows for an engine's settings. */
-  public static Item ofTuning(Engine engine, DataApi api) {
-    return new Item(
-        nameOf(engine.mount().path()),
+  /** Returns the item below {@code sys/} that {@code diff} shows for a mount's settings. */
+  public static ApiItem ofTuning(NamespacedMount mount, DataApi api) {
+    return new ApiItem(
+        nameOf(mount.entry().path()),
         target -> {
-          LiveEngine live = findTuned(engine, target, api);
-          LiveComparison comparison = compare(engine.mount(), live);
-          if (live.kind().equals(engine.mount().kind()) || !engine.mount().hasUserData()) {
+          LiveMount live = findTuned(mount, target, api);
+          LiveComparison comparison = compare(mount.entry(), live);
+          if (live.kind().equals(mount.entry().kind()) || !mount.entry().hasUserData()) {
             return comparison;
           }
-          Note problem = Problem.MOUNT_TYPE_CHANGED.note(engine.mount().kind(), live.kind());
+          Note problem = Problem.MOUNT_TYPE_CHANGED.note(mount.entry().kind(), live.kind());
           return comparison.with(comparison.difference().failing(List.of(problem)));
         });
   }
 
-  private static String nameOf(String enginePath) {
-    return (enginePath.startsWith("auth/") ? "" : "mounts/") + enginePath + "tune";
+  private static String nameOf(String mountPath) {
+    return (mountPath.startsWith("auth/") ? "" : "mounts/") + mountPath + "tune";
   }
 
-  private static LiveEngine findTuned(Engine engine, String target, DataApi api)
+  private static LiveMount findTuned(NamespacedMount mount, String target, DataApi api)
       throws IOException, InterruptedException {
     String path = target.replaceFirst("^mounts/", "").replaceFirst("tune$", "");
-    if (path.equals(engine.mount().path())) {
-      Optional<LiveEngine> itself = new LiveEngines(api).find(engine);
+    if (path.equals(mount.entry().path())) {
+      Optional<LiveMount> itself = new LiveMounts(api).find(mount);
       if (itself.isPresent()) {
         return itself.get();
       }
     }
-    return LiveEngine.find(api, path)
+    return LiveMount.find(api, path)
         .filter(live -> live.path().equals(path))
         .orElseThrow(() ->
             new ExplainedException(
                 "Nothing is mounted at %s. Recover that mount first.".formatted(path)));
   }
 
-  /** Compares stored settings with those of an engine that exists. */
-  static LiveComparison compare(Mount stored, LiveEngine engine)
+  /** Compares stored settings with those of a mount that exists. */
+  static LiveComparison compare(Mount stored, LiveMount mount)
       throws IOException, InterruptedException {
-    return compare(stored, engine, State.LOSES_VALUE);
+    return compare(stored, mount, State.LOSES_VALUE);
   }
 
-  private static LiveComparison compare(Mount stored, LiveEngine engine, State whenDifferent)
+  private static LiveComparison compare(Mount stored, LiveMount mount, State whenDifferent)
       throws IOException, InterruptedException {
     JsonObject wanted = wanted(stored);
-    String path = (engine.path().startsWith("auth/") ? "sys/" : "sys/mounts/") + engine.path();
+    String path = (mount.path().startsWith("auth/") ? "sys/" : "sys/mounts/") + mount.path();
     Optional<JsonObject> exact =
-        Task.unlessRefused(() -> engine.api().read(path.replaceFirst("/$", "")))
+        Task.unlessRefused(() -> mount.api().read(path.replaceFirst("/$", "")))
             .orElse(Optional.empty());
-    JsonObject live = settingsOf(engine, exact, wanted);
+    JsonObject live = settingsOf(mount, exact, wanted);
     Fields fields = Fields.ofApi().withDefaults(Json.of("token_type", TOKEN_TYPES.getFirst()));
-    // These can only be set when an engine is enabled.
+    // These can only be set when a mount is enabled.
     fields.ignores("force_no_cache plugin_name");
     JsonItem item = new JsonItem(wanted, fields).omitting(wanted.keySet());
     return new LiveComparison(
         item.differenceTo(live, whenDifferent)
             .losing(exact.isEmpty() ? List.of(Omission.UNREADABLE_TUNING.note()) : List.of()),
-        () -> engine.api().write("sys/" + nameOf(engine.path()), body(item.changesTo(live), live)));
+        () -> mount.api().write("sys/" + nameOf(mount.path()), body(item.changesTo(live), live)));
   }
 
   /** Returns the stored settings as the API shows them. */
@@ -150,11 +150,11 @@ public final class MountSettings {
   }
 
   /**
-   * @param exact the engine's entry in {@code sys/}, if the token may read that
+   * @param exact the mount's entry in {@code sys/}, if the token may read that
    */
   private static JsonObject settingsOf(
-      LiveEngine engine, Optional<JsonObject> exact, JsonObject wanted) {
-    JsonObject description = Upgrades.withOwnHeader(exact.orElse(engine.description()));
+      LiveMount mount, Optional<JsonObject> exact, JsonObject wanted) {
+    JsonObject description = Upgrades.withOwnHeader(exact.orElse(mount.description()));
     JsonObject settings = Json.objectOrEmpty(description, "config").deepCopy();
     if (exact.isEmpty()) {
       // Elsewhere, HashiCorp Vault shows the server's default for a lifetime that isn't set.
@@ -164,7 +164,7 @@ public final class MountSettings {
     return withOtherSettings(settings, description);
   }
 
-  /** Adds what the mount table has beside its settings. An engine's version of KV can't go back. */
+  /** Adds what the mount table has beside its settings. A mount's version of KV can't go back. */
   private static JsonObject withOtherSettings(JsonObject settings, JsonObject description) {
     JsonObject options = Json.objectOrEmpty(description, "options").deepCopy();
     options.remove("version");

@@ -31,7 +31,7 @@ import vaultsnapshot.recovery.snapshot.products.StoredFields;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /** Compares and writes ACL policies. */
-public record Policies(LiveEngine system, Products products) {
+public record Policies(LiveMount system, Products products) {
   public static final String FOLDER = "policies/acl/";
   private static final String EXPIRATION = "expiration";
 
@@ -88,14 +88,14 @@ public record Policies(LiveEngine system, Products products) {
   }
 
   /** Makes items of the stored policies, which it gets by their names. */
-  public void read(Map<String, JsonObject> policies, Receiver<Item> receiver)
+  public void read(Map<String, JsonObject> policies, Receiver<ApiItem> receiver)
       throws IOException, InterruptedException {
     for (Map.Entry<String, JsonObject> policy : policies.entrySet()) {
       if (!Upgrades.isOwnPolicy(policy.getKey(), products.fromOpenBao())) {
         String name = FOLDER + policy.getKey();
         JsonObject stored = policy.getValue();
         receiver.accept(
-            new Item(name, target -> compareStored(target, stored))
+            new ApiItem(name, target -> compareStored(target, stored))
                 .losing(
                     () -> Omission.UNSUPPORTED_FIELDS.ifAny(StoredFields.otherThan(KNOWN, stored)))
                 .losing(() -> products.lostOptions(ProductOptions.POLICY, stored)));

@@ -16,10 +16,10 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.apply.FollowUpFailed;
 import vaultsnapshot.recovery.apply.StepWriter;
 import vaultsnapshot.recovery.cluster.RateLimits;
-import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
-/** Moves an engine or login method through the API, which revokes its leases and tokens. */
+/** Moves a mount through the API, which revokes its leases and tokens. */
 public final class Remount {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -28,15 +28,16 @@ public final class Remount {
   /**
    * Moves it, and waits until the server has finished.
    *
-   * @param target the engine with its new namespace and path
+   * @param target the mount with its new namespace and path
    */
-  public static void move(LiveEngine live, Engine target) throws IOException, InterruptedException {
+  public static void move(LiveMount live, NamespacedMount target)
+      throws IOException, InterruptedException {
     boolean staysInNamespace = live.api().namespace().equals(target.namespace());
     DataApi api = staysInNamespace ? live.api() : live.api().in("");
     JsonObject paths =
         staysInNamespace
-            ? Json.of("from", live.path(), "to", target.mount().path())
-            : Json.of("from", live.fullPath(), "to", target.fullPath());
+            ? Json.of("from", live.path(), "to", target.entry().path())
+            : Json.of("from", live.fullPath(), "to", target.pathText());
     String id = start(api, paths, target);
     Polling.REAL_TIME.until(LIMIT, () -> hasEnded(api, id, target));
     if (!isAt(api, target)) {
@@ -54,7 +55,7 @@ public final class Remount {
   }
 
   /** Returns the ID of the migration, or an empty text if it is unknown. */
-  private static String start(DataApi api, JsonObject paths, Engine target)
+  private static String start(DataApi api, JsonObject paths, NamespacedMount target)
       throws IOException, InterruptedException {
     try {
       return Json.text(api.write("sys/remount", paths), "migration_id").orElse("");
@@ -77,7 +78,7 @@ public final class Remount {
                 Printable.shellWord(mount.text())));
   }
 
-  /** Writes the quotas that limit the engine at one path, so that they limit another path. */
+  /** Writes the quotas that limit the mount at one path, so that they limit another path. */
   public static boolean repoint(DataApi api, RateLimits quotas, FullPath from, FullPath to)
       throws IOException, InterruptedException {
     for (Map.Entry<String, JsonObject> quota : quotas.limits().entrySet()) {
@@ -92,7 +93,7 @@ public final class Remount {
   }
 
   /** Old servers move at once, and not each token may read the status. */
-  private static boolean hasEnded(DataApi api, String id, Engine target)
+  private static boolean hasEnded(DataApi api, String id, NamespacedMount target)
       throws IOException, InterruptedException {
     Optional<String> status =
         id.isEmpty()
@@ -103,8 +104,9 @@ public final class Remount {
     return status.isPresent() ? !status.get().equals("in-progress") : isAt(api, target);
   }
 
-  public static boolean isAt(DataApi api, Engine target) throws IOException, InterruptedException {
-    return new LiveEngines(api)
+  public static boolean isAt(DataApi api, NamespacedMount target)
+      throws IOException, InterruptedException {
+    return new LiveMounts(api)
         .atPathOf(target)
         .filter(now -> now.uuid().equals(target.uuid()))
         .isPresent();

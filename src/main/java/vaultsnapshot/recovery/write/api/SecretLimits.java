@@ -20,11 +20,11 @@ import vaultsnapshot.recovery.plan.SideEffect;
  * The settings that decide which versions of a KV secret survive a write, for both commands. The
  * secret's wanted settings are written before its value.
  *
- * @param present the secret's settings now
+ * @param current the secret's settings now
  * @param wanted its settings afterwards
  * @param engine the settings of its engine at the time of the write
  */
-public record SecretLimits(JsonObject present, JsonObject wanted, JsonObject engine) {
+public record SecretLimits(JsonObject current, JsonObject wanted, JsonObject engine) {
 
   public static final List<String> NAMES = List.of("delete_version_after", "max_versions");
   private static final long DEFAULT_VERSIONS = 10;
@@ -35,7 +35,7 @@ public record SecretLimits(JsonObject present, JsonObject wanted, JsonObject eng
   }
 
   /** Fails if a mount's limits aren't those from which the plan has computed the lost versions. */
-  public static void requireAsPlanned(LiveEngine mount, JsonObject planned)
+  public static void requireAsPlanned(LiveMount mount, JsonObject planned)
       throws IOException, InterruptedException {
     JsonObject live = mount.readConfig();
     if (!live.isEmpty() && !SecretState.FIELDS.differing(NAMES, live, planned).isEmpty()) {
@@ -65,27 +65,28 @@ public record SecretLimits(JsonObject present, JsonObject wanted, JsonObject eng
     return Duration.parse("PT" + time);
   }
 
-  /** Returns whether a new version in KV v2 destroys the present one. */
+  /** Returns whether a new version in KV v2 destroys the current one. */
   public boolean keepsOneVersion() {
-    return limitWith(present) == 1 || limitWith(wanted) == 1;
+    return limitWith(current) == 1 || limitWith(wanted) == 1;
   }
 
   /** Says if the wanted limit is lower than the number of versions that the secret has. */
   public Optional<Note> destruction(int versions) {
-    return limitWith(wanted) != limitWith(present) && versions > limitWith(wanted)
+    return limitWith(wanted) != limitWith(current) && versions > limitWith(wanted)
         ? Optional.of(SideEffect.DESTROYS_VERSIONS.note())
         : Optional.empty();
   }
 
   /** Names the versions that a new one pushes out of the history, unless they are destroyed. */
-  public List<Note> eviction(long current, int count, LongPredicate isDestroyed) {
+  public List<Note> eviction(long currentVersion, int count, LongPredicate isDestroyed) {
     // If the token can't read the engine's limit, a truncated history reveals it.
     long limit =
-        engine.isEmpty() && count < current
+        engine.isEmpty() && count < currentVersion
             ? Math.min(count, limitWith(wanted))
             : limitWith(wanted);
     return SideEffect.EVICTS_VERSIONS.ifAny(
-        LongStream.rangeClosed(current - count + 1, Math.min(current, current + 1 - limit))
+        LongStream.rangeClosed(
+                currentVersion - count + 1, Math.min(currentVersion, currentVersion + 1 - limit))
             .filter(isDestroyed.negate())
             .boxed()
             .toList());

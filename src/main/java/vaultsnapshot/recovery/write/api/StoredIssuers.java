@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.merge.ItemRef;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
 /** Answers two questions about the CAs in a snapshot, whichever way they come back. */
@@ -27,14 +27,14 @@ public final class StoredIssuers {
   private StoredIssuers() {}
 
   /** Returns whether a PKI engine has a key with this name or ID that belongs to no CA yet. */
-  public static boolean isPendingKey(Engines snapshot, Engine engine, String name)
+  public static boolean isPendingKey(SnapshotMounts snapshot, NamespacedMount engine, String name)
       throws IOException {
     Namespace home = snapshot.home(engine);
     Set<String> used = new HashSet<>();
-    home.entries(engine.mount(), ISSUERS)
+    home.entries(engine.entry(), ISSUERS)
         .values()
         .forEach(issuer -> used.add(text(issuer, "key_id")));
-    return home.entries(engine.mount(), KEYS).values().stream()
+    return home.entries(engine.entry(), KEYS).values().stream()
         .anyMatch(key -> nameOf(key).equals(name) && !used.contains(text(key, "id")));
   }
 
@@ -45,16 +45,16 @@ public final class StoredIssuers {
    * @return the path of the engine that has revoked each
    */
   public static Map<ItemRef, String> findRevoked(
-      Engines snapshot,
-      Collection<Engine> searched,
-      BiPredicate<Engine, ItemRef> isWanted,
-      LiveEngines live)
+      SnapshotMounts snapshot,
+      Collection<NamespacedMount> searched,
+      BiPredicate<NamespacedMount, ItemRef> isWanted,
+      LiveMounts live)
       throws IOException, InterruptedException {
     Map<String, ItemRef> bySerial = new HashMap<>();
-    for (Engine engine : pkiEngines(searched)) {
+    for (NamespacedMount engine : pkiEngines(searched)) {
       snapshot
           .home(engine)
-          .entries(engine.mount(), ISSUERS)
+          .entries(engine.entry(), ISSUERS)
           .forEach((name, issuer) -> {
             ItemRef item =
                 ItemRef.of(
@@ -66,9 +66,9 @@ public final class StoredIssuers {
           });
     }
     // The engine that has signed a certificate keeps a copy of it.
-    List<Engine> signers = pkiEngines(snapshot.all());
+    List<NamespacedMount> signers = pkiEngines(snapshot.all());
     Set<String> keys = new HashSet<>();
-    for (Engine signer : signers) {
+    for (NamespacedMount signer : signers) {
       for (String serial : bySerial.keySet()) {
         keys.addAll(
             List.of(
@@ -78,12 +78,12 @@ public final class StoredIssuers {
     }
     Set<String> stored = snapshot.snapshot().getAll(keys).keySet();
     Map<ItemRef, String> revoked = new HashMap<>();
-    for (Engine signer : signers) {
+    for (NamespacedMount signer : signers) {
       String folder = snapshot.folderOf(signer);
       for (Map.Entry<String, ItemRef> issuer : bySerial.entrySet()) {
         if (stored.contains(folder + "certs/" + issuer.getKey())
             && !stored.contains(folder + "revoked/" + issuer.getKey())) {
-          Optional<LiveEngine> now = live.find(signer);
+          Optional<LiveMount> now = live.find(signer);
           if (now.isPresent() && hasRevoked(now.get(), issuer.getKey())) {
             revoked.put(issuer.getValue(), now.get().fullPath());
           }
@@ -93,11 +93,11 @@ public final class StoredIssuers {
     return revoked;
   }
 
-  private static List<Engine> pkiEngines(Collection<Engine> engines) {
-    return engines.stream().filter(engine -> engine.mount().type().equals("pki")).toList();
+  private static List<NamespacedMount> pkiEngines(Collection<NamespacedMount> engines) {
+    return engines.stream().filter(engine -> engine.entry().type().equals("pki")).toList();
   }
 
-  private static boolean hasRevoked(LiveEngine engine, String serial)
+  private static boolean hasRevoked(LiveMount engine, String serial)
       throws IOException, InterruptedException {
     Task<JsonObject> read =
         () -> engine.api().read(engine.path() + "cert/" + serial).orElse(Json.of());

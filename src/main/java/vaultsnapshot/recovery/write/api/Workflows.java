@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
 /** OpenBao's workflows. */
-public record Workflows(LiveEngine system, Products products) {
+public record Workflows(LiveMount system, Products products) {
   public static final String FOLDER = "workflows/manage/";
 
   private static final String VERSION = "version";

@@ -1,6 +1,6 @@
 /**
  * Compares single items with the running cluster, and writes them through Vault's API. {@code
- * ApiForms} finds the class for a stored item.
+ * ApiComparer} finds the class for a stored item.
  */
 @NullMarked
 package vaultsnapshot.recovery.write.api;

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.recovery.merge.Membership;
-import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.Identity;
@@ -25,7 +25,7 @@ record IdentityEdit(Optional<Identity> expected, Identity wanted) {
       List.of("name", "disabled", "policies", "metadata", "aliases", "custom_metadata");
 
   /** The API can't see all that needs an entity, so one that gives way loses only its alias. */
-  static IdentityEdit of(Wanted.EntityOrGroup write) {
+  static IdentityEdit of(Revert.EntityOrGroup write) {
     return new IdentityEdit(
         write.expected(),
         write.wanted().orElseGet(() -> write.expected().orElseThrow().withoutLinks()));

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.UrlPaths;
@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.apply.StepWriter;
 import vaultsnapshot.recovery.merge.Membership;
 import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.Identity;
-import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.LiveMount;
 
 /**
  * The requests for the entities and groups of one namespace. A recreated one gets a new ID, which
@@ -31,7 +31,7 @@ import vaultsnapshot.recovery.write.api.LiveEngine;
 final class IdentityRequests {
   private static final String ENTITIES = "member_entity_ids";
 
-  private final Task<LiveEngine> engine;
+  private final Task<LiveMount> mount;
 
   /** The IDs of those that were created, by their old IDs. */
   private final Map<String, String> newIds = new HashMap<>();
@@ -39,8 +39,8 @@ final class IdentityRequests {
   /** The settings that earlier steps have written, by ID. */
   private final Map<String, JsonObject> interim = new HashMap<>();
 
-  IdentityRequests(Task<LiveEngine> engine) {
-    this.engine = engine;
+  IdentityRequests(Task<LiveMount> mount) {
+    this.mount = mount;
   }
 
   Probe.Reading check(IdentityEdit edit) throws IOException, InterruptedException {
@@ -55,25 +55,25 @@ final class IdentityRequests {
   /**
    * Returns the creation of an entity or group, without its links.
    *
-   * @param onCreated receives its path below the engine, once it may exist
+   * @param onCreated receives its path below the mount, once it may exist
    */
   Probe creation(IdentityEdit edit, Consumer<String> onCreated) {
     Identity wanted = edit.wanted();
     AtomicBoolean isSent = new AtomicBoolean();
-    Step create =
+    IoRunnable create =
         () -> {
           isSent.set(true);
           if (UrlPaths.worksInCommand(wanted.path())) {
             onCreated.accept(wanted.path());
           }
-          engine
+          mount
               .run()
               .write(
                   wanted.isEntity() ? "entity" : "group", withType(wanted, edit.changedSettings()));
         };
     return () -> {
       // By its name, because a lost response takes the new ID with it.
-      Optional<Identity> live = engine.run().readIdentity(wanted.path()).map(Identity::fromApi);
+      Optional<Identity> live = mount.run().readIdentity(wanted.path()).map(Identity::fromApi);
       if (live.isEmpty()) {
         return new Probe.Pending(create);
       }
@@ -104,7 +104,7 @@ final class IdentityRequests {
   Probe.Reading removeAlias(IdentityEdit owner, Alias alias)
       throws IOException, InterruptedException {
     Optional<String> path = pathOf(alias, read(owner));
-    LiveEngine live = engine.run();
+    LiveMount live = mount.run();
     return path.isEmpty()
         ? Probe.DONE
         : new Probe.Pending(() -> live.api().delete(live.path() + path.get()));
@@ -133,7 +133,7 @@ final class IdentityRequests {
     if (owner.isEntity()) {
       body.add("custom_metadata", alias.customMetadata());
     }
-    LiveEngine live = engine.run();
+    LiveMount live = mount.run();
     String path = live.path() + pathOf(alias, holder).orElse(aliasFolder(owner));
     return new Probe.Pending(() -> live.api().write(path, body, Json.of("name", alias.name())));
   }
@@ -165,7 +165,7 @@ final class IdentityRequests {
    * that leaves it there.
    */
   private void update(String path, JsonObject body) throws IOException, InterruptedException {
-    LiveEngine live = engine.run();
+    LiveMount live = mount.run();
     try {
       live.write(path, body);
     } catch (VaultException refused) {
@@ -193,11 +193,11 @@ final class IdentityRequests {
 
   private JsonObject read(String kind, String oldId) throws IOException, InterruptedException {
     String path = kind + "/id/" + newIds.getOrDefault(oldId, oldId);
-    Optional<JsonObject> found = engine.run().read(path);
+    Optional<JsonObject> found = mount.run().read(path);
     if (found.isEmpty() && newIds.containsKey(oldId)) {
       // A load balancer can have chosen a standby that doesn't have it yet.
       Thread.sleep(StepWriter.STANDBY_DELAY);
-      found = engine.run().read(path);
+      found = mount.run().read(path);
     }
     return found.orElseThrow(ChangedSincePlan::new);
   }

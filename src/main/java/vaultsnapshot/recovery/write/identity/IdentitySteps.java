@@ -23,15 +23,15 @@ import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.merge.Membership;
-import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.Identity;
-import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.OwnAccess;
 import vaultsnapshot.recovery.write.api.Policies;
 
@@ -39,7 +39,7 @@ import vaultsnapshot.recovery.write.api.Policies;
  * Splits the entities and groups of a namespace into single requests, each in its {@link Phase}.
  */
 public final class IdentitySteps {
-  private final Engine engine;
+  private final NamespacedMount mount;
   private final Map<String, IdentityEdit> edits = new LinkedHashMap<>();
   private final Map<String, List<PlannedChange>> changes;
   private final Predicate<FullPath> isWritten;
@@ -53,18 +53,18 @@ public final class IdentitySteps {
    * @param isWritten whether the run writes the policy at a path
    */
   public IdentitySteps(
-      Engine engine,
-      List<Wanted.EntityOrGroup> writes,
+      NamespacedMount mount,
+      List<Revert.EntityOrGroup> writes,
       Map<String, List<PlannedChange>> changes,
       Predicate<FullPath> isWritten,
       OwnAccess own,
       Task<DataApi> api) {
-    this.engine = engine;
+    this.mount = mount;
     writes.stream().map(IdentityEdit::of).forEach(edit -> edits.put(edit.id(), edit));
     this.changes = changes;
     this.isWritten = isWritten;
     this.own = own;
-    this.requests = new IdentityRequests(() -> LiveEngine.of(api.run(), engine));
+    this.requests = new IdentityRequests(() -> LiveMount.of(api.run(), mount));
   }
 
   public List<WriteStep> build() {
@@ -114,7 +114,7 @@ public final class IdentitySteps {
     steps.add(
         new WriteStep(
             Phase.IDENTITIES,
-            engine.namespace(),
+            mount.namespace(),
             shown,
             writer ->
                 writer.attempt(
@@ -123,7 +123,7 @@ public final class IdentitySteps {
                         created ->
                             writer.ifPartlyWritten(
                                 shown.getFirst().path(),
-                                Problem.DELETE_AND_RETRY.about(engine.path().resolve(created)))))));
+                                Problem.DELETE_AND_RETRY.about(mount.path().resolve(created)))))));
   }
 
   private void addSettings(IdentityEdit edit) {
@@ -144,7 +144,7 @@ public final class IdentitySteps {
     }
     Set<String> detached =
         edit.lostPolicies().stream()
-            .filter(policy -> isWritten.test(Policies.pathOf(engine.namespace(), policy)))
+            .filter(policy -> isWritten.test(Policies.pathOf(mount.namespace(), policy)))
             .collect(Collectors.toSet());
     // Detaching first could leave the operator without the right to attach anything.
     boolean swapsAtOnce =
@@ -347,6 +347,6 @@ public final class IdentitySteps {
   }
 
   private WriteStep step(Phase phase, List<PlannedChange> shown, Probe probe) {
-    return WriteStep.of(phase, engine.namespace(), shown, probe);
+    return WriteStep.of(phase, mount.namespace(), shown, probe);
   }
 }

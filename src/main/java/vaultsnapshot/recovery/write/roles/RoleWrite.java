@@ -19,12 +19,12 @@ import vaultsnapshot.recovery.apply.AccessGain;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.pause.MergedItem;
-import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.Fields;
-import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.Policies;
 
 /** One API request that gives a role the same stored record as a pause would. */
@@ -56,7 +56,7 @@ final class RoleWrite {
 
   /** Decides from the stored records alone, and returns nothing unless the write is exact. */
   static Optional<RoleWrite> of(MergedItem item, boolean openBao) {
-    Mount mount = item.engine().mount();
+    Mount mount = item.mount().entry();
     RoleKind kind = RoleKind.of(mount, item.name()).orElse(null);
     if (kind == null || item.records().size() != 1) {
       return Optional.empty();
@@ -71,7 +71,7 @@ final class RoleWrite {
     }
     String name = item.name().substring(item.name().lastIndexOf('/') + 1);
     // Auth methods lowercase names, so the request would write a different record.
-    if (mount.isLogin() && !name.equals(name.toLowerCase(Locale.ROOT))) {
+    if (mount.isAuthMethod() && !name.equals(name.toLowerCase(Locale.ROOT))) {
       return Optional.empty();
     }
     RoleCheck check = new RoleCheck(kind, name, openBao);
@@ -94,8 +94,8 @@ final class RoleWrite {
   }
 
   /** Returns the role's mount as it is now. */
-  Engine mount() {
-    return item.engine();
+  NamespacedMount mount() {
+    return item.mount();
   }
 
   /**
@@ -130,8 +130,9 @@ final class RoleWrite {
   }
 
   /** Checks the token. It doesn't read the role, which can rewrite its record. */
-  boolean isAllowed(VaultSession session, Engine mount) throws IOException, InterruptedException {
-    String fullPath = mount.namespacePrefix() + kind.apiPath(mount.mount(), name);
+  boolean isAllowed(VaultSession session, NamespacedMount mount)
+      throws IOException, InterruptedException {
+    String fullPath = mount.namespacePrefix() + kind.apiPath(mount.entry(), name);
     // SSH and cert roles have no existence check, so every write is an update.
     boolean isUpdate = current.isPresent() || kind == RoleKind.SSH || kind == RoleKind.CERT;
     return session.may(isUpdate ? "update" : "create", fullPath)
@@ -150,13 +151,14 @@ final class RoleWrite {
    * @param activeNode a standby of OpenBao could respond with stale data
    * @param mount at the path that it has by now
    */
-  Probe.Reading read(DataApi activeNode, Engine mount) throws IOException, InterruptedException {
-    LiveEngine engine = LiveEngine.of(activeNode, mount);
+  Probe.Reading read(DataApi activeNode, NamespacedMount mount)
+      throws IOException, InterruptedException {
+    LiveMount liveMount = LiveMount.of(activeNode, mount);
     if (kind != RoleKind.TOKEN) {
-      engine.requireUnchanged();
+      liveMount.requireUnchanged();
     }
-    DataApi api = engine.api();
-    String path = kind.apiPath(mount.mount(), name);
+    DataApi api = liveMount.api();
+    String path = kind.apiPath(mount.entry(), name);
     Optional<JsonObject> live = api.read(path);
     Probe.Reading pending = new Probe.Pending(() -> write(api, path));
     if (live.isEmpty()) {
@@ -190,8 +192,8 @@ final class RoleWrite {
   }
 
   /** Lifts a login lockout. Returns what failed, and how to fix it. */
-  Optional<String> unlock(DataApi activeNode, Engine mount) throws InterruptedException {
-    return item.unlock(activeNode.in(mount.namespace()), mount.mount());
+  Optional<String> unlock(DataApi activeNode, NamespacedMount mount) throws InterruptedException {
+    return item.unlock(activeNode.in(mount.namespace()), mount.entry());
   }
 
   /** Includes every field, because the server resets some omitted ones and keeps others. */

@@ -14,15 +14,15 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.pause.MergedItem;
 import vaultsnapshot.recovery.pause.PauseContent;
-import vaultsnapshot.recovery.pause.PresentCluster;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.snapshot.Engine;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.TestedVersions;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
 import vaultsnapshot.recovery.snapshot.items.Fields;
@@ -36,7 +36,8 @@ public final class RoleWrites {
   /**
    * @param mount at the path that it has in that phase
    */
-  private record Scheduled(RoleWrite role, Phase phase, Engine mount, Task<DataApi> activeNode) {}
+  private record Scheduled(
+      RoleWrite role, Phase phase, NamespacedMount mount, Task<DataApi> activeNode) {}
 
   private RoleWrites(Map<FullPath, Scheduled> writes) {
     this.writes = writes;
@@ -50,15 +51,15 @@ public final class RoleWrites {
    */
   public static RoleWrites insteadOf(
       Map<FullPath, PauseContent> parts,
-      PresentCluster cluster,
-      Engines older,
+      CurrentCluster cluster,
+      SnapshotMounts older,
       Function<FullPath, Optional<Difference>> planned)
       throws IOException, InterruptedException {
     Map<FullPath, RoleWrite> writes = new TreeMap<>();
     for (Map.Entry<FullPath, PauseContent> part : parts.entrySet()) {
       Optional<RoleWrite> write =
           onlyItem(part.getValue())
-              .filter(item -> !isExternalPlugin(item.engine().mount()))
+              .filter(item -> !isExternalPlugin(item.mount().entry()))
               .flatMap(item -> RoleWrite.of(item, cluster.target().openBao()));
       if (write.isEmpty()) {
         return NONE;
@@ -76,15 +77,16 @@ public final class RoleWrites {
       RoleWrite role = write.getValue();
       Phase phase = role.phase(path -> planned.apply(path).isPresent());
       // A late role finds its mount moved and tuned.
-      Optional<Engine> old = older.byUuid(role.mount().uuid()).filter(_ -> phase == Phase.ROLES);
-      Engine mount =
+      Optional<NamespacedMount> old =
+          older.byUuid(role.mount().uuid()).filter(_ -> phase == Phase.ROLES);
+      NamespacedMount mount =
           old.filter(each ->
                   planned
                       .apply(each.path())
                       .filter(change -> change.has(SideEffect.MOVES_MOUNT))
                       .isPresent())
               .orElse(role.mount());
-      Optional<Engine> tuned =
+      Optional<NamespacedMount> tuned =
           old.filter(each ->
               planned.apply(each.tuningPath()).stream()
                   .flatMap(change -> change.fields().stream())
@@ -103,13 +105,14 @@ public final class RoleWrites {
   /**
    * @param tuned the mount of the snapshot, if its maximum TTL is back before the role is written
    */
-  private static boolean periodFits(RoleWrite role, Optional<Engine> tuned, VaultSession session)
+  private static boolean periodFits(
+      RoleWrite role, Optional<NamespacedMount> tuned, VaultSession session)
       throws IOException, InterruptedException {
     long limit =
-        tuned.flatMap(old -> Json.wholeNumber(old.mount().settings(), "max_lease_ttl")).orElse(0L);
+        tuned.flatMap(old -> Json.wholeNumber(old.entry().settings(), "max_lease_ttl")).orElse(0L);
     if (limit == 0 && role.requiredMaxTtl() > 0) {
       // sys/ can't be tuned, so it shows the server's default.
-      String mount = tuned.isPresent() ? "sys/" : role.mount().mount().path();
+      String mount = tuned.isPresent() ? "sys/" : role.mount().entry().path();
       limit =
           session
               .data(role.mount().namespace())
@@ -147,7 +150,7 @@ public final class RoleWrites {
   }
 
   private static Optional<MergedItem> onlyItem(PauseContent part) {
-    return part.engines().isEmpty() && part.alongside().isEmpty() && part.items().size() == 1
+    return part.mounts().isEmpty() && part.alongside().isEmpty() && part.items().size() == 1
         ? Optional.of(part.items().getFirst())
         : Optional.empty();
   }

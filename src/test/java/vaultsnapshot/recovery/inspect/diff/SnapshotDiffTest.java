@@ -8,7 +8,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
 
-/** Compares two snapshots of a real OpenBao, with an accident between them. */
+/** Compares two snapshots of a real OpenBao, with an incident between them. */
 final class SnapshotDiffTest {
   @Test
   void eachChangeIsListedAndOrdinaryWorkIsOnlyCounted() throws IOException {
@@ -46,8 +46,8 @@ final class SnapshotDiffTest {
   }
 
   private static SnapshotDiff diff(String from, String to, Scope scope) throws IOException {
-    try (OpenSnapshot first = OpenableSnapshots.accident(from);
-        OpenSnapshot second = OpenableSnapshots.accident(to)) {
+    try (OpenSnapshot first = OpenableSnapshots.incident(from);
+        OpenSnapshot second = OpenableSnapshots.incident(to)) {
       return SnapshotDiff.between(first, second, scope);
     }
   }

@@ -22,8 +22,8 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.write.api.Item;
-import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.ApiItem;
+import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.Products;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
@@ -157,11 +157,11 @@ final class CertificateAuthoritiesTest {
     return items().get(path).comparer().compare(path).difference();
   }
 
-  private Map<String, Item> items() throws IOException, InterruptedException {
-    Map<String, Item> items = new LinkedHashMap<>();
+  private Map<String, ApiItem> items() throws IOException, InterruptedException {
+    Map<String, ApiItem> items = new LinkedHashMap<>();
     new PkiItems(
             entries,
-            new LiveEngine(vault.session().data(""), "pki/", Json.of("type", "pki"), true),
+            new LiveMount(vault.session().data(""), "pki/", Json.of("type", "pki"), true),
             new Products(true, true),
             _ -> true,
             selected::contains,

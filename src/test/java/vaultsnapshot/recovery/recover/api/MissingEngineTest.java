@@ -6,7 +6,7 @@ import com.google.gson.JsonObject;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Mount;
-import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.LiveMount;
 
 final class MissingEngineTest {
   @Test
@@ -14,7 +14,7 @@ final class MissingEngineTest {
     JsonObject description = Json.of("type", "transit", "local", true, "seal_wrap", true);
     MissingEngine engine =
         new MissingEngine(
-            new LiveEngine(null, "keys/", description, false),
+            new LiveMount(null, "keys/", description, false),
             new Mount("core/local-mounts", description),
             "keys/");
     assertThat(engine.command())

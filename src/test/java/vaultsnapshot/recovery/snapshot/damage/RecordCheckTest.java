@@ -14,10 +14,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.CraftedSnapshot;
-import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvNames;
 
@@ -80,7 +80,7 @@ final class RecordCheckTest {
     }
 
     assertThat(damaged(snapshot)).isEmpty();
-    assertThat(new Engines(snapshot.open()).namespace("gone")).isEmpty();
+    assertThat(new SnapshotMounts(snapshot.open()).namespace("gone")).isEmpty();
     assertThat(damaged(snapshot.with("core/namespaces/a", Json.of("uuid", "a", "path", "gone/"))))
         .hasSize(3);
   }

@@ -22,8 +22,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.kv.AllSecrets;
@@ -33,15 +33,15 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /** In the snapshot {@code before-disable.snap}, the cluster still has the engine {@code gone/}. */
 final class SnapshotMergeTest {
-  private final OpenSnapshot present = OpenableSnapshots.openBao();
+  private final OpenSnapshot current = OpenableSnapshots.openBao();
 
   SnapshotMergeTest() throws IOException {}
 
   @Test
   void lostEngineComesBackAndNothingElseChanges() throws Exception {
-    OpenSnapshot older = older(present);
+    OpenSnapshot older = older(current);
     Mount gone = mount(older, "gone/");
-    byte[] merged = merged(present);
+    byte[] merged = merged(current);
 
     Set<String> changed = changedKeys(read("snapshot.snap"), merged);
     assertThat(changed).contains("core/mounts/" + gone.uuid());
@@ -70,16 +70,16 @@ final class SnapshotMergeTest {
   /** The quotas stop the cluster's clients while the snapshot is taken. */
   @Test
   void quotasComeFromTheSnapshotBeforeThePause() throws Exception {
-    OpenSnapshot paused = withEntry(present, "sys/quotas/rate-limit/all", "{}");
+    OpenSnapshot paused = withEntry(current, "sys/quotas/rate-limit/all", "{}");
     assertThat(keys(merged(paused))).noneMatch(key -> key.startsWith("sys/quotas/rate-limit"));
     ByteArrayOutputStream backup = new ByteArrayOutputStream();
-    merge(present, "gone/").writeBackup(paused, backup);
+    merge(current, "gone/").writeBackup(paused, backup);
     assertThat(changedKeys(read("snapshot.snap"), backup.toByteArray())).isEmpty();
   }
 
   @Test
   void engineInUseIsNotReplaced() {
-    assertThatThrownBy(() -> merge(present, "secret/"))
+    assertThatThrownBy(() -> merge(current, "secret/"))
         .isInstanceOf(ExplainedException.class)
         .hasMessageContaining("vault secrets disable secret/");
   }
@@ -87,21 +87,21 @@ final class SnapshotMergeTest {
   /** Vault leaves the engine in this state if it can't delete the users of a database. */
   @Test
   void halfRemovedEngineIsReplaced() throws Exception {
-    JsonObject tainted = mount(older(present), "gone/").description().deepCopy();
+    JsonObject tainted = mount(older(current), "gone/").description().deepCopy();
     tainted.addProperty("tainted", true);
     OpenSnapshot halfRemoved = withMount(tainted);
     byte[] merged = merged(halfRemoved, halfRemoved);
-    assertThat(mount(open(merged), "gone/")).isEqualTo(mount(older(present), "gone/"));
+    assertThat(mount(open(merged), "gone/")).isEqualTo(mount(older(current), "gone/"));
   }
 
   @Test
   void emptyEngineIsReplaced() throws Exception {
-    JsonObject enabledAgain = mount(older(present), "gone/").description().deepCopy();
+    JsonObject enabledAgain = mount(older(current), "gone/").description().deepCopy();
     enabledAgain.addProperty("uuid", "new");
     OpenSnapshot withEmpty = withMount(enabledAgain);
     byte[] merged = merged(withEmpty, withEmpty);
     assertThat(paths(open(merged))).containsOnlyOnce("gone/");
-    assertThat(mount(open(merged), "gone/")).isEqualTo(mount(older(present), "gone/"));
+    assertThat(mount(open(merged), "gone/")).isEqualTo(mount(older(current), "gone/"));
   }
 
   /** A cluster with two engines on one path seals itself for good. */
@@ -115,12 +115,12 @@ final class SnapshotMergeTest {
 
   @Test
   void movedEngineIsNotDoubled() throws Exception {
-    String uuid = mount(older(present), "gone/").uuid();
+    String uuid = mount(older(current), "gone/").uuid();
     assertThatPathIsRefused("elsewhere/", uuid, "moved to elsewhere/");
   }
 
   private void assertThatPathIsRefused(String path, String uuid, String message) throws Exception {
-    JsonObject other = mount(older(present), "gone/").description().deepCopy();
+    JsonObject other = mount(older(current), "gone/").description().deepCopy();
     other.addProperty("path", path);
     other.addProperty("uuid", uuid);
     other.addProperty("accessor", "new");
@@ -135,17 +135,17 @@ final class SnapshotMergeTest {
 
   @Test
   void otherClusterIsRefused() {
-    assertThatThrownBy(() -> sealed(read("vault-1.15.3.snap")).unsealWith(present))
+    assertThatThrownBy(() -> sealed(read("vault-1.15.3.snap")).unsealWith(current))
         .isInstanceOf(ExplainedException.class)
         .hasMessageContaining("another cluster");
-    assertThatThrownBy(() -> newMerge(present, OpenableSnapshots.vault(), List.of(), List.of()))
+    assertThatThrownBy(() -> newMerge(current, OpenableSnapshots.vault(), List.of(), List.of()))
         .hasMessageContaining("another cluster");
   }
 
   /** In KV v1, users choose the keys, also those that KV v2 has for itself. */
   @Test
   void unversionedEngineWithOneSecretIsNotEmpty() throws Exception {
-    JsonObject enabledAgain = mount(older(present), "gone/").description().deepCopy();
+    JsonObject enabledAgain = mount(older(current), "gone/").description().deepCopy();
     enabledAgain.addProperty("uuid", "new");
     enabledAgain.remove("options");
     OpenSnapshot used = withEntry(withMount(enabledAgain), "logical/new/app/config", "{}");
@@ -155,15 +155,15 @@ final class SnapshotMergeTest {
 
   @Test
   void anyOtherDifferenceInTheWrittenSnapshotIsNoticed() throws Exception {
-    OpenSnapshot correct = open(merged(present));
+    OpenSnapshot correct = open(merged(current));
     Mount gone = mount(correct, "gone/");
     for (String key :
         List.of("sys/policy/default", "logical/" + gone.uuid() + "/more", "core/mounts/twice")) {
       OpenSnapshot wrong = withEntry(correct, key, gone.description().toString());
 
       assertThatThrownBy(() ->
-              merge(present, "gone/")
-                  .writeMerged(present, new ByteArrayOutputStream(), wrong.archive()))
+              merge(current, "gone/")
+                  .writeMerged(current, new ByteArrayOutputStream(), wrong.archive()))
           .as(key)
           .hasMessageContaining("failed verification");
     }
@@ -171,15 +171,15 @@ final class SnapshotMergeTest {
 
   @Test
   void missingEntryInTheWrittenSnapshotIsNoticed() throws Exception {
-    byte[] merged = merged(present);
+    byte[] merged = merged(current);
     OpenSnapshot correct = open(merged);
     for (String key : List.of("sys/policy/default", keys(merged).getLast())) {
       ChangedEntries changes = new ChangedEntries(correct);
       changes.remove(key);
       OpenSnapshot wrong = open(write(new RewrittenArchive(correct, correct, changes)));
       assertThatThrownBy(() ->
-              merge(present, "gone/")
-                  .writeMerged(present, new ByteArrayOutputStream(), wrong.archive()))
+              merge(current, "gone/")
+                  .writeMerged(current, new ByteArrayOutputStream(), wrong.archive()))
           .as(key)
           .hasMessageContaining("failed verification");
     }
@@ -188,21 +188,21 @@ final class SnapshotMergeTest {
   @Test
   void recordsChangeOnlyIfTheyAreStillAsInThePlan() throws Exception {
     String key = "sys/token/roles/app";
-    OpenSnapshot planned = withEntry(present, key, "planned");
+    OpenSnapshot planned = withEntry(current, key, "planned");
     SnapshotMerge merge =
-        newMerge(planned, older(present), List.of(), List.of(change(key, "sys/", "planned")));
+        newMerge(planned, older(current), List.of(), List.of(change(key, "sys/", "planned")));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
 
     merge.writeMerged(planned, out, () -> new ByteArrayInputStream(out.toByteArray()));
 
     assertThat(changedKeys(read("snapshot.snap"), out.toByteArray())).containsExactly(key);
     assertThatThrownBy(
-            () -> merge.writeMerged(withEntry(present, key, "rotated"), out, planned.archive()))
+            () -> merge.writeMerged(withEntry(current, key, "rotated"), out, planned.archive()))
         .hasMessage("item has changed since the plan was made. Run the command again.");
     assertThatThrownBy(() -> merge.writeMerged(planned, out, planned.archive()))
         .hasMessageContaining("failed verification");
     assertThatThrownBy(() ->
-            newMerge(planned, older(present), List.of(), List.of(change(key, "gone/", "planned")))
+            newMerge(planned, older(current), List.of(), List.of(change(key, "gone/", "planned")))
                 .writeMerged(planned, out, planned.archive()))
         .as("its engine was disabled")
         .hasMessageContaining("has changed since");
@@ -211,7 +211,7 @@ final class SnapshotMergeTest {
   private RecordChange change(String key, String engine, String before) throws IOException {
     return new RecordChange(
         "item",
-        mount(older(present), engine).uuid(),
+        mount(older(current), engine).uuid(),
         key,
         Optional.of(before.getBytes(StandardCharsets.UTF_8)),
         Optional.of(new byte[] {'o'}));
@@ -219,11 +219,12 @@ final class SnapshotMergeTest {
 
   private static SnapshotMerge merge(OpenSnapshot beforePause, String path) throws IOException {
     OpenSnapshot older = older(beforePause);
-    return newMerge(beforePause, older, List.of(new Engine("", mount(older, path))), List.of());
+    return newMerge(
+        beforePause, older, List.of(new NamespacedMount("", mount(older, path))), List.of());
   }
 
   private byte[] merged(OpenSnapshot paused) throws IOException {
-    return merged(present, paused);
+    return merged(current, paused);
   }
 
   private static byte[] merged(OpenSnapshot planned, OpenSnapshot paused) throws IOException {
@@ -239,15 +240,15 @@ final class SnapshotMergeTest {
 
   private OpenSnapshot withMount(JsonObject description) throws IOException {
     return withEntry(
-        present, "core/mounts/" + description.get("uuid").getAsString(), description.toString());
+        current, "core/mounts/" + description.get("uuid").getAsString(), description.toString());
   }
 
-  /** Returns the present snapshot with one more entry. */
-  private static OpenSnapshot withEntry(OpenSnapshot present, String key, String content)
+  /** Returns the current snapshot with one more entry. */
+  private static OpenSnapshot withEntry(OpenSnapshot current, String key, String content)
       throws IOException {
-    ChangedEntries changes = new ChangedEntries(present);
+    ChangedEntries changes = new ChangedEntries(current);
     changes.put(key, content.getBytes(StandardCharsets.UTF_8));
-    return open(write(new RewrittenArchive(present, present, changes)));
+    return open(write(new RewrittenArchive(current, current, changes)));
   }
 
   private static OpenSnapshot open(byte[] archive) throws IOException {
@@ -313,7 +314,7 @@ final class SnapshotMergeTest {
   private static SnapshotMerge newMerge(
       OpenSnapshot beforePause,
       OpenSnapshot older,
-      List<Engine> engines,
+      List<NamespacedMount> engines,
       List<RecordChange> records)
       throws IOException {
     return new SnapshotMerge(

@@ -14,10 +14,7 @@ public final class AllSecrets implements KvSecrets.SecretFilter {
   public static void read(KvSecrets secrets, String engine, Content.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     secrets.read(
-        secrets.namespace().engineOf(engine).orElseThrow(),
-        List.of(""),
-        new AllSecrets(),
-        receiver);
+        secrets.namespace().mountOf(engine).orElseThrow(), List.of(""), new AllSecrets(), receiver);
   }
 
   @Override

@@ -130,7 +130,7 @@ final class KvSecretsTest {
   @ValueSource(booleans = {true, false})
   void listOfAnEngineThatWasBeingRemovedEndsWithAnError(boolean isMoved) throws Exception {
     try (OpenSnapshot snapshot = OpenableSnapshots.openBao()) {
-      String key = "core/mounts/" + snapshot.namespace("").engineOf("old/").orElseThrow().uuid();
+      String key = "core/mounts/" + snapshot.namespace("").mountOf("old/").orElseThrow().uuid();
       JsonObject mount = snapshot.json(key).orElseThrow();
       mount.addProperty("tainted", !isMoved);
       String changed = (isMoved ? "namespaces/other/" : "") + key;

@@ -46,9 +46,9 @@ final class SnapshotUnsealerTest {
 
   @Test
   void keysOfTheRunningClusterOpenSnapshotsFromBeforeARekey() throws Exception {
-    OpenSnapshot present = withShamirSeal(OpenableSnapshots.vault());
+    OpenSnapshot current = withShamirSeal(OpenableSnapshots.vault());
 
-    assertThat(unsealer.unsealOlder(sealed(read("vault-1.15.3.snap")), present).isAuthentic())
+    assertThat(unsealer.unsealOlder(sealed(read("vault-1.15.3.snap")), current).isAuthentic())
         .isTrue();
 
     assertThat(user.requests)
@@ -58,12 +58,12 @@ final class SnapshotUnsealerTest {
 
   @Test
   void snapshotOfAnotherClusterNeedsItsOwnKeys() throws Exception {
-    OpenSnapshot present = unsealer.unseal(sealed(read("snapshot.snap")));
+    OpenSnapshot current = unsealer.unseal(sealed(read("snapshot.snap")));
     SealedSnapshot other = sealed(read("static.snap"));
 
-    assertThatThrownBy(() -> unsealer.unsealWith(other, present))
+    assertThatThrownBy(() -> unsealer.unsealWith(other, current))
         .isInstanceOf(OtherClusterException.class);
-    assertThat(unsealer.unsealOlder(other, present).isAuthentic()).isTrue();
+    assertThat(unsealer.unsealOlder(other, current).isAuthentic()).isTrue();
 
     assertThat(user.notices).containsExactly(new UnsealNotice.NeedsOtherKeys(other.takenAt()));
   }
@@ -71,10 +71,10 @@ final class SnapshotUnsealerTest {
   @Test
   void formerStaticKeyIsAskedForOnceInsteadOfWarningOfAForgery() throws Exception {
     SealedSnapshot older = sealed(read("static.snap"));
-    OpenSnapshot present = afterRotation(older);
+    OpenSnapshot current = afterRotation(older);
 
-    assertThat(unsealer.unsealOlder(older, present).isAuthentic()).isTrue();
-    assertThat(unsealer.unsealOlder(older, present).isAuthentic()).isTrue();
+    assertThat(unsealer.unsealOlder(older, current).isAuthentic()).isTrue();
+    assertThat(unsealer.unsealOlder(older, current).isAuthentic()).isTrue();
 
     assertThat(user.notices)
         .containsExactly(new UnsealNotice.NeedsFormerKey(older.takenAt(), "2026-12"));
@@ -83,11 +83,11 @@ final class SnapshotUnsealerTest {
   @Test
   void snapshotStaysUncheckedIfTheFormerKeyIsLost() throws Exception {
     SealedSnapshot older = sealed(read("static.snap"));
-    OpenSnapshot present = afterRotation(older);
+    OpenSnapshot current = afterRotation(older);
     user.hasFormerKey = false;
 
-    assertThat(unsealer.unsealOlder(older, present).mounts()).isNotEmpty();
-    assertThat(unsealer.unsealOlder(older, present).isAuthentic()).isFalse();
+    assertThat(unsealer.unsealOlder(older, current).mounts()).isNotEmpty();
+    assertThat(unsealer.unsealOlder(older, current).isAuthentic()).isFalse();
 
     assertThat(user.notices)
         .containsExactly(

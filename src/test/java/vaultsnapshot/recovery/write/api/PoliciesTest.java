@@ -18,13 +18,13 @@ final class PoliciesTest {
   @Test
   void unknownFieldIsNamed() throws Exception {
     JsonObject stored = Json.of("Raw", "", "Version", 2, "FutureLimit", 5, "FutureDefault", false);
-    List<Item> items = new ArrayList<>();
+    List<ApiItem> items = new ArrayList<>();
     new Policies(
-            new LiveEngine(vault.session().data(""), "sys/", Json.of(), true),
+            new LiveMount(vault.session().data(""), "sys/", Json.of(), true),
             new Products(true, true))
         .read(Map.of("a", stored), items::add);
 
-    Item policy = items.getFirst();
+    ApiItem policy = items.getFirst();
     assertThat(policy.comparer().compare(policy.name()).difference().lost())
         .containsExactly(Omission.UNSUPPORTED_FIELDS.note("FutureLimit"));
   }

@@ -20,8 +20,8 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.pause.MergedItem;
-import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.support.servers.BaoApi;
@@ -117,7 +117,7 @@ public final class RoleTrials {
     MergedItem item =
         new MergedItem(
             role.path(),
-            new Engine("", role.mount()),
+            new NamespacedMount("", role.mount()),
             role.key(),
             Optional.empty(),
             false,
@@ -129,9 +129,9 @@ public final class RoleTrials {
     }
     store(role, current);
     try {
-      ((Probe.Pending) write.get().read(api, item.engine())).write().run();
+      ((Probe.Pending) write.get().read(api, item.mount())).write().run();
       softly
-          .assertThat(write.get().read(api, item.engine()))
+          .assertThat(write.get().read(api, item.mount()))
           .as("%s, %s", role.path(), title)
           .isEqualTo(Probe.DONE);
       softly

@@ -17,8 +17,8 @@ import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.TestVaultClient;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.pause.MergedItem;
-import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.support.fakes.FakeVault;
 
@@ -90,8 +90,8 @@ final class RoleWriteTest {
   }
 
   private static Optional<RoleWrite> plan(String current, String wanted) {
-    Engine engine =
-        new Engine("", new Mount("auth", Json.of("type", "approle", "path", "approle/")));
+    NamespacedMount engine =
+        new NamespacedMount("", new Mount("auth", Json.of("type", "approle", "path", "approle/")));
     RecordChange change =
         new RecordChange("web", "1", "auth/1/role/web", record(current), record(wanted));
     return RoleWrite.of(

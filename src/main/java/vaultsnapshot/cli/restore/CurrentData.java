@@ -1,0 +1,209 @@
+package vaultsnapshot.cli.restore;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import vaultsnapshot.cli.backups.ManualBackup;
+import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.cli.terminal.ProgressLine;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.UnpackedArchive;
+import vaultsnapshot.core.backup.BackupException;
+import vaultsnapshot.core.catalog.NewestSnapshot;
+import vaultsnapshot.core.catalog.Receipt;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.restore.BackupPlace;
+import vaultsnapshot.recovery.restore.ClusterComparison;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
+import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
+
+/**
+ * Backs up the data that a restore replaces.
+ *
+ * @param folder the cluster's own folder; empty for a local file
+ */
+public record CurrentData(CommandContext context, Optional<StorageSettings> folder) {
+  /** Prepares the backup at the {@link BackupPlace}. Returns nothing if there is to be none. */
+  static Optional<CurrentData> of(
+      CommandContext context, ClusterComparison comparison, boolean wanted)
+      throws IOException, InterruptedException {
+    BackupPlace place =
+        BackupPlace.choose(comparison, wanted, () -> hasOwnFolder(context, comparison.target()));
+    return switch (place) {
+      case NONE -> Optional.empty();
+      case LOCAL_FILE -> Optional.of(new CurrentData(context, Optional.empty()));
+      case FOLDER -> {
+        try (CatalogConnection store = CatalogConnection.open(context)) {
+          yield Optional.of(new CurrentData(context, Optional.of(store.settings())));
+        }
+      }
+    };
+  }
+
+  private static boolean hasOwnFolder(CommandContext context, TargetCluster cluster)
+      throws InterruptedException {
+    Environment environment = context.environment();
+    if (environment.text("SNAPSHOT_BUCKET").isEmpty()
+        || environment.text("CLUSTER_NAME").isEmpty()) {
+      return false;
+    }
+    try (CatalogConnection store = CatalogConnection.open(context)) {
+      return BackupPlace.isOwnFolder(store.catalog(), cluster);
+    } catch (IOException failure) {
+      context.note("The pre-restore backup can't be stored in the bucket. " + failure.getMessage());
+      return false;
+    }
+  }
+
+  /** Returns where the backup will be. */
+  String location() {
+    return folder
+        .map(storage -> storage.location(storage.keyPrefix()))
+        .orElse("a file in the working directory");
+  }
+
+  /**
+   * Takes the backup, and returns the snapshot's address or file. Unlike a key, both work with any
+   * {@code CLUSTER_NAME}.
+   */
+  String backUp(VaultSession cluster) throws IOException, InterruptedException {
+    if (folder.isPresent()) {
+      try {
+        Receipt receipt =
+            ManualBackup.take(context, NewestSnapshot.BEFORE_RESTORE, ManualBackup.Output.NOTHING);
+        return folder.get().location(receipt.object().key());
+      } catch (BackupException failure) {
+        context.note(
+            failure.getMessage() + " Storing the pre-restore backup in a local file instead.");
+      }
+    }
+    Path file = createFile(context);
+    try (OutputStream out = Files.newOutputStream(file)) {
+      download(context, cluster, out);
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      file.toFile().delete();
+      throw failure;
+    }
+    return file.toString();
+  }
+
+  /** Creates an empty file for a backup in the working directory. */
+  public static Path createFile(CommandContext context) throws IOException {
+    return createFile(Path.of("").toAbsolutePath(), context.clock().instant());
+  }
+
+  static Path createFile(Path folder, Instant now) throws IOException {
+    for (int number = 1; true; number++) {
+      Path file =
+          folder.resolve(
+              "%s%s-%s.snap"
+                  .formatted(
+                      SnapshotName.stamp(now),
+                      number == 1 ? "" : "-" + number,
+                      NewestSnapshot.BEFORE_RESTORE));
+      try {
+        return Files.createFile(
+            file,
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      } catch (FileAlreadyExistsException taken) {
+        // Another command has begun a backup in the same second.
+      } catch (IOException refused) {
+        throw new ExplainedException(
+            ("The backup of the current data can't be written to %s. Run the command in a"
+                    + " writable directory.")
+                .formatted(file),
+            refused);
+      }
+    }
+  }
+
+  /**
+   * Takes a snapshot of the cluster into {@code file}, and decrypts it with the cluster's seal. The
+   * caller closes the result.
+   */
+  public static OpenSnapshot open(
+      CommandContext context, VaultSession cluster, StagedFile file, SnapshotUnsealer unsealer)
+      throws IOException, InterruptedException {
+    download(context, cluster, file);
+    return unseal(file::open, unsealer);
+  }
+
+  /** Like {@link #open}, for several passes. The file is larger, but each pass is much faster. */
+  static OpenSnapshot openUnpacked(
+      CommandContext context, VaultSession cluster, StagedFile file, SnapshotUnsealer unsealer)
+      throws IOException, InterruptedException {
+    UnpackedArchive content = unpack(context, cluster, file);
+    return unseal(() -> content.open(_ -> {}, () -> {}), unsealer);
+  }
+
+  /** Decrypts a fresh snapshot with the cluster's seal. The caller closes the result. */
+  public static OpenSnapshot unseal(SealedSnapshot.Archive archive, SnapshotUnsealer unsealer)
+      throws IOException, InterruptedException {
+    try {
+      return unsealer.unsealWithSeal(new SealedSnapshot(archive), KeyRequest.Owner.RUNNING_CLUSTER);
+    } catch (DamagedArchiveException damaged) {
+      throw damaged.ofRunningCluster();
+    }
+  }
+
+  /** Like {@link #open}, but a spare key is enough, because the caller only reads the data. */
+  public static OpenSnapshot read(
+      CommandContext context, VaultSession cluster, StagedFile file, SnapshotUnsealer unsealer)
+      throws IOException, InterruptedException {
+    download(context, cluster, file);
+    return unsealer.unseal(new SealedSnapshot(file::open), KeyRequest.Owner.RUNNING_CLUSTER);
+  }
+
+  private static void download(CommandContext context, VaultSession cluster, OutputStream out)
+      throws IOException, InterruptedException {
+    try (ProgressLine progress = new ProgressLine(context)) {
+      VaultSession session = cluster.until(Deadlines.transfer());
+      ActiveNode node = withNewestIndex(session);
+      node.requireFresh(session.downloadTo(out, shownIn(progress)).meta().index());
+    }
+  }
+
+  /** Takes a snapshot of the cluster, and unpacks it into {@code file}. */
+  public static UnpackedArchive unpack(
+      CommandContext context, VaultSession cluster, StagedFile file)
+      throws IOException, InterruptedException {
+    try (ProgressLine progress = new ProgressLine(context)) {
+      VaultSession session = cluster.until(Deadlines.transfer());
+      ActiveNode node = withNewestIndex(session);
+      UnpackedArchive archive = session.unpackTo(file, shownIn(progress));
+      node.requireFresh(archive.raftIndex());
+      return archive;
+    }
+  }
+
+  private static ActiveNode withNewestIndex(VaultSession cluster) throws InterruptedException {
+    try {
+      return cluster.vault().refreshRaftIndex(cluster.node());
+    } catch (VaultException noLongerActive) {
+      // A standby of Vault redirects the download, and the index of the login still applies.
+      return cluster.node();
+    }
+  }
+
+  private static LongConsumer shownIn(ProgressLine progress) {
+    return done -> progress.reached("Reading the current data", done, Optional.empty());
+  }
+}

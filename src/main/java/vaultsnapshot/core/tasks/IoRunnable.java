@@ -1,0 +1,9 @@
+package vaultsnapshot.core.tasks;
+
+import java.io.IOException;
+
+/** A {@link Task} without a result. */
+@FunctionalInterface
+public interface IoRunnable {
+  void run() throws IOException, InterruptedException;
+}

@@ -1,9 +1,0 @@
-package vaultsnapshot.core.tasks;
-
-import java.time.Duration;
-
-/** Waits between two attempts. Tests replace it, so that they don't wait. */
-@FunctionalInterface
-public interface Pause {
-  void pause(Duration duration) throws InterruptedException;
-}

@@ -1,9 +1,0 @@
-package vaultsnapshot.core.tasks;
-
-import java.io.IOException;
-
-/** A {@link Task} without a result. */
-@FunctionalInterface
-public interface Step {
-  void run() throws IOException, InterruptedException;
-}

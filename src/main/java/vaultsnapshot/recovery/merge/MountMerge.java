@@ -1,0 +1,159 @@
+package vaultsnapshot.recovery.merge;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+
+/** Merges which mounts exist, and where. Each is known by its UUID. */
+public final class MountMerge {
+  private final ThreeStates states;
+  private final UndoSelection selection;
+
+  /** The mounts that get their old paths, by their UUIDs. */
+  private final Map<String, Revert.Move> moves = new TreeMap<>();
+
+  MountMerge(ThreeStates states, UndoSelection selection) {
+    this.states = states;
+    this.selection = selection;
+  }
+
+  /**
+   * Returns where a mount waits while another one still has its path. A run that was interrupted
+   * leaves it there, and the next one moves it on.
+   */
+  public static NamespacedMount waiting(NamespacedMount original) {
+    return original.at(original.entry().path().replaceFirst("/$", "-undo/"));
+  }
+
+  Merge run() {
+    List<Merge> parts = new ArrayList<>();
+    List<MountState> deleted = new ArrayList<>();
+    for (MountState old : states.from.mounts().values()) {
+      boolean isGone =
+          states.to.mount(old.uuid()).isEmpty() && states.now.mount(old.uuid()).isEmpty();
+      if (old.mount().entry().isPermanent()) {
+        continue;
+      }
+      if (isGone && wantsAnyOf(old)) {
+        deleted.add(old);
+      } else if (!isGone && wantsAnyOf(old)) {
+        parts.add(mergePath(old));
+      }
+    }
+    parts.add(dropBlockedMoves());
+    moves.values().forEach(move -> parts.add(Merge.writing(move)));
+    deleted.forEach(old -> parts.add(revertDeletion(old)));
+    return Merge.join(parts.stream());
+  }
+
+  /** An item can't come back without its mount, but it can while that is at another path. */
+  private boolean wantsAnyOf(MountState old) {
+    ItemRef item = refOf(old);
+    return selection.wants(item)
+        || (states.to.mount(old.uuid()).isEmpty()
+            && selection.wantsPartOf(old.path())
+            && !selection.excludes(item));
+  }
+
+  private ItemRef refOf(MountState old) {
+    return ItemRef.of(old.uuid(), old.path())
+        .alsoAt(states.to.mount(old.uuid()).map(MountState::path));
+  }
+
+  private Merge mergePath(MountState old) {
+    ItemRef item = refOf(old);
+    Optional<FullPath> after = states.to.mount(old.uuid()).map(MountState::path);
+    Optional<MountState> now = states.now.mount(old.uuid());
+    Optional<FullPath> current = now.map(MountState::path);
+    boolean isWaiting = current.equals(Optional.of(waiting(old.mount()).path()));
+    boolean wasMoved = after.filter(path -> !path.equals(old.path())).isPresent();
+    if ((!wasMoved && !(isWaiting && after.isEmpty())) || current.equals(Optional.of(old.path()))) {
+      return Merge.NOTHING;
+    }
+    if (now.isEmpty()) {
+      return Merge.leaving(item, MergeSkipReason.DELETED_LATER);
+    }
+    if (!current.equals(after) && !isWaiting) {
+      return Merge.leaving(item, MergeSkipReason.EDITED_LATER, "path");
+    }
+    if (!states.now.hasNamespaceOf(old)) {
+      return Merge.leaving(item, MergeSkipReason.NAMESPACE_DELETED);
+    }
+    moves.put(old.uuid(), new Revert.Move(item, now.get().mount(), old.mount()));
+    return Merge.NOTHING;
+  }
+
+  /** A mount that can't move keeps its path, and may block the next one. */
+  private Merge dropBlockedMoves() {
+    for (Revert.Move move : moves.values()) {
+      Optional<FullPath> blocker = findBlocker(move.original(), Optional.empty());
+      if (blocker.isPresent()) {
+        moves.remove(move.item().id());
+        return Merge.join(
+            Stream.of(
+                Merge.leaving(move.item(), MergeSkipReason.NAME_TAKEN, blocker.get().text()),
+                dropBlockedMoves()));
+      }
+    }
+    return Merge.NOTHING;
+  }
+
+  private Merge revertDeletion(MountState old) {
+    ItemRef item = refOf(old);
+    if (old.mount().entry().isHalfRemoved()) {
+      return Merge.leaving(item, MergeSkipReason.INCOMPLETE_ENGINE);
+    }
+    if (!states.now.hasNamespaceOf(old)) {
+      return Merge.leaving(item, MergeSkipReason.NAMESPACE_DELETED);
+    }
+    Optional<MountState> successor =
+        mountsNear(old.path())
+            .filter(other -> other.path().equals(old.path()))
+            .filter(other -> !states.from.mounts().containsKey(other.uuid()))
+            .findFirst();
+    if (successor.isPresent() && !givesWay(successor.get())) {
+      return Merge.leaving(item, MergeSkipReason.CREATED_AGAIN);
+    }
+    Optional<FullPath> blocker = findBlocker(old.mount(), successor);
+    if (blocker.isPresent()) {
+      return Merge.leaving(item, MergeSkipReason.NAME_TAKEN, blocker.get().text());
+    }
+    boolean waits = mountsNear(old.path()).anyMatch(other -> moves.containsKey(other.uuid()));
+    return Merge.writing(new Revert.WholeMount(item, old.mount(), successor, waits));
+  }
+
+  /** The incident's own successor may have newer data, because the plan only moves it aside. */
+  private boolean givesWay(MountState successor) {
+    return successor.isNewAndEmpty()
+        || states
+            .to
+            .mount(successor.uuid())
+            .filter(after -> after.path().equals(successor.path()))
+            .isPresent();
+  }
+
+  /** Returns the path of a mount or namespace that stays, and leaves no room for a mount. */
+  private Optional<FullPath> findBlocker(NamespacedMount original, Optional<MountState> successor) {
+    Stream<FullPath> mounts =
+        mountsNear(original.path())
+            .filter(other -> !moves.containsKey(other.uuid()))
+            .filter(other -> !successor.equals(Optional.of(other)))
+            .map(MountState::path);
+    Stream<FullPath> namespaces =
+        states.now.namespaces().values().stream()
+            .filter(path -> !original.namespacePrefix().startsWith(path.text()))
+            .filter(original.path()::overlaps);
+    return Stream.concat(mounts, namespaces).sorted().findFirst();
+  }
+
+  private Stream<MountState> mountsNear(FullPath path) {
+    return states.now.mounts().values().stream()
+        .filter(other -> other.path().overlaps(path) && !other.mount().entry().isHalfRemoved());
+  }
+}

@@ -1,0 +1,26 @@
+package vaultsnapshot.recovery.merge;
+
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+
+/**
+ * A mount in one state of the cluster.
+ *
+ * @param folder the beginning of the keys of its records
+ * @param isNewAndEmpty whether it was enabled after the first snapshot, and nobody has stored
+ *     anything in it
+ */
+public record MountState(NamespacedMount mount, String folder, boolean isNewAndEmpty) {
+  public String uuid() {
+    return mount.uuid();
+  }
+
+  public FullPath path() {
+    return mount.path();
+  }
+
+  /** Returns the folder of its namespace. A namespace that was created again has another one. */
+  String namespaceFolder() {
+    return folder.substring(0, folder.length() - mount.entry().folder().length());
+  }
+}

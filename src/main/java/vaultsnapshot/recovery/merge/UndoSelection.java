@@ -1,0 +1,115 @@
+package vaultsnapshot.recovery.merge;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Which changes the user wants to take back. Without a slash at its end, a path means the item and
+ * the folder with that name. With one, it means only the folder.
+ *
+ * @param namespace the one in which the user types paths. Nothing outside it is chosen
+ * @param paths those of {@code --path}
+ * @param lines the paths of single lines of {@code diff}. Without these and {@code paths}, all
+ *     changes are chosen
+ * @param oldCredentials the items whose passwords and keys go back too
+ * @param refused the IDs of items that the plan can't write. The merge does without them
+ */
+public record UndoSelection(
+    String namespace,
+    Set<FullPath> paths,
+    Set<FullPath> lines,
+    Set<FullPath> excluded,
+    Set<FullPath> oldCredentials,
+    Set<String> refused,
+    PathsLeftOut withheld) {
+  public UndoSelection(
+      String namespace,
+      Set<FullPath> paths,
+      Set<FullPath> lines,
+      Set<FullPath> excluded,
+      Set<FullPath> oldCredentials,
+      Set<String> refused) {
+    this(namespace, paths, lines, excluded, oldCredentials, refused, PathsLeftOut.NOTHING);
+  }
+
+  public UndoSelection withholding(PathsLeftOut exactPaths) {
+    return new UndoSelection(
+        namespace, paths, lines, excluded, oldCredentials, refused, exactPaths);
+  }
+
+  /** Returns the same selection without some items. */
+  public UndoSelection refusing(Set<String> ids) {
+    Set<String> all = new HashSet<>(refused);
+    all.addAll(ids);
+    return new UndoSelection(namespace, paths, lines, excluded, oldCredentials, all, withheld);
+  }
+
+  public boolean wants(ItemRef item) {
+    boolean isAsked =
+        (paths.isEmpty() && lines.isEmpty()) || matches(paths, item) || lines.contains(item.path());
+    return isAsked
+        && !excludes(item)
+        && item.path().text().startsWith(FullPath.prefixOf(namespace));
+  }
+
+  /** Like {@link #wants}, in a mount that the incident has deleted. That is one line of diff. */
+  public boolean wantsWith(FullPath mount, ItemRef item) {
+    return wants(item) || (lines.contains(mount) && !excludes(item));
+  }
+
+  /** Returns whether an item must stay as it is, also if another write implies a change of it. */
+  public boolean excludes(ItemRef item) {
+    return forbids(item) || withheld.contains(item.path());
+  }
+
+  /** Returns whether it must also keep its memberships and its scheduled deletions. */
+  public boolean forbids(ItemRef item) {
+    return refused.contains(item.id())
+        || withheld.excluded().contains(item.path())
+        || matches(excluded, item);
+  }
+
+  /** Returns whether the item's exact path was typed on the command line. */
+  public boolean names(ItemRef item) {
+    return item.paths().anyMatch(paths::contains);
+  }
+
+  boolean wantsOldCredentials(ItemRef item) {
+    return matches(oldCredentials, item);
+  }
+
+  /** Returns whether the user has asked for something inside a mount. */
+  public boolean wantsPartOf(FullPath mount) {
+    return Stream.concat(paths.stream(), lines.stream()).anyMatch(path -> isInside(mount, path));
+  }
+
+  public boolean excludesPartOf(FullPath mount) {
+    return excluded.stream().anyMatch(path -> isInside(mount, path));
+  }
+
+  private static boolean isInside(FullPath mount, FullPath path) {
+    return mount.contains(path) && !mount.equals(path);
+  }
+
+  private static boolean matches(Set<FullPath> typed, ItemRef item) {
+    return !typed.isEmpty()
+        && item.paths().flatMap(path -> waysToType(path).stream()).anyMatch(typed::contains);
+  }
+
+  /** Returns each path that means an item: its own, and its folders with and without the slash. */
+  public static List<FullPath> waysToType(FullPath item) {
+    List<FullPath> ways = new ArrayList<>();
+    for (FullPath path : item.withFolders()) {
+      ways.add(path);
+      if (path.isFolder()) {
+        ways.add(new FullPath(path.text().substring(0, path.text().length() - 1)));
+      }
+    }
+    return ways;
+  }
+}

@@ -1,0 +1,109 @@
+package vaultsnapshot.recovery.pause;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.UnpackedArchive;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.PermissionCheck;
+import vaultsnapshot.recovery.cluster.RateLimits;
+import vaultsnapshot.recovery.cluster.RequiredCapabilities;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
+
+/** Takes a snapshot of the cluster when a plan first needs it, and keeps it until it is closed. */
+public final class CurrentClusterReader implements Task<CurrentCluster>, AutoCloseable {
+  private final ClusterConnection connection;
+  private Optional<StagedFile> file = Optional.empty();
+  private Optional<CurrentCluster> cluster = Optional.empty();
+
+  private long raftIndex;
+
+  public CurrentClusterReader(ClusterConnection connection) {
+    this.connection = connection;
+  }
+
+  @Override
+  public CurrentCluster run() throws IOException, InterruptedException {
+    return read(true);
+  }
+
+  /** Like {@link #run}, but the token needn't be one that can pause the clients. */
+  public CurrentCluster readWithAnyToken() throws IOException, InterruptedException {
+    return read(false);
+  }
+
+  private CurrentCluster read(boolean mustPause) throws IOException, InterruptedException {
+    if (cluster.isPresent()) {
+      return cluster.get();
+    }
+    VaultSession session = connection.logIn();
+    PermissionCheck check =
+        new PermissionCheck(
+            session, mustPause ? RequiredCapabilities.PAUSE : RequiredCapabilities.UNDO);
+    TargetCluster target = check.run(() -> TargetCluster.read(session));
+    RateLimits limits = check.run(() -> RateLimits.read(session.data("")));
+    if (mustPause) {
+      check.run(() -> ClientPause.checkToken(session, limits));
+    }
+    // A plan reads the snapshot many times, so it is unpacked, with an index.
+    file = Optional.of(StagedFile.createIn(connection.temporaryFolder()));
+    Instant start = connection.clock().instant();
+    UnpackedArchive content = connection.takeSnapshot(session, file.get());
+    raftIndex = content.raftIndex();
+    Duration downloadTime = Duration.between(start, connection.clock().instant());
+    OpenSnapshot opened = connection.unseal(() -> content.open(_ -> {}, () -> {}));
+    cluster =
+        Optional.of(
+            new CurrentCluster(
+                session,
+                target,
+                limits,
+                readableMounts(opened),
+                downloadTime,
+                content.sizeBytes()));
+    return cluster.get();
+  }
+
+  private SnapshotMounts readableMounts(OpenSnapshot fresh) throws IOException {
+    try {
+      KnownDamage damage = KnownDamage.inCluster(fresh);
+      if (!damage.isEmpty()) {
+        connection.foundDamage(damage.records());
+      }
+      return new SnapshotMounts(damage.hideIn(fresh));
+    } catch (DamagedArchiveException damagedTable) {
+      fresh.close();
+      throw damagedTable.ofRunningCluster();
+    }
+  }
+
+  /** Forgets the snapshot if the cluster has written anything since. */
+  public void forgetIfOutdated() throws IOException, InterruptedException {
+    VaultSession session = cluster.orElseThrow().session();
+    if (session.vault().refreshRaftIndex(session.node()).raftAppliedIndex() != raftIndex) {
+      close();
+      cluster = Optional.empty();
+    }
+  }
+
+  /** Frees the disk for the snapshots of the pause. The keys stay. */
+  public void deleteData() throws IOException {
+    if (file.isPresent()) {
+      file.get().close();
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    cluster.ifPresent(current -> current.snapshot().close());
+    deleteData();
+  }
+}

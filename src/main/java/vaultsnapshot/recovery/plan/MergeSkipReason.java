@@ -1,0 +1,127 @@
+package vaultsnapshot.recovery.plan;
+
+import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
+
+/** Why the merge doesn't revert something. */
+public enum MergeSkipReason implements Note.Code {
+  /** The details name the fields. */
+  EDITED_LATER(Kind.CONFLICT),
+  /** Explains an {@link #EDITED_LATER}. The details name the other fields that were edited. */
+  EDITED_BESIDE(Kind.CONFLICT),
+  DELETED_LATER(Kind.CONFLICT),
+  /** Another item with its name was created after the incident. */
+  CREATED_AGAIN(Kind.CONFLICT),
+  /** The incident created another item with its name, and that one was edited afterwards. */
+  SUCCESSOR_EDITED(Kind.CONFLICT),
+  /** The detail is the mount's old path. */
+  ENGINE_DISABLED(Kind.CONFLICT),
+  /** Its mount is in another namespace now. The detail is the mount's old path. */
+  ENGINE_ELSEWHERE(Kind.CONFLICT),
+  /** It differs, and its mount was in another namespace, where its changes can't be seen. */
+  NOT_COMPARED(Kind.CONFLICT),
+  /** The details name the fields that would only work with the old password. */
+  BOUND_TO_PASSWORD(Kind.CONFLICT),
+  /** A login keeps its current policies. The details name the settings that differ. */
+  BOUND_TO_SETTINGS(Kind.CONFLICT),
+  /** The old list of revoked certificates lacks some that the current one has. */
+  LIFTS_REVOCATION(Kind.CONFLICT),
+  /**
+   * The version with a KV secret's old value was destroyed after the incident. The detail is its
+   * number.
+   */
+  DESTROYED_LATER(Kind.CONFLICT),
+  /** A transit key has lost old versions for good. The detail is its oldest one now. */
+  TRIMMED(Kind.CONFLICT),
+  /** The detail is the path of what has its old name or path now. */
+  NAME_TAKEN(Kind.CONFLICT),
+  /** The details are the paths of the conflicting alias's owner and auth method. */
+  ALIAS_TAKEN(Kind.CONFLICT),
+  /** The detail is the path of the group that it can't join without containing itself. */
+  CYCLE(Kind.CONFLICT),
+  /**
+   * The other end of a membership is gone, and a namesake has its name. The details are the paths
+   * of that namesake, of the group, and of the member.
+   */
+  LINK_TO_NAMESAKE(Kind.CONFLICT),
+
+  /** An unrecognized record has changed, and its exact path wasn't typed. */
+  UNKNOWN_RECORD(Kind.CONFLICT),
+
+  AUDIT_DEVICE(Kind.IMPOSSIBLE),
+  /** For the namespace itself, the detail is its path. */
+  NAMESPACE_DELETED(Kind.IMPOSSIBLE),
+  NAMESPACE_CHANGED(Kind.IMPOSSIBLE),
+  /** The detail is the path of the namespace. */
+  NAMESPACE_LOCKED(Kind.IMPOSSIBLE),
+  /** It is a namespace with its own unseal keys. */
+  OWN_KEYS(Kind.IMPOSSIBLE),
+  /** It is a salt, a mount's own key, or an unknown record of a built-in mount. */
+  FIXED_RECORD(Kind.IMPOSSIBLE),
+  /** The server was already disabling the mount in the first snapshot. */
+  INCOMPLETE_ENGINE(Kind.IMPOSSIBLE),
+  KV_UPGRADED(Kind.IMPOSSIBLE),
+  /** A snapshot has a record of it that can't be decrypted. */
+  DAMAGED_IN_SNAPSHOT(Kind.IMPOSSIBLE),
+  DAMAGED_IN_CLUSTER(Kind.IMPOSSIBLE),
+  /** It is a CA that was revoked. */
+  REVOKED(Kind.IMPOSSIBLE),
+
+  /** The details name the passwords and keys. */
+  KEPT_CREDENTIALS(Kind.NOTE),
+  /** An OIDC key has none of its old signing keys, as after rotations that follow a leak. */
+  KEPT_SIGNING_KEYS(Kind.NOTE),
+  /** The detail is the path of the link's other end, which is excluded or no longer exists. */
+  LINK_LEFT_OUT(Kind.NOTE),
+  /** The detail is the path of the true copy that gets a membership of its original. */
+  LINKED_TO_COPY(Kind.NOTE),
+  /** It is a KV secret that was deleted before the first snapshot. */
+  ALREADY_DELETED(Kind.NOTE),
+  /** It is a KV secret, CA or policy whose expiry was set before the first snapshot. */
+  EXPIRED(Kind.NOTE),
+  /** The details are the numbers of a KV secret's older versions. */
+  DESTROYED_VERSIONS(Kind.NOTE),
+  /** The details are the numbers of the versions that a lower {@code max_versions} has removed. */
+  REMOVED_VERSIONS(Kind.NOTE);
+
+  /** What follows from a reason. */
+  public enum Kind {
+    /** Taking it back would lose later work. The user decides. */
+    CONFLICT,
+    /** No option of {@code undo} takes it back. */
+    IMPOSSIBLE,
+    /** It stays on purpose, and is no failure. */
+    NOTE
+  }
+
+  private final Kind kind;
+
+  MergeSkipReason(Kind kind) {
+    this.kind = kind;
+  }
+
+  public static MergeSkipReason of(UnreadableItems.Unreadable item) {
+    return item.isInCluster() ? DAMAGED_IN_CLUSTER : DAMAGED_IN_SNAPSHOT;
+  }
+
+  public Kind kind() {
+    return kind;
+  }
+
+  /** Returns whether its details are paths. */
+  public boolean hasPaths() {
+    return switch (this) {
+      case ENGINE_DISABLED,
+          ENGINE_ELSEWHERE,
+          NAME_TAKEN,
+          ALIAS_TAKEN,
+          CYCLE,
+          LINK_TO_NAMESAKE,
+          NAMESPACE_DELETED,
+          NAMESPACE_LOCKED,
+          LINK_LEFT_OUT,
+          LINKED_TO_COPY ->
+          true;
+      default -> false;
+    };
+  }
+}

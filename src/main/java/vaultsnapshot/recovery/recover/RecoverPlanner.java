@@ -1,0 +1,428 @@
+package vaultsnapshot.recovery.recover;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.apply.WritePlan;
+import vaultsnapshot.recovery.compare.ClusterIds;
+import vaultsnapshot.recovery.compare.ReferenceCheck;
+import vaultsnapshot.recovery.merge.Revert;
+import vaultsnapshot.recovery.pause.CurrentCluster;
+import vaultsnapshot.recovery.pause.PauseDamage;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.recover.api.ApiIds;
+import vaultsnapshot.recovery.recover.api.ApiKind;
+import vaultsnapshot.recovery.recover.api.ApiPlanner;
+import vaultsnapshot.recovery.recover.identity.IdentityPlanner;
+import vaultsnapshot.recovery.recover.identity.PlannedIdentities;
+import vaultsnapshot.recovery.recover.model.Findings;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.model.Selection;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.recover.pause.PausePlanner;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.items.ItemTable;
+import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.write.Repairs;
+import vaultsnapshot.recovery.write.api.LiveMounts;
+import vaultsnapshot.recovery.write.api.StoredIssuers;
+
+/**
+ * Makes the plan for one snapshot, in the steps that {@link #plan} lists. Each adds to the {@link
+ * Findings}, and none writes.
+ */
+public final class RecoverPlanner {
+  private final RecoveryRequest request;
+  private final PathsLeftOut withheld;
+  private final SnapshotMounts older;
+  private final LiveMounts liveMounts;
+  private final Runnable onCompared;
+  private final Findings findings;
+  private final PausePlanner pausePlanner;
+  private final ApiPlanner apiPlanner;
+  private final List<Note> notices = new ArrayList<>();
+
+  /**
+   * @param cluster is only read if a path needs a pause, or the request allows one
+   * @param progress receives the number of compared items
+   */
+  public RecoverPlanner(
+      RecoveryRequest typed,
+      PathsLeftOut withheld,
+      OpenSnapshot opened,
+      Task<CurrentCluster> cluster,
+      IntConsumer progress)
+      throws IOException {
+    opened.namespace(typed.api().namespace()); // Explains if it doesn't exist.
+    this.withheld = withheld;
+    this.older = new SnapshotMounts(opened);
+    this.request =
+        new RecoveryRequest(
+            typed.api(),
+            spell(typed.selection()),
+            spell(typed.typed()),
+            spell(typed.oldCredentials()),
+            typed.version(),
+            typed.permissions());
+    this.liveMounts = new LiveMounts(request.api());
+    AtomicInteger compared = new AtomicInteger();
+    this.onCompared = () -> progress.accept(compared.incrementAndGet());
+    this.findings = new Findings(request, withheld, onCompared);
+    this.pausePlanner =
+        new PausePlanner(request, older, findings, RecoverPlanner::isWritableByApi, cluster);
+    this.apiPlanner = new ApiPlanner(request, older, liveMounts, findings);
+  }
+
+  /**
+   * Compares the snapshot with the live cluster, and changes nothing.
+   *
+   * @param hasAllPaths false if the request has only the paths that a newer snapshot lacked
+   */
+  public RecoveryPlan plan(boolean hasAllPaths) throws IOException, InterruptedException {
+    Map<WantedPath, Route> routes = chooseRoutes(hasAllPaths);
+    Map<WantedPath, List<Note>> absent = planWhatNeedsAPause(routes);
+    // The API makes new IDs, and the pause writes old ones, so one run must not mix them.
+    boolean pauses = !findings.pause().isEmpty() || request.may(Permission.EXACT);
+    if (pauses) {
+      planWhatAPauseMakesExact(routes);
+    }
+    absent.putAll(planThroughApi(routes));
+    // An empty mount can still be moved back.
+    absent
+        .keySet()
+        .removeIf(path ->
+            findings.decisions().containsKey(path.path())
+                || withheld.contains(new FullPath(path.path())));
+    RecoverDamage damage = RecoverDamage.of(older, freshIfRead());
+    damage.refuseIn(findings, request.selection(), absent.keySet());
+    apiPlanner
+        .wantedIdentities()
+        .keySet()
+        .removeIf(mount -> damage.items().covers(mount.pathText()));
+    PauseDamage.requireIntactMounts(older, findings.pause(), request.selection()::contains);
+    requireUsedExclusions();
+    checkRevocations(routes);
+    return checkReferences(readIdentities(pauses), new SimilarPaths(older).suggest(absent));
+  }
+
+  /** Only the snapshot shows where a namespace ends, and how the server has stored a name. */
+  private Selection spell(Selection typed) throws IOException {
+    List<WantedPath> paths = typed.paths().stream().map(this::spell).toList();
+    List<String> excluded =
+        typed.excluded().stream().map(path -> spell(WantedPath.of(path)).path()).toList();
+    Map<String, String> stored =
+        new SimilarPaths(older)
+            .resolve(
+                Stream.concat(paths.stream().map(WantedPath::path), excluded.stream())
+                    .collect(Collectors.toSet()));
+    return new Selection(
+        paths.stream()
+            .map(path -> path.storedAs(stored.getOrDefault(path.path(), path.path())))
+            .toList(),
+        excluded.stream().map(path -> stored.getOrDefault(path, path)).toList());
+  }
+
+  private WantedPath spell(WantedPath typed) {
+    String namespace = older.namespaceOf(typed.path());
+    WantedPath path = typed.spelledIn(FullPath.prefixOf(namespace));
+    Optional<NamespacedMount> mount = older.owning(path.path());
+    return mount.isPresent() && Router.isMount(path, mount.get()) ? path.asFolder() : path;
+  }
+
+  private static boolean isWritableByApi(NamespacedMount mount, RecordName record) {
+    return record.path().startsWith(mount.pathText())
+        && ApiKind.of(mount.entry()).filter(kind -> kind.owns(record.itemName())).isPresent();
+  }
+
+  private Map<WantedPath, Route> chooseRoutes(boolean hasAllPaths)
+      throws IOException, InterruptedException {
+    Router router = new Router(request, older, new RunningCluster());
+    RecoverDamage damage = RecoverDamage.of(older, Optional.empty());
+    Map<WantedPath, Route> routes = new LinkedHashMap<>();
+    for (WantedPath path : request.selection().paths()) {
+      Optional<Route> refusal = damage.refusalOf(path);
+      routes.put(path, refusal.isPresent() ? refusal.get() : router.routeOf(path));
+    }
+    routes.forEach((path, route) ->
+        mountOf(route)
+            .filter(mount ->
+                request.may(Permission.WHOLE)
+                    && Router.isMount(path, mount)
+                    && !path.onlyPlace()
+                    && !(route instanceof Route.WholeMount))
+            .ifPresent(mount -> notices.add(Notice.ALREADY_MOUNTED.about(mount.path()))));
+    // A path that is absent or refused can be that of a mount.
+    if (request.may(Permission.WHOLE)
+        && hasAllPaths
+        && notices.isEmpty()
+        && routes.values().stream()
+            .allMatch(
+                route -> mountOf(route).isPresent() && !(route instanceof Route.WholeMount))) {
+      throw new ExplainedException(
+          "--whole needs the path of a secrets engine or auth method, such as secret/. To recover single items, omit --whole.");
+    }
+    return routes;
+  }
+
+  /** Returns why the snapshot has nothing at some paths that don't go through the API. */
+  private Map<WantedPath, List<Note>> planWhatNeedsAPause(Map<WantedPath, Route> routes)
+      throws IOException, InterruptedException {
+    Map<WantedPath, List<Note>> absent = new LinkedHashMap<>();
+    Map<WantedPath, NamespacedMount> paths = new LinkedHashMap<>();
+    for (Map.Entry<WantedPath, Route> route : routes.entrySet()) {
+      switch (route.getValue()) {
+        case Route.Refused(Note reason) -> findings.refuse(route.getKey().path(), reason);
+        case Route.Absent(List<Note> reasons) -> absent.put(route.getKey(), reasons);
+        case Route.WholeMount(NamespacedMount mount) -> pausePlanner.planWhole(mount, false);
+        case Route.Records(NamespacedMount mount) -> paths.put(route.getKey(), mount);
+        case Route.Api _ -> {}
+      }
+    }
+    paths.values().removeIf(pausePlanner::isWhole);
+    pausePlanner.planRecords(paths);
+
+    paths.keySet().removeIf(findings::isFound);
+    Map<WantedPath, NamespacedMount> retried = new LinkedHashMap<>();
+    paths.forEach((path, mount) -> retried.put(respell(path, mount), mount));
+    retried.keySet().removeAll(paths.keySet());
+    pausePlanner.planRecords(retried);
+
+    paths.forEach((path, mount) -> {
+      if (!findings.isFound(respell(path, mount))) {
+        absent.put(path, List.of(Problem.NOT_IN_SNAPSHOT.note(), Problem.PATH_SYNTAX.note()));
+      }
+    });
+    return absent;
+  }
+
+  /** Earlier releases printed the records of some mounts with their names in the storage. */
+  static WantedPath respell(WantedPath path, NamespacedMount mount) {
+    String name = path.path().substring(mount.pathText().length());
+    return WantedPath.of(mount.pathText() + ItemTable.apiPathOf(mount.entry(), name));
+  }
+
+  private void planWhatAPauseMakesExact(Map<WantedPath, Route> routes)
+      throws IOException, InterruptedException {
+    Map<WantedPath, NamespacedMount> paths = new LinkedHashMap<>();
+    for (Map.Entry<WantedPath, Route> route : routes.entrySet()) {
+      if (route.getValue()
+          instanceof Route.Api(NamespacedMount mount, boolean mayBeWhole, boolean mayBeRecords)) {
+        if (mayBeWhole) {
+          pausePlanner.planWholeIfDisabled(mount);
+        }
+        if (mayBeRecords) {
+          paths.put(route.getKey(), mount);
+        }
+      }
+    }
+    paths.values().removeIf(pausePlanner::isWhole);
+    pausePlanner.planWhereApiIsNotExact(paths);
+  }
+
+  /** Returns why the snapshot has nothing at some paths. */
+  private Map<WantedPath, List<Note>> planThroughApi(Map<WantedPath, Route> routes)
+      throws IOException, InterruptedException {
+    Map<WantedPath, List<Note>> absent = new LinkedHashMap<>();
+    Map<String, List<WantedPath>> byMount = new LinkedHashMap<>();
+    for (Map.Entry<WantedPath, Route> route : routes.entrySet()) {
+      WantedPath path = route.getKey();
+      Optional<NamespacedMount> mount =
+          mountOf(route.getValue()).filter(owner -> !pausePlanner.isWhole(owner));
+      if (mount.isEmpty()) {
+        continue;
+      }
+      boolean namesMount = Router.isMount(path, mount.get()) && !path.isCopy();
+      if (namesMount && mount.get().entry().hasUserData()) {
+        apiPlanner.planMove(mount.get());
+      }
+      // The items of the other mounts that go through the API include their tuning.
+      if (namesMount
+          && (route.getValue() instanceof Route.Records
+              || mount.get().entry().rootType().equals("identity"))) {
+        apiPlanner.planTuning(mount.get());
+      }
+      if (route.getValue() instanceof Route.Api && !path.onlyPlace()) {
+        byMount.computeIfAbsent(mount.get().pathText(), _ -> new ArrayList<>()).add(path);
+      }
+    }
+    for (Map.Entry<String, List<WantedPath>> paths : byMount.entrySet()) {
+      absent.putAll(apiPlanner.plan(older.owning(paths.getKey()).orElseThrow(), paths.getValue()));
+    }
+    return absent;
+  }
+
+  private static Optional<NamespacedMount> mountOf(Route route) {
+    return switch (route) {
+      case Route.Api(NamespacedMount mount, _, _) -> Optional.of(mount);
+      case Route.Records(NamespacedMount mount) -> Optional.of(mount);
+      case Route.WholeMount(NamespacedMount mount) -> Optional.of(mount);
+      case Route.Refused _, Route.Absent _ -> Optional.empty();
+    };
+  }
+
+  /** After a typing error, the command would replace exactly what the user wants to keep. */
+  private void requireUsedExclusions() throws InvalidInputException {
+    Optional<String> unused = findings.findUnusedExclusion(request.selection());
+    if (unused.isPresent()) {
+      throw new InvalidInputException(
+          "--exclude",
+          "%s isn't in this snapshot. Check the spelling. To exclude everything under a path, add a slash at its end"
+              .formatted(Printable.line(request.show(unused.get()))));
+    }
+  }
+
+  /** Entities and groups get their old IDs if the run may pause. */
+  private List<IdentityPlanner> readIdentities(boolean pauses)
+      throws IOException, InterruptedException {
+    Set<String> returning =
+        findings.pause().mounts().stream().map(NamespacedMount::uuid).collect(Collectors.toSet());
+    List<IdentityPlanner> planners = new ArrayList<>();
+    for (Map.Entry<NamespacedMount, Set<String>> paths : apiPlanner.wantedIdentities().entrySet()) {
+      Optional<SnapshotMounts> fresh =
+          pauses ? Optional.of(pausePlanner.currentMounts()) : Optional.empty();
+      planners.add(
+          new IdentityPlanner(
+              request, older, paths.getKey(), paths.getValue(), fresh, returning, onCompared));
+    }
+    return planners;
+  }
+
+  /** A refusal can kill further references, so each one starts the merge and the check again. */
+  private RecoveryPlan checkReferences(
+      List<IdentityPlanner> planners, Map<WantedPath, List<Note>> absent)
+      throws IOException, InterruptedException {
+    ClusterIds apiIds = new ApiIds(request.api(), liveMounts);
+    Map<String, List<Note>> refusals = new HashMap<>();
+    withheld.excluded().forEach(path -> refusals.put(path.text(), List.of()));
+    while (true) {
+      Findings all = findings.copy();
+      List<PlannedIdentities> identities = new ArrayList<>();
+      for (IdentityPlanner planner : planners) {
+        identities.add(planner.plan(all, refusals.keySet()));
+      }
+      refusals.forEach(all::refuse);
+      ReferenceCheck.Result result =
+          ReferenceCheck.run(
+              all.referencesOfWrites(),
+              pausePlanner.ids,
+              pausePlanner.hasReadCluster() ? Optional.empty() : Optional.of(apiIds));
+      if (result.refusals().isEmpty()) {
+        result
+            .deadReferences()
+            .forEach((path, texts) -> all.amend(path, each -> each.failing(texts)));
+        result
+            .uncheckedReferences()
+            .forEach((path, texts) -> all.amend(path, each -> each.losing(texts)));
+        return build(all, identities, absent);
+      }
+      refusals.putAll(result.refusals());
+    }
+  }
+
+  private void checkRevocations(Map<WantedPath, Route> routes)
+      throws IOException, InterruptedException {
+    List<NamespacedMount> mounts =
+        routes.values().stream().flatMap(route -> mountOf(route).stream()).distinct().toList();
+    StoredIssuers.findRevoked(
+            older,
+            mounts,
+            (_, issuer) -> request.selection().contains(issuer.path().text()),
+            liveMounts)
+        .forEach((issuer, signer) -> {
+          Note problem = Problem.REVOKED_BY_PARENT.about(new FullPath(signer));
+          findings.amend(issuer.path().text(), each -> each.failing(List.of(problem)));
+        });
+  }
+
+  private RecoveryPlan build(
+      Findings all, List<PlannedIdentities> identities, Map<WantedPath, List<Note>> absent)
+      throws IOException, InterruptedException {
+    List<Skip> skipped = new ArrayList<>();
+    absent.forEach((path, reasons) ->
+        skipped.add(new Skip(new FullPath(path.path()), Skip.Category.ABSENT, reasons)));
+    WritePlan writes =
+        new RecoverySteps(request, older, all, pausePlanner, apiPlanner, identities)
+            .build(findRepairs(), skipped, notices);
+    List<WantedPath> matching =
+        request.selection().paths().size() == 1
+            ? List.of()
+            : new MatchingPaths(older, liveMounts, writes.plan(), withheld).in(request);
+    return new RecoveryPlan(
+        writes, all, List.copyOf(absent.keySet()), matching, apiPlanner.coverage());
+  }
+
+  private Optional<SnapshotMounts> freshIfRead() throws IOException, InterruptedException {
+    return pausePlanner.hasReadCluster()
+        ? Optional.of(pausePlanner.currentMounts())
+        : Optional.empty();
+  }
+
+  private List<Revert.Repair> findRepairs() throws IOException, InterruptedException {
+    List<NamespacedMount> mounts =
+        request.selection().paths().stream()
+            .filter(path -> !path.isCopy())
+            .flatMap(path -> older.owning(path.path()).stream())
+            .distinct()
+            .toList();
+
+    return new Repairs(
+            older,
+            liveMounts,
+            freshIfRead(),
+            (_, item) ->
+                request.selection().contains(item.path().text()) && !withheld.contains(item.path()),
+            _ -> false)
+        .find(mounts);
+  }
+
+  private final class RunningCluster implements Router.Cluster {
+    @Override
+    public boolean hasNamespace(String namespace) throws IOException, InterruptedException {
+      return liveMounts.hasNamespace(namespace);
+    }
+
+    @Override
+    public boolean hasMountAt(NamespacedMount mount) throws IOException, InterruptedException {
+      return liveMounts.atPathOf(mount).isPresent();
+    }
+
+    @Override
+    public boolean isAtOldPath(NamespacedMount mount) throws IOException, InterruptedException {
+      return liveMounts
+          .atPathOf(mount)
+          .filter(live -> live.uuid().equals(mount.uuid()))
+          .isPresent();
+    }
+
+    @Override
+    public boolean isMovedOrHasData(NamespacedMount mount)
+        throws IOException, InterruptedException {
+      SnapshotMounts current = pausePlanner.currentMounts();
+      Optional<NamespacedMount> now = current.byUuid(mount.uuid());
+      return now.isPresent()
+          && (!now.get().pathText().equals(mount.pathText())
+              || !current.home(now.get()).isEmpty(now.get().entry()));
+    }
+  }
+}

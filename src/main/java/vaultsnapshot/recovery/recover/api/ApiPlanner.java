@@ -1,0 +1,463 @@
+package vaultsnapshot.recovery.recover.api;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.tasks.ParallelCalls;
+import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.apply.Phase;
+import vaultsnapshot.recovery.apply.StepWriter;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.compare.ReferenceChange;
+import vaultsnapshot.recovery.plan.ComparedPaths;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.recover.model.Findings;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.Selection;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.write.api.ApiItem;
+import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.LiveMounts;
+import vaultsnapshot.recovery.write.api.MountSettings;
+import vaultsnapshot.recovery.write.api.Policies;
+import vaultsnapshot.recovery.write.api.SecretLimits;
+
+/**
+ * Plans the items that come back through the API. For each mount, it finds the live mount that gets
+ * them, reads the wanted ones from the snapshot, and compares each with the cluster.
+ */
+public final class ApiPlanner {
+
+  private final RecoveryRequest request;
+  private final SnapshotMounts older;
+  private final LiveMounts liveMounts;
+  private final Findings findings;
+  private final RecoverComparedPaths coverage;
+  private final Set<Note> notices = new LinkedHashSet<>();
+  private final List<Skip> skipped = new ArrayList<>();
+  private final ApiSteps steps = new ApiSteps();
+  private final Map<NamespacedMount, Set<String>> wantedIdentities = new LinkedHashMap<>();
+
+  public ApiPlanner(
+      RecoveryRequest request, SnapshotMounts older, LiveMounts liveMounts, Findings findings) {
+    this.request = request;
+    this.older = older;
+    this.liveMounts = liveMounts;
+    this.findings = findings;
+    this.coverage = new RecoverComparedPaths(older, liveMounts, findings);
+  }
+
+  /**
+   * Plans all wanted paths of one mount.
+   *
+   * @return why the snapshot has nothing at some of them
+   */
+  public Map<WantedPath, List<Note>> plan(NamespacedMount mount, List<WantedPath> typed)
+      throws IOException, InterruptedException {
+    LiveMount live = destination(mount, typed.getFirst());
+    if (!live.accepts(mount.entry())) {
+      throw new ExplainedException(
+          "Can't recover into a different type of mount: %s was in %s, but %s is %s now. Use --to to recover into a mount of the original type. Or disable the current mount, which deletes all its data, and retry."
+              .formatted(
+                  request.show(typed.getFirst().path()),
+                  mount.entry().kind(),
+                  request.show(live.fullPath()),
+                  live.kind()));
+    }
+    List<WantedPath> paths = typed.stream().map(path -> withTargetIn(live, path)).toList();
+    Map<WantedPath, List<Note>> absent = new MountSearch(mount, live, paths).run();
+    // As for 'vault kv get', a blank or a slash at the end counts only if the snapshot has such a
+    // path.
+    Map<WantedPath, WantedPath> stripped = new LinkedHashMap<>();
+    for (WantedPath path : absent.keySet()) {
+      if (!path.equals(path.stripped()) && path.stripped().path().startsWith(mount.pathText())) {
+        stripped.put(path, withTargetIn(live, path.stripped()));
+      }
+    }
+    List<WantedPath> retried =
+        stripped.values().stream().filter(path -> !findings.isFound(path)).toList();
+    if (!retried.isEmpty()) {
+      new MountSearch(mount, live, retried).compareAll();
+    }
+    absent
+        .keySet()
+        .removeIf(path -> stripped.containsKey(path) && findings.isFound(stripped.get(path)));
+    return absent;
+  }
+
+  /** Plans to move a mount back to its old path. */
+  public void planMove(NamespacedMount mount) throws IOException, InterruptedException {
+    Optional<LiveMount> live = liveMounts.find(mount);
+    if (live.isEmpty()
+        || live.get().fullPath().equals(mount.pathText())
+        || request.selection().excludes(mount.pathText())) {
+      return;
+    }
+    MovedMount moved = new MovedMount(request, mount);
+    findings.compare(mount.pathText(), moved::compare, false);
+    steps.add(Phase.MOVES, live.get().api().namespace(), mount.pathText(), moved::compare);
+  }
+
+  /** Plans the settings of a mount that {@code vault secrets tune} changes. */
+  public void planTuning(NamespacedMount mount) throws IOException, InterruptedException {
+    String path = mount.tuningPath().text();
+    ApiItem item = MountSettings.ofTuning(mount, request.api().in(mount.namespace()));
+    Task<LiveComparison> compare = () -> item.comparer().compare(item.name());
+    if (request.selection().contains(path) || request.selection().excludes(path)) {
+      return; // It is an item of sys/ too.
+    }
+    if (liveMounts.find(mount).isPresent()) {
+      findings.compare(path, compare, false);
+      steps.add(Phase.DATA, mount.namespace(), path, compare);
+    } else if (liveMounts.atPathOf(mount).isEmpty()) {
+      findings.add(
+          path,
+          Difference.SAME.losing(List.of(Omission.UNREADABLE_TUNING.note())),
+          false,
+          ReferenceChange.NONE);
+    }
+  }
+
+  /** The value of {@code --to} can be a mount without its slash. */
+  private static WantedPath withTargetIn(LiveMount live, WantedPath path) {
+    return path.isCopy() && live.fullPath().equals(path.target() + "/")
+        ? WantedPath.of(path.path(), Optional.of(live.fullPath()))
+        : path;
+  }
+
+  /** Returns the mount that gets the items. It may have to be enabled again. */
+  private LiveMount destination(NamespacedMount mount, WantedPath first)
+      throws IOException, InterruptedException {
+    DataApi api = request.api().in(mount.namespace());
+    Mount entry = mount.entry();
+    if (!entry.hasUserData()) {
+      // Every cluster has it, also if the token may use only a part of it.
+      if (!first.target().startsWith(mount.pathText())) {
+        throw new InvalidInputException("--to must begin with " + request.show(mount.pathText()));
+      }
+      return new LiveMount(api, entry.path(), entry.description(), true);
+    }
+    if (!first.isCopy()) {
+      return liveMounts
+          .findOrSuccessor(mount)
+          .orElse(new LiveMount(api, entry.path(), entry.description(), false));
+    }
+    String target = first.target().substring(mount.namespacePrefix().length());
+    Optional<LiveMount> live = LiveMount.find(api, target);
+    if (live.isPresent()) {
+      return live.get();
+    }
+    if (first.path().equals(mount.pathText())) {
+      return new LiveMount(api, target, entry.description(), false);
+    }
+    throw new ExplainedException(
+        "Vault has no secrets engine for %s. Enable one, or use --to with a full path in an existing mount."
+            .formatted(target));
+  }
+
+  /**
+   * Returns the paths of the wanted entities, groups and local aliases. The merge decides about
+   * them.
+   */
+  public Map<NamespacedMount, Set<String>> wantedIdentities() {
+    return wantedIdentities;
+  }
+
+  public ApiSteps steps() {
+    return steps;
+  }
+
+  public ComparedPaths coverage() {
+    return coverage;
+  }
+
+  /** Returns the caveats of the mounts that get items. */
+  public List<Note> notices(Findings all) {
+    return notices.stream()
+        .filter(notice -> all.writesIn(notice.paths().getFirst().text()))
+        .toList();
+  }
+
+  /** Returns what the requested paths contain, but isn't compared. */
+  public List<Skip> skipped() {
+    return skipped;
+  }
+
+  /** Reads the items of one mount once, however many paths name them. */
+  private final class MountSearch {
+    private final NamespacedMount mount;
+    private final LiveMount live;
+    private final ApiKind kind;
+    private final Selection selection;
+    private final ApiItemSource source;
+    private final ApiItems items;
+
+    /** The keys of its items that differ, and are to be written. */
+    private final Set<String> written = ConcurrentHashMap.newKeySet();
+
+    MountSearch(NamespacedMount mount, LiveMount live, List<WantedPath> paths)
+        throws IOException, InterruptedException {
+      this.mount = mount;
+      this.live = live;
+      this.kind = ApiKind.of(mount.entry()).orElseThrow();
+      this.selection = request.selection().with(paths);
+      this.source =
+          new ApiItemSource(
+              request, older, mount, live, selection, this::wants, findings::isWithheld);
+      this.items = kind.itemsOf(source);
+    }
+
+    private boolean wants(String path) {
+      boolean isWanted = findings.wants(selection, path);
+
+      if (isWanted && kind == ApiKind.IDENTITY) {
+        wantedIdentities.computeIfAbsent(mount, _ -> new HashSet<>()).add(path);
+      }
+      if (isWanted && (findings.isInPause(path) || kind == ApiKind.IDENTITY)) {
+        findings.markFound(selection, path);
+        return false;
+      }
+      return isWanted;
+    }
+
+    Map<WantedPath, List<Note>> run() throws IOException, InterruptedException {
+      compareAll();
+      List<WantedPath> absent =
+          selection.paths().stream().filter(path -> !findings.isFound(path)).toList();
+      Map<String, Note> reasons = items.explainAbsence(absent.stream().map(this::nameOf).toList());
+      Map<WantedPath, List<Note>> explained = new LinkedHashMap<>();
+      for (WantedPath path : absent) {
+        Note reason = reasons.get(nameOf(path));
+        explained.put(path, List.of(reason != null ? reason : explainAbsence(path)));
+      }
+      return explained;
+    }
+
+    private String nameOf(WantedPath path) {
+      return path.path().substring(mount.pathText().length());
+    }
+
+    private Note explainAbsence(WantedPath path) throws ExplainedException {
+      String shown = request.show(path.path());
+      // People know a mount by the path that enables it, under which only its tuning is an item.
+      if (findings.isFolder(path)
+          && kind == ApiKind.SYSTEM
+          && nameOf(path).matches("(mounts|auth)/.+")) {
+        throw new ExplainedException(
+            "A mount can't be recovered by its sys/ path. To recover this mount, use its own path: "
+                + Printable.shellWord(
+                    request.show(
+                        mount.namespacePrefix()
+                            + nameOf(path).replaceFirst("^mounts/", "")
+                            + "/")));
+      }
+      if (findings.isFolder(path)) {
+        throw new ExplainedException(
+            "This path is not an item, but has items under it. To recover all of them, use "
+                + Printable.shellWord(shown + "/"));
+      }
+      return Problem.NOT_IN_SNAPSHOT.note();
+    }
+
+    void compareAll() throws IOException, InterruptedException {
+      readItems(
+          item -> findings.markFound(selection, mount.pathText() + item.name()), this::compare);
+      items
+          .deleted()
+          .forEach(name ->
+              skipped.add(
+                  new Skip(
+                      mount.path().resolve(name),
+                      Skip.Category.OMITTED,
+                      MergeSkipReason.ALREADY_DELETED.note())));
+      List<ApiItem> settings = wantedSettings();
+      if (selection.paths().stream().noneMatch(findings::isFound)) {
+        return;
+      }
+      for (ApiItem item : settings) {
+        compare(item);
+      }
+      noteMount();
+      steps.add(
+          kind == ApiKind.SYSTEM ? Phase.SYSTEM : Phase.DATA,
+          live.api().namespace(),
+          written,
+          (writer, action) -> readAgain(settings, writer, action));
+    }
+
+    private void readAgain(List<ApiItem> settings, StepWriter writer, ApiSteps.Action action)
+        throws IOException, InterruptedException {
+      if (live.exists() && mount.entry().hasUserData()) {
+        live.requireUnchanged();
+      }
+      for (ApiItem item : settings) {
+        run(action, item);
+        if (SecretLimits.areAmong(findings.differenceOf(pathOf(item)).fields())
+            && writer.isBlockedBy(Findings.pathOf(pathOf(item)))) {
+          return;
+        }
+      }
+      items.requirePlannedSettings();
+      // An imported CA may do anything until its settings are written, so no role may use it
+      // before.
+      List<FullPath> issuers =
+          written.stream()
+              .filter(key -> kind == ApiKind.PKI && key.startsWith(live.fullPath() + "issuer/"))
+              .map(Findings::pathOf)
+              .toList();
+      readItems(
+          _ -> {},
+          item -> {
+            if (!item.name().startsWith("roles/")
+                || issuers.stream().noneMatch(writer::isBlockedBy)) {
+              run(action, item);
+            }
+          });
+    }
+
+    /**
+     * @param first runs on this thread
+     * @param then runs for several items at a time, unless they need each other
+     */
+    private void readItems(Consumer<ApiItem> first, Receiver<ApiItem> then)
+        throws IOException, InterruptedException {
+      List<ApiItem> last = new ArrayList<>();
+      ParallelCalls.run(
+          live.api().sender()::concurrency,
+          calls ->
+              items.read(item -> {
+                first.accept(item);
+                if (items.areOrdered()) {
+                  then.accept(item);
+                } else if (items.disturbsOthers(item)) {
+                  last.add(item);
+                } else {
+                  calls.add(() -> then.accept(item));
+                }
+              }));
+      for (ApiItem item : last) {
+        then.accept(item);
+      }
+    }
+
+    /** A mount that is enabled again gets its settings, also if only one secret is wanted. */
+    private List<ApiItem> wantedSettings() throws IOException, InterruptedException {
+      List<ApiItem> wanted = new ArrayList<>();
+      boolean isWholeMount = source.typedNames().contains("") && source.targetOf("").isEmpty();
+      if (mount.entry().hasUserData()
+          && (isWholeMount || !live.exists())
+          && !selection.excludes(mount.pathText())) {
+        wanted.add(MountSettings.ofMount(mount.entry(), live));
+      }
+      for (ApiItem item : items.settings()) {
+        String path = mount.pathText() + item.name();
+        boolean isWanted = findings.wants(selection, path) && !findings.isInPause(path);
+        if (isWanted) {
+          // A mount that has nothing but settings counts as empty.
+          selection.pathsOf(path).stream()
+              .filter(typed -> !nameOf(typed).isEmpty())
+              .forEach(findings::markFound);
+        }
+        if (source.targetOf(item.name()).equals(item.name())
+            && (isWanted || (!live.exists() && !selection.excludes(path)))) {
+          wanted.add(item);
+        } else if (live.exists() && !findings.isInPause(path) && item.suffix().isEmpty()) {
+          coverage.addUnrequested(
+              live.fullPath() + item.name(), () -> item.comparer().compare(item.name()));
+        }
+      }
+      return wanted;
+    }
+
+    private String pathOf(ApiItem item) {
+      return live.fullPath() + source.targetOf(item.name()) + item.suffix();
+    }
+
+    private void compare(ApiItem item) throws IOException, InterruptedException {
+      boolean isNamed = source.isNamed(item.name()) && item.suffix().isEmpty();
+      if (live.exists()) {
+        run((path, compare) -> findings.compare(path, compare, isNamed), item);
+      } else {
+        // A new mount's defaults would count as the same, although Vault has no such mount.
+        Task<LiveComparison> inNewEngine = () -> LiveComparison.of(item.inNewEngine().read());
+        if (!Task.unlessRefused(inNewEngine)
+            .map(LiveComparison::difference)
+            .equals(Optional.of(Difference.SAME))) {
+          findings.compare(pathOf(item), inNewEngine, isNamed);
+        }
+      }
+      if (findings.writes(pathOf(item))) {
+        run(this::remember, item);
+      }
+    }
+
+    private void remember(String key, Task<LiveComparison> compare) {
+      if (kind == ApiKind.SYSTEM && Policies.isPolicy(mount.namespace(), new FullPath(key))) {
+        steps.addPolicy(mount.namespace(), key, compare);
+      } else {
+        written.add(key);
+      }
+    }
+
+    private void run(ApiSteps.Action action, ApiItem item)
+        throws IOException, InterruptedException {
+      action.run(pathOf(item), () -> item.comparer().compare(source.targetOf(item.name())));
+    }
+
+    private void noteMount() throws IOException {
+      FullPath mountPath = new FullPath(live.fullPath());
+      boolean isItself = live.uuid().equals(mount.uuid()) && live.exists();
+      if (!live.exists()) {
+        MissingEngine missing =
+            new MissingEngine(live, mount.entry(), request.show(live.fullPath()));
+        steps.enable(missing);
+        notices.add(Notice.ENABLES_ENGINE.about(mountPath, missing.command()));
+      } else if (mount.entry().hasUserData()) {
+        coverage.addDestination(live);
+      }
+      boolean isSuccessor = live.exists() && !isItself && live.fullPath().equals(mount.pathText());
+      if (isSuccessor) {
+        notices.add(Notice.DIFFERENT_ENGINE.about(mountPath));
+      }
+      if (isSuccessor || !live.exists()) {
+        items.lostWithEngine().ifPresent(loss -> notices.add(loss.about(mountPath)));
+      }
+      if (kind != ApiKind.KV && selection.paths().stream().anyMatch(WantedPath::isFolder)) {
+        Set<String> uncompared =
+            UncomparedItems.find(
+                older,
+                mount,
+                kind,
+                path -> findings.wants(selection, path) && !findings.isInPause(path));
+        if (live.exists() && !isSuccessor) {
+          uncompared.forEach(path ->
+              skipped.add(
+                  new Skip(new FullPath(path), Skip.Category.OMITTED, Omission.UNCOMPARED.note())));
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package vaultsnapshot.recovery.recover.api;
+
+import java.io.IOException;
+import java.util.List;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.vault.login.TokenStatus;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.LiveMounts;
+import vaultsnapshot.recovery.write.api.Remount;
+
+/** A mount that has another path than in the snapshot. */
+final class MovedMount {
+
+  private final RecoveryRequest request;
+  private final NamespacedMount mount;
+
+  MovedMount(RecoveryRequest request, NamespacedMount mount) {
+    this.request = request;
+    this.mount = mount;
+  }
+
+  LiveComparison compare() throws IOException, InterruptedException {
+    LiveMounts mounts = new LiveMounts(request.api());
+    LiveMount live =
+        mounts
+            .find(mount)
+            .orElseThrow(() ->
+                new ExplainedException(
+                    "This secrets engine is no longer mounted in Vault. To get it back, run 'recover MOUNT/ --whole'."));
+    if (live.fullPath().equals(mount.pathText())) {
+      return LiveComparison.of(Difference.SAME);
+    }
+    FullPath from = new FullPath(live.fullPath());
+    if (request.overwrite() && mounts.atPathOf(mount).isPresent()) {
+      return LiveComparison.of(Difference.because(Problem.MOUNT_PATH_TAKEN.about(from)));
+    }
+    if (request.overwrite() && hasIssuedOwnToken(live)) {
+      return LiveComparison.of(
+          Difference.of(
+              State.FINAL,
+              List.of(Problem.TOKEN_LOSES_MOUNT.about(from), Problem.NEEDS_OTHER_TOKEN.note())));
+    }
+    return new LiveComparison(
+        Difference.of(
+                State.LOSES_VALUE,
+                List.of(SideEffect.MOVES_MOUNT.about(from), SideEffect.REVOKES_LEASES.note()))
+            .seeing(from),
+        () -> Remount.move(live, mount));
+  }
+
+  private boolean hasIssuedOwnToken(LiveMount live) throws IOException, InterruptedException {
+    if (!mount.entry().isAuthMethod()) {
+      return false;
+    }
+    TokenStatus token = request.api().ownToken();
+    return FullPath.of(token.namespace(), token.path()).text().startsWith(live.fullPath());
+  }
+}

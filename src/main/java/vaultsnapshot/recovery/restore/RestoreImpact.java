@@ -1,0 +1,102 @@
+package vaultsnapshot.recovery.restore;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.login.TokenStatus;
+import vaultsnapshot.recovery.snapshot.Lease;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.edit.Declarations;
+
+/**
+ * Compares a snapshot with what has moved on since: the servers' configuration files, other systems
+ * and clients. Most of this needs keys. What can't be checked never stops the restore.
+ *
+ * @param replacement what the cluster gets. It fits the configuration file, if that was checked
+ * @param declared empty if the command couldn't read them
+ * @param consequences empty without keys, and for a copy, which has no effect on others
+ * @param whySkipped why some checks didn't run
+ */
+public record RestoreImpact(
+    Replacement replacement,
+    Optional<Declarations> declared,
+    boolean fitsDeclarations,
+    Optional<Consequences> consequences,
+    Optional<Access> access,
+    Optional<String> whySkipped) {
+
+  /**
+   * Runs the checks that are possible with what is decrypted.
+   *
+   * @param takenAt the snapshot's time, as far as it is known without keys
+   */
+  public static RestoreImpact of(
+      DataApi api,
+      ClusterComparison comparison,
+      OldCluster oldCluster,
+      Replacement replacement,
+      Decrypted data,
+      Optional<Instant> takenAt,
+      Instant now)
+      throws IOException, InterruptedException {
+    SkippedChecks checks = new SkippedChecks();
+    data.problem().ifPresent(checks::add);
+    Optional<Declarations> declared =
+        checks
+            .attempt(() -> DeclaredInCluster.read(api, comparison.target(), data.current()))
+            .flatMap(found -> found);
+    Optional<Replacement> fitted = fit(replacement, declared, data.snapshot(), checks);
+    Optional<Consequences> consequences = Optional.empty();
+    if (data.snapshot().isPresent() && oldCluster != OldCluster.RUNS) {
+      Optional<OpenSnapshot> current =
+          data.current().filter(_ -> comparison.source() != ClusterComparison.Source.OTHER_CLUSTER);
+      consequences = checks.attempt(() -> Consequences.of(data.snapshot().get(), current, now));
+    }
+    Optional<TokenStatus> token =
+        Optional.of(api.ownToken()).filter(own -> !own.equals(TokenStatus.UNKNOWN));
+    List<Lease> expiring = consequences.map(found -> found.leases().expiring()).orElse(List.of());
+    boolean rewritten = replacement instanceof RewrittenRestore;
+    Optional<Access> access =
+        checks.attempt(() -> Access.of(comparison, rewritten, data, token, takenAt, expiring));
+    return new RestoreImpact(
+        fitted.orElse(replacement),
+        declared,
+        fitted.isPresent(),
+        consequences,
+        access,
+        checks.reason());
+  }
+
+  private static Optional<Replacement> fit(
+      Replacement replacement,
+      Optional<Declarations> declared,
+      Optional<OpenSnapshot> snapshot,
+      SkippedChecks checks)
+      throws IOException, InterruptedException {
+    if (!(replacement instanceof PlainRestore plain)) {
+      return Optional.of(replacement);
+    }
+    if (snapshot.isEmpty() || declared.isEmpty()) {
+      return Optional.empty();
+    }
+    // New checksums would make a forged snapshot look like one of the cluster.
+    if (!snapshot.get().isAuthentic()) {
+      checks.add(
+          "The CLI normally removes audit devices and plugins that conflict with the server's configuration file. It won't do so here, because the snapshot can't be checked for tampering.");
+      return Optional.empty();
+    }
+    return checks.attempt(() -> plain.fittedTo(declared.get(), snapshot.get()));
+  }
+
+  /** Returns whether the snapshot was compared with the cluster's current data. */
+  public boolean isCompared() {
+    return consequences.filter(Consequences::isCompared).isPresent();
+  }
+
+  /** Returns whether the configuration file may keep all nodes from becoming active. */
+  public boolean mayContradictDeclarations() {
+    return !fitsDeclarations && declared.filter(Declarations::isEmpty).isEmpty();
+  }
+}

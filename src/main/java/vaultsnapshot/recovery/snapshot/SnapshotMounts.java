@@ -1,0 +1,107 @@
+package vaultsnapshot.recovery.snapshot;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The mounts of all readable namespaces in a snapshot. Paths are complete. */
+public final class SnapshotMounts {
+  private final OpenSnapshot snapshot;
+  private final Set<String> namespacePrefixes;
+  private final Map<String, Namespace> readable = new HashMap<>();
+  private final List<NamespacedMount> all = new ArrayList<>();
+  private final Map<String, NamespacedMount> byPath = new HashMap<>();
+  private final Map<String, NamespacedMount> byUuid = new HashMap<>();
+
+  public SnapshotMounts(OpenSnapshot snapshot) throws IOException {
+    this.snapshot = snapshot;
+    this.namespacePrefixes = snapshot.namespaces();
+    for (String path : snapshot.readableNamespaces()) {
+      Namespace namespace = snapshot.namespace(path);
+      readable.put(path, namespace);
+      for (Mount entry : namespace.mounts()) {
+        NamespacedMount mount = new NamespacedMount(path, entry);
+        all.add(mount);
+        byPath.put(mount.pathText(), mount);
+        if (!entry.isHalfRemoved()) {
+          byUuid.put(entry.uuid(), mount);
+        }
+      }
+    }
+  }
+
+  public OpenSnapshot snapshot() {
+    return snapshot;
+  }
+
+  public List<NamespacedMount> all() {
+    return Collections.unmodifiableList(all);
+  }
+
+  /** Returns the mount that has a path. The mount's own path may lack its slash. */
+  public Optional<NamespacedMount> owning(String path) {
+    return Folders.upFrom(path + "/").stream()
+        .map(byPath::get)
+        .filter(Objects::nonNull)
+        .findFirst();
+  }
+
+  /** Returns the mount with this UUID, unless the server has begun to disable it. */
+  public Optional<NamespacedMount> byUuid(String uuid) {
+    return Optional.ofNullable(byUuid.get(uuid));
+  }
+
+  /** Returns the mount {@code sys/} of a namespace, which also stores token roles and MFA. */
+  public NamespacedMount system(String namespace) {
+    return Objects.requireNonNull(byPath.get(FullPath.of(namespace, "sys/").text()));
+  }
+
+  /** Returns the path of the namespace that has a path, without a slash at its end. */
+  public String namespaceOf(String path) {
+    String longest =
+        Folders.upFrom(path).stream().filter(namespacePrefixes::contains).findFirst().orElse("");
+    return longest.isEmpty() ? "" : longest.substring(0, longest.length() - 1);
+  }
+
+  /** Returns nothing if the snapshot lacks the namespace, or the cluster's keys don't open it. */
+  public Optional<Namespace> namespace(String path) {
+    return Optional.ofNullable(readable.get(path));
+  }
+
+  /** Returns the namespace of one of these mounts. */
+  public Namespace home(NamespacedMount mount) {
+    return namespace(mount.namespace()).orElseThrow();
+  }
+
+  /** Returns the beginning of the keys of a mount's records. */
+  public String folderOf(NamespacedMount mount) {
+    return home(mount).folderOf(mount.entry());
+  }
+
+  /** Returns the folders with a mount's items. Token roles and MFA are stored in {@code sys/}. */
+  public List<String> storesOf(NamespacedMount mount) {
+    return mount.entry().rootType().matches("token|identity")
+        ? List.of(folderOf(mount), folderOf(system(mount.namespace())))
+        : List.of(folderOf(mount));
+  }
+
+  /** Returns the folders of OpenBao's workflows, which lie outside all mounts' folders. */
+  public List<String> workflowFolders() {
+    return readable.values().stream().map(home -> home.folder() + Namespace.WORKFLOWS).toList();
+  }
+
+  /** Counts the leases of a secrets engine, or the tokens of an auth method. */
+  public long countLeases(NamespacedMount mount) throws IOException {
+    AtomicLong leases = new AtomicLong();
+    String folder = home(mount).folder() + "sys/expire/id/" + mount.entry().path();
+    snapshot.scan(List.of(folder), (_, _) -> leases.incrementAndGet());
+    return leases.get();
+  }
+}

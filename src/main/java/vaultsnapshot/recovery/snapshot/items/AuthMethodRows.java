@@ -1,0 +1,142 @@
+package vaultsnapshot.recovery.snapshot.items;
+
+import static java.util.Map.entry;
+import static vaultsnapshot.recovery.snapshot.items.ItemTable.BOOKKEEPING;
+import static vaultsnapshot.recovery.snapshot.items.RecordType.json;
+import static vaultsnapshot.recovery.snapshot.items.RecordType.login;
+import static vaultsnapshot.recovery.snapshot.items.RecordType.noise;
+import static vaultsnapshot.recovery.snapshot.items.RecordType.row;
+import static vaultsnapshot.recovery.snapshot.items.RecordType.settings;
+
+import java.util.List;
+import java.util.Map;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+
+/** The rows of the {@link ItemTable} for the auth methods that Vault and OpenBao have built in. */
+final class AuthMethodRows {
+  private AuthMethodRows() {}
+
+  static Map<String, List<RecordType>> all() {
+    return Map.ofEntries(
+        entry("auth/approle", appRole()),
+        entry(
+            "auth/userpass",
+            List.of(login("user/(.+)", "users/$1").withCredentials("Password PasswordHash"))),
+        entry("auth/jwt", jwt()),
+        entry("auth/oidc", jwt()),
+        entry(
+            "auth/kubernetes",
+            List.of(
+                login("role/.+", "$0")
+                    .shows("bound_service_account_names bound_service_account_namespaces"),
+                json("config", "$0").withAccount("token_reviewer_jwt", "host"))),
+        entry(
+            "auth/cert",
+            List.of(
+                login("cert/(.+)", "certs/$1").shows("AllowedCommonNames"),
+                json("crls/.+", "$0").downloads("serials cdp.valid_until", "cdp.url"),
+                settings("config", "$0"))),
+        entry("auth/ldap", List.of(usersAndGroups(), ldapConfig("config"))),
+        entry(
+            "auth/kerberos",
+            List.of(
+                usersAndGroups(),
+                json("config", "$0").withAccount("keytab", "service_account"),
+                ldapConfig("config/ldap"))),
+        entry(
+            "auth/okta",
+            List.of(
+                usersAndGroups(),
+                login("config", "$0").withAccount("token", "organization base_url"))),
+        entry(
+            "auth/radius",
+            List.of(usersAndGroups(), login("config", "$0").withAccount("secret", "host port"))),
+        entry(
+            "auth/github",
+            List.of(
+                login("config", "$0").shows("organization"),
+                json("struct/(map/(?:teams|users)/.+)", "$1").shows("value"))),
+        entry("auth/aws", aws()),
+        entry("auth/alicloud", List.of(login("role/.+", "$0"))),
+        entry(
+            "auth/azure",
+            List.of(
+                json("config", "$0")
+                    .withAccount("client_secret", "client_id tenant_id")
+                    .rotates(EngineRows.AZURE_ROTATION),
+                login("role/.+", "$0"))),
+        entry(
+            "auth/gcp",
+            List.of(
+                json("config", "$0").withCredentials("credentials"),
+                login("role/.+", "$0")
+                    .withCredentials("role_id")
+                    .isCreatedAgainIf(Recreation.changes("role_id")))),
+        entry("auth/cf", cloudFoundry()),
+        entry("auth/pcf", cloudFoundry()),
+        entry("auth/oci", List.of(json("config", "$0"), login("role/.+", "$0"))));
+  }
+
+  private static List<RecordType> appRole() {
+    return List.of(
+        login(Form.APP_ROLE, "role/.+", "$0")
+            .shows("bind_secret_id secret_id_num_uses secret_id_bound_cidrs")
+            .showsDurations("secret_id_ttl")
+            .withCredentials("role_id hmac_key")
+            // The server fills it in when it first reads the role.
+            .ignores("secret_id_prefix")
+            // Unlike the role ID, nobody can set it.
+            .isCreatedAgainIf(Recreation.changes("hmac_key")),
+        row(Form.ROLE_ID, "role_id/.+", "role/"),
+        row(Form.SECRET_ID, "secret_id(_local)?/[^/]+/[^/]+", "$0"),
+        row(Form.SECRET_ID_ACCESSOR, "accessor(_local)?/.+", "$0"),
+        row(Form.ENGINE_KEY, "salt", "$0"));
+  }
+
+  private static List<RecordType> jwt() {
+    return List.of(
+        login("(?:cel/)?role/.+", "$0")
+            .shows("role_type user_claim groups_claim bound_audiences bound_subject")
+            // OpenBao stores it when it first reads an older role.
+            .withDefaults(Json.of("callback_mode", "client")),
+        json("config", "$0")
+            .shows("default_role")
+            .withAccount("oidc_client_secret", "oidc_client_id oidc_discovery_url"));
+  }
+
+  private static RecordType usersAndGroups() {
+    return json("(user|group)/(.+)", "$1s/$2").shows("Policies Groups");
+  }
+
+  private static RecordType ldapConfig(String name) {
+    return login(name, "$0")
+        .withAccount("bindpass", "binddn url")
+        .withAccount("ClientTLSKey", "ClientTLSCert");
+  }
+
+  private static List<RecordType> aws() {
+    return List.of(
+        noise("(whitelist|accesslist)/identity/.*", "tokens"),
+        noise("config/version", BOOKKEEPING),
+        json("blacklist/roletag/(.+)", "roletag-denylist/$1").expires(Expiry.at("expiration_time")),
+        login("role/.+", "$0")
+            .shows("auth_type bound_iam_principal_arn_list")
+            .withCredentials("role_id hmac_key")
+            .isCreatedAgainIf(Recreation.changes("role_id")),
+        json("config/client", "$0")
+            .withAccount("access_key secret_key", "endpoint iam_endpoint sts_endpoint"),
+        json("config/(certificate|sts)/.+", "$0"),
+        settings("config/(identity|tidy/.+)", "$0"));
+  }
+
+  private static List<RecordType> cloudFoundry() {
+    return List.of(
+        json("config", "$0")
+            .withAccount("cf_password", "cf_username cf_api_addr")
+            .withAccount("cf_client_secret", "cf_client_id cf_api_addr")
+            .withAccount("pcf_password", "pcf_username pcf_api_addr")
+            .withAccount("cf_api_mutual_tls_key", "cf_api_mutual_tls_certificate"),
+        login("roles/.+", "$0"));
+  }
+}

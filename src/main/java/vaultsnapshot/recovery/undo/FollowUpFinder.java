@@ -1,0 +1,81 @@
+package vaultsnapshot.recovery.undo;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.recovery.merge.ItemRef;
+import vaultsnapshot.recovery.merge.Leftover;
+import vaultsnapshot.recovery.merge.Merge;
+import vaultsnapshot.recovery.merge.ThreeStates;
+import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.pause.CurrentCluster;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+import vaultsnapshot.recovery.write.Repairs;
+import vaultsnapshot.recovery.write.api.LiveMounts;
+import vaultsnapshot.recovery.write.api.StoredIssuers;
+
+/** Finds what deleted CAs, static roles and libraries need beyond their own records. */
+record FollowUpFinder(
+    SnapshotMounts older, ThreeStates states, CurrentCluster cluster, UndoSelection selection) {
+
+  /** Returns the deleted CAs that the CA above them has revoked. No write can change that. */
+  List<Leftover> findRevokedCas() throws IOException, InterruptedException {
+    LiveMounts live = new LiveMounts(cluster.session().data(""));
+    Set<ItemRef> revoked =
+        StoredIssuers.findRevoked(older, older.all(), this::isChosenAndDeleted, live).keySet();
+    return revoked.stream()
+        .map(issuer -> new Leftover(issuer, MergeSkipReason.REVOKED, List.of()))
+        .toList();
+  }
+
+  private boolean isChosenAndDeleted(NamespacedMount mount, ItemRef item) {
+    boolean wasMountDeleted = states.to.mount(mount.uuid()).isEmpty();
+    if (wasMountDeleted) {
+      return selection.wantsWith(mount.path(), item);
+    }
+    return selection.wants(item)
+        && isTouched(item.id())
+        && !states.to.items().containsKey(item.id());
+  }
+
+  /**
+   * Returns the requests that are still missing for items that are back.
+   *
+   * @param endsNow if so, an item that an interrupted run has recreated no longer looks touched
+   */
+  Merge findFollowUps(boolean endsNow) throws IOException, InterruptedException {
+    Repairs repairs =
+        new Repairs(
+            older,
+            new LiveMounts(cluster.session().data("")),
+            Optional.of(cluster.mounts()),
+            (mount, item) -> mayNeedFollowUp(mount, item, endsNow),
+            role -> hasLostPassword(role, endsNow));
+    return new Merge(List.copyOf(repairs.find(older.all())), List.of());
+  }
+
+  private boolean mayNeedFollowUp(NamespacedMount mount, ItemRef item, boolean endsNow) {
+    if (endsNow) {
+      return selection.wantsWith(mount.path(), item);
+    }
+    return isChosenAndDeleted(mount, item) || (selection.wants(item) && isTouched(item.id()));
+  }
+
+  /** The states hold only the items that the incident has touched. */
+  private boolean isTouched(String id) {
+    return states.from.items().containsKey(id);
+  }
+
+  /** Returns whether the second snapshot no longer has the password of a touched role. */
+  private boolean hasLostPassword(StoredItem role, boolean endsNow) {
+    if (endsNow && !isTouched(role.id())) {
+      return false;
+    }
+    StoredItem damaged = states.to.items().get(role.id());
+    return damaged == null || !Repairs.hasSameRotation(role, damaged);
+  }
+}

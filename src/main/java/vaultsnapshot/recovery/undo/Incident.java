@@ -1,0 +1,332 @@
+package vaultsnapshot.recovery.undo;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.apply.WritePlan;
+import vaultsnapshot.recovery.inspect.diff.Change;
+import vaultsnapshot.recovery.inspect.diff.ChangedItem;
+import vaultsnapshot.recovery.inspect.diff.Scope;
+import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+import vaultsnapshot.recovery.merge.ClusterState;
+import vaultsnapshot.recovery.merge.ItemRef;
+import vaultsnapshot.recovery.merge.Leftover;
+import vaultsnapshot.recovery.merge.Merge;
+import vaultsnapshot.recovery.merge.MountState;
+import vaultsnapshot.recovery.merge.ThreeStates;
+import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.pause.CurrentCluster;
+import vaultsnapshot.recovery.pause.PauseDamage;
+import vaultsnapshot.recovery.plan.ComparedPaths;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.RevokedTokens;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.RecordReader;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+
+/**
+ * What has changed between two snapshots. It keeps what it needs of the second one, so only the
+ * first one must stay open.
+ */
+public final class Incident {
+  private final SnapshotMounts older;
+  private final RecordNames names;
+  private final Scope scope;
+  private final boolean endsNow;
+  private final List<ChangedItem> changes;
+  private final List<UnreadableItems.Unreadable> unreadable;
+  private final TouchedItems touched;
+  private final List<ServerVersion> versions;
+  private final ClusterState before;
+  private final ClusterState after;
+  private final Instant end;
+  private final long revokedTokens;
+
+  /**
+   * Compares the snapshots.
+   *
+   * @param namespace the one in which the user types paths. What lies outside it doesn't count
+   * @param endsNow whether the second snapshot is one of the running cluster
+   */
+  public Incident(OpenSnapshot from, OpenSnapshot to, String namespace, boolean endsNow)
+      throws IOException, InterruptedException {
+    from.namespace(namespace); // Explains if it doesn't exist.
+    if (to.takenAt().isBefore(from.takenAt())) {
+      throw new InvalidInputException(
+          "Invalid arguments",
+          "The snapshots are in the wrong order: FROM was taken after TO. Specify the snapshot from before the incident first");
+    }
+    this.endsNow = endsNow;
+    this.older = new SnapshotMounts(from);
+    this.names = new RecordNames(from);
+    this.scope = new Scope(FullPath.prefixOf(namespace), "");
+    requireSameCluster(to);
+    this.versions = Stream.of(ServerVersion.of(from), ServerVersion.of(to)).distinct().toList();
+    SnapshotDiff diff = SnapshotDiff.withExpiries(from, to, scope);
+    this.changes = diff.items();
+    this.unreadable = diff.unreadable();
+    this.end = diff.to();
+    this.revokedTokens = RevokedTokens.between(from, to, namespace);
+    this.touched = new TouchedItems(older, names);
+    // A snapshot from a pause has that pause's quotas.
+    if (!diff.paused()) {
+      touched.addQuotas();
+    }
+    for (ChangedItem item : changes) {
+      // An added entity or group can have taken the place of an old one.
+      boolean isIdentity = item.source().type().form() == RecordType.Form.IDENTITIES;
+      if ((item.change().kind() != Change.Kind.ADDED || isIdentity)
+          && item.change().subject() != Change.Subject.LOCKED_NAMESPACE
+          && item.change().subject() != Change.Subject.EXPIRED_SECRET) {
+        touched.add(item.source(), item.ids());
+      }
+    }
+    this.before = touched.readFrom(older, Map.of());
+    SnapshotMounts second = new SnapshotMounts(to);
+    this.after =
+        touched.readFrom(second, Map.of()).withSecrets(touched.readSecrets(second, _ -> true));
+  }
+
+  private void requireSameCluster(OpenSnapshot other) throws IOException {
+    if (!older.snapshot().clusterId().equals(other.clusterId())) {
+      throw new ExplainedException(
+          "At least one of the snapshots comes from another cluster. 'undo' works only in the snapshots' own cluster. Check VAULT_ADDR and the snapshots you specified.");
+    }
+  }
+
+  /** Returns the snapshot before the incident. */
+  public SnapshotMounts older() {
+    return older;
+  }
+
+  /** Returns the server's version, or both if it was upgraded between the snapshots. */
+  public List<ServerVersion> versions() {
+    return versions;
+  }
+
+  /** Returns how many tokens disappeared before they had expired. */
+  public long revokedTokens() {
+    return revokedTokens;
+  }
+
+  /** Returns what {@code diff} shows for the two snapshots. */
+  public List<ChangedItem> changes() {
+    return changes;
+  }
+
+  /** Returns what {@code diff} shows from the first snapshot to a fresh one. */
+  public SnapshotDiff changesUntil(OpenSnapshot fresh) throws IOException {
+    return SnapshotDiff.between(older.snapshot(), fresh, scope);
+  }
+
+  /** Returns the entities and groups that memberships and aliases of the incident can name. */
+  Stream<FullPath> identityPaths() {
+    List<FullPath> paths = new ArrayList<>();
+    for (ClusterState state : List.of(before, after)) {
+      for (MountState mount : state.mounts().values()) {
+        for (Identity identity : state.identitiesIn(mount.folder()).all()) {
+          paths.add(mount.path().resolve(identity.path()));
+        }
+      }
+    }
+    return paths.stream();
+  }
+
+  /** Reads the touched items from a fresh snapshot of the cluster, so that they can be merged. */
+  public ThreeStates with(CurrentCluster cluster) throws IOException, InterruptedException {
+    SnapshotMounts fresh = cluster.mounts();
+    requireSameCluster(fresh.snapshot());
+    ClusterState old = addLostRecords(fresh) ? touched.readFrom(older, Map.of()) : before;
+    Map<String, FullPath> quotaPaths = new HashMap<>();
+    cluster
+        .limits()
+        .limits()
+        .forEach((path, quota) ->
+            quotaPaths.put(path, new FullPath(Json.text(quota, "path").orElse(""))));
+    ClusterState now =
+        touched.readFrom(fresh, quotaPaths).withSecrets(touched.readSecrets(fresh, _ -> true));
+    // The old value of a secret that is still gone is compared with nothing.
+    Predicate<String> needsValue =
+        id -> after.secrets().containsKey(id) || now.secrets().containsKey(id);
+    return new ThreeStates(old.withSecrets(touched.readSecrets(older, needsValue)), after, now);
+  }
+
+  /**
+   * {@code diff} doesn't look into a mount that the incident has deleted, or moved to another
+   * namespace. Once that is back, the items that it lacks or has with other content count too.
+   */
+  private boolean addLostRecords(SnapshotMounts fresh) throws IOException {
+    boolean hasAny = false;
+    Instant now = fresh.snapshot().takenAt();
+    Instant takenAt = older.snapshot().takenAt();
+    for (MountState old : before.mounts().values()) {
+      Optional<String> folder = Optional.of(old.folder());
+      Optional<MountState> then = after.mount(old.uuid());
+      if (then.map(MountState::folder).equals(folder)
+          || !fresh.byUuid(old.uuid()).map(fresh::folderOf).equals(folder)) {
+        continue;
+      }
+      Namespace home = older.home(old.mount());
+      try (EntryReader records = home.open();
+          EntryReader current = new EntryReader(fresh.snapshot().archive().open())) {
+        while (records.next(old.folder())) {
+          boolean isLost =
+              !current.find(records.key()) || !Arrays.equals(records.value(), current.value());
+          RecordName name = isLost ? names.of(records.key()) : null;
+          if (name != null && (name.type().form().isEntry() || name.type().form().hasDefaults())) {
+            ItemPart part = RecordReader.read(name, home.decrypt(records), takenAt).getFirst();
+            if (!part.isExpiredAt(now)) {
+              touched.add(name, Set.of(part.id()));
+              hasAny = true;
+            }
+          }
+        }
+      }
+    }
+    return hasAny;
+  }
+
+  /** Plans the undo for a fresh snapshot of the cluster. */
+  public WritePlan plan(CurrentCluster cluster, UndoSelection selection, boolean exact)
+      throws IOException, InterruptedException {
+    ThreeStates states = with(cluster);
+    WritePlan plan =
+        new UndoPlanner(
+                older, cluster, states, selection, exact, rest -> merge(states, cluster, rest))
+            .plan(added(selection));
+    PauseDamage.requireIntactMounts(
+        older,
+        plan.pause(),
+        path ->
+            selection.wantsWith(
+                older.owning(path).orElseThrow().path(), ItemRef.of("", new FullPath(path))));
+    return plan;
+  }
+
+  /** Returns the items that are damaged in one of the two snapshots. */
+  List<UnreadableItems.Unreadable> unreadable() {
+    return unreadable;
+  }
+
+  /** The merge can't look into a mount that is disabled, or in another namespace. */
+  public ComparedPaths coverage(SnapshotMounts fresh, UndoSelection selection) {
+    Set<FullPath> hidden = new HashSet<>();
+    for (NamespacedMount old : older.all()) {
+      if (fresh.byUuid(old.uuid()).filter(now -> now.namespace().equals(old.namespace())).isEmpty()
+          || lacksUnchosenItems(old, selection)) {
+        hidden.addAll(List.of(old.path(), old.tuningPath()));
+      }
+    }
+    return path -> path.withFolders().stream().noneMatch(hidden::contains);
+  }
+
+  /**
+   * In an undo up to now, the line of a deleted mount stops selecting its items once it is back.
+   */
+  private boolean lacksUnchosenItems(NamespacedMount mount, UndoSelection selection) {
+    return endsNow
+        && selection.lines().contains(mount.path())
+        && changes.stream()
+            .filter(item -> item.change().kind() == Change.Kind.DELETED)
+            .flatMap(item -> item.paths().stream())
+            .map(path -> ItemRef.of("", new FullPath(path)))
+            .anyMatch(item ->
+                mount.path().contains(item.path())
+                    && !selection.wants(item)
+                    && !selection.excludes(item));
+  }
+
+  /**
+   * Returns what is left to do, for the plan and for the verdict. It depends only on the snapshots
+   * and on the cluster's state, so that a second run finishes what a first one has begun.
+   */
+  public Merge merge(ThreeStates states, CurrentCluster cluster, UndoSelection selection)
+      throws IOException, InterruptedException {
+    UndoDamage damage = new UndoDamage(unreadable, changes, older.snapshot(), cluster.snapshot());
+    return mergeReadable(states, cluster, damage.removeFrom(selection))
+        .plus(damage.leftovers(selection));
+  }
+
+  private Merge mergeReadable(ThreeStates states, CurrentCluster cluster, UndoSelection selection)
+      throws IOException, InterruptedException {
+    List<Leftover> tidied = findTidied(selection);
+    Set<String> tidiedIds =
+        tidied.stream().map(each -> each.item().id()).collect(Collectors.toSet());
+    Merge records = Merge.of(states, selection.refusing(tidiedIds)).plus(tidied);
+    FollowUpFinder followUps =
+        new FollowUpFinder(older, states, cluster, selection.refusing(tidiedIds));
+    return Merge.join(
+            Stream.of(
+                records,
+                followUps.findFollowUps(endsNow),
+                new LimitedVersions(older, states, cluster.mounts(), selection, records).find()))
+        .plus(followUps.findRevokedCas())
+        .plus(findUnwritten(selection));
+  }
+
+  /** Returns the deleted items that had expired, such as CAs that tidy has removed. */
+  private List<Leftover> findTidied(UndoSelection selection) {
+    return before.items().values().stream()
+        .filter(item ->
+            !after.items().containsKey(item.id()) && item.main().orElseThrow().isExpiredAt(end))
+        .map(item -> ItemRef.of(item.id(), new FullPath(item.path())))
+        .filter(item -> selection.wants(item) && !selection.names(item))
+        .map(item -> new Leftover(item, MergeSkipReason.EXPIRED, List.of()))
+        .toList();
+  }
+
+  /** Returns the changes that no merge sees: expiries, and namespaces with their own keys. */
+  private List<Leftover> findUnwritten(UndoSelection selection) {
+    List<Leftover> found = new ArrayList<>();
+    for (ChangedItem item : changes) {
+      if (item.change().subject() == Change.Subject.LOCKED_NAMESPACE) {
+        FullPath path = new FullPath(item.source().mountPath());
+        ItemRef namespace = ItemRef.of(path.text(), path);
+        if (selection.wants(namespace)
+            || (selection.wantsPartOf(path) && !selection.excludes(namespace))) {
+          found.add(new Leftover(namespace, MergeSkipReason.OWN_KEYS, List.of()));
+        }
+      } else if (item.change().subject() == Change.Subject.EXPIRED_SECRET) {
+        ItemRef secret = ItemRef.of("", new FullPath(item.paths().iterator().next()));
+        if (selection.wants(secret)) {
+          found.add(new Leftover(secret, MergeSkipReason.EXPIRED, List.of()));
+        }
+      }
+    }
+    return found;
+  }
+
+  /** Returns the paths of the chosen items that the incident has added, and that stay. */
+  private List<FullPath> added(UndoSelection selection) {
+    return changes.stream()
+        .filter(item -> item.change().kind() == Change.Kind.ADDED && !item.change().createdAgain())
+        .flatMap(item -> item.paths().stream().sorted().limit(1))
+        .map(FullPath::new)
+        .filter(path -> selection.wants(ItemRef.of("", path)))
+        .toList();
+  }
+}

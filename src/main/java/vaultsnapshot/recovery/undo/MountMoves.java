@@ -1,0 +1,101 @@
+package vaultsnapshot.recovery.undo;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.apply.Phase;
+import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.apply.WriteStep;
+import vaultsnapshot.recovery.merge.MountMerge;
+import vaultsnapshot.recovery.merge.Revert;
+import vaultsnapshot.recovery.pause.CurrentCluster;
+import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.Remount;
+
+/** Gives mounts their old paths, also if one has the path of another. */
+public record MountMoves(Task<DataApi> api, CurrentCluster planned, PauseContent pause) {
+  /** A mount at its current path, and at the one that it is to get. */
+  private record Move(NamespacedMount now, NamespacedMount target, PlannedChange change) {}
+
+  public List<WriteStep> steps(List<ListedWrite<Revert>> all) {
+    List<WriteStep> steps = new ArrayList<>();
+    List<Move> open = new ArrayList<>();
+    for (ListedWrite<Revert> write : all) {
+      if (write.wanted() instanceof Revert.Move move) {
+        open.add(new Move(move.expected(), move.original(), write.change()));
+      } else if (write.wanted() instanceof Revert.WholeMount mount) {
+        mount
+            .successor()
+            .filter(successor -> pause.movedAside().containsKey(successor.uuid()))
+            .ifPresent(successor -> steps.add(repointQuotas(successor.mount(), write.change())));
+        if (mount.waitsForMove()) {
+          open.add(
+              new Move(MountMerge.waiting(mount.original()), mount.original(), write.change()));
+        }
+      }
+    }
+    while (!open.isEmpty()) {
+      Optional<Move> free = open.stream().filter(move -> !isBlocked(move, open)).findFirst();
+      // If each waits for another, one of those that are in the way steps aside.
+      Move next =
+          free.orElseGet(
+              () -> open.stream().filter(move -> isInTheWay(move, open)).findFirst().orElseThrow());
+      open.remove(next);
+      NamespacedMount target = free.isPresent() ? next.target() : MountMerge.waiting(next.target());
+      steps.add(
+          WriteStep.of(
+              Phase.MOVES,
+              next.now().namespace(),
+              List.of(next.change()),
+              () -> read(next.now(), target)));
+      if (free.isEmpty()) {
+        open.add(new Move(target, next.target(), next.change()));
+      }
+    }
+    return steps;
+  }
+
+  private static boolean isBlocked(Move move, List<Move> open) {
+    return open.stream().anyMatch(other -> other.now().path().overlaps(move.target().path()));
+  }
+
+  private static boolean isInTheWay(Move move, List<Move> open) {
+    return open.stream().anyMatch(other -> other.target().path().overlaps(move.now().path()));
+  }
+
+  private Probe.Reading read(NamespacedMount now, NamespacedMount target)
+      throws IOException, InterruptedException {
+    LiveMount live = LiveMount.of(api.run(), now);
+    if (Remount.isAt(api.run(), target)) {
+      return Probe.DONE;
+    }
+    live.requireUnchanged();
+    return new Probe.Pending(() -> Remount.move(live, target));
+  }
+
+  /** The pause has moved a successor aside, but its quotas still name the old path. */
+  private WriteStep repointQuotas(NamespacedMount successor, PlannedChange change) {
+    FullPath aside =
+        successor.at(Objects.requireNonNull(pause.movedAside().get(successor.uuid()))).path();
+    return WriteStep.of(
+        Phase.DATA,
+        successor.namespace(),
+        List.of(change),
+        Probe.blind(() -> {
+          try {
+            Remount.repoint(api.run(), planned.limits(), successor.path(), aside);
+          } catch (ExplainedException failure) {
+            throw Remount.quotaFailure(aside, failure);
+          }
+        }));
+  }
+}

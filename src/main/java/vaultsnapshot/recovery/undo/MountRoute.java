@@ -1,0 +1,121 @@
+package vaultsnapshot.recovery.undo;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.IdIndexes;
+import vaultsnapshot.recovery.merge.MountMerge;
+import vaultsnapshot.recovery.merge.Revert;
+import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.write.MountItem;
+
+/**
+ * Plans mounts. A deleted one comes back in the pause, with its records as they were. A moved one
+ * goes back through the API, because that also revokes its leases.
+ */
+final class MountRoute {
+  /** These can hold new data, and do nothing by themselves at another path. */
+  private static final Set<String> MOVABLE =
+      Set.of("kv", "generic", "transit", "pki", "ssh", "totp");
+
+  private final SnapshotMounts older;
+  private final SnapshotMounts fresh;
+  private final UndoSelection selection;
+  private final IdIndexes ids;
+
+  MountRoute(SnapshotMounts older, SnapshotMounts fresh, UndoSelection selection, IdIndexes ids) {
+    this.older = older;
+    this.fresh = fresh;
+    this.selection = selection;
+    this.ids = ids;
+  }
+
+  PlannedWrite plan(Revert.Move move) throws IOException {
+    NamespacedMount now = move.expected();
+    List<Note> remarks = new ArrayList<>(List.of(SideEffect.MOVES_MOUNT.about(now.path())));
+    long leases = fresh.countLeases(now);
+    if (leases > 0) {
+      remarks.add(SideEffect.REVOKES_LEASES.note(leases));
+    }
+    return PlannedWrite.simple(move, Difference.of(State.DIFFERENT, remarks).seeing(now.path()));
+  }
+
+  PlannedWrite plan(Revert.WholeMount wanted) throws IOException, InterruptedException {
+    NamespacedMount original = wanted.original();
+    List<MountItem> leftOut = findLeftOut(wanted);
+    Difference difference = MountItem.describeMount(older, original, leftOut);
+    List<Note> remarks = new ArrayList<>();
+    Map<String, String> movedAside = new HashMap<>();
+    List<NamespacedMount> replaced = new ArrayList<>();
+    if (wanted.successor().isPresent()) {
+      NamespacedMount successor = wanted.successor().get().mount();
+      difference = difference.createdAgain().seeing(successor.uuid());
+      if (wanted.successor().get().isNewAndEmpty()) {
+        replaced.add(successor);
+        remarks.add(SideEffect.REPLACES_EMPTY_MOUNT.note(successor.entry().type()));
+      } else if (mayMoveAside(successor)) {
+        NamespacedMount aside = successor.at(freePath(successor));
+        movedAside.put(successor.uuid(), aside.entry().path());
+        remarks.add(SideEffect.MOVES_MOUNT_ASIDE.about(aside.path()));
+      }
+    }
+    PauseContent content =
+        new PauseContent(
+            List.of(wanted.waitsForMove() ? MountMerge.waiting(original) : original),
+            leftOut.stream().flatMap(item -> item.keys().stream()).collect(Collectors.toSet()),
+            movedAside,
+            List.of(),
+            List.of());
+
+    return new PlannedWrite(
+        wanted, difference.plus(State.MISSING, remarks), content, ids.ofMount(original, replaced));
+  }
+
+  /** A part of a mount comes back as the whole mount would, only without the other items. */
+  private List<MountItem> findLeftOut(Revert.WholeMount wanted) throws IOException {
+    FullPath path = wanted.original().path();
+    boolean wantsAll = selection.wants(wanted.item());
+    if (wantsAll && !selection.excludesPartOf(path)) {
+      return List.of();
+    }
+    return MountItem.allOf(older, wanted.original()).stream()
+        .filter(each ->
+            selection.excludes(each.item())
+                || !(wantsAll || each.isMountsOwn() || selection.wants(each.item())))
+        .toList();
+  }
+
+  /** The pause changes only the table of mounts, so leases would go to the original. */
+  private boolean mayMoveAside(NamespacedMount successor) throws IOException {
+    return MOVABLE.contains(successor.entry().type())
+        && successor.entry().isSelfContained()
+        && fresh.countLeases(successor) == 0;
+  }
+
+  /** Returns a path in its namespace that neither the cluster nor the snapshot uses. */
+  private String freePath(NamespacedMount mount) throws IOException {
+    List<String> used = new ArrayList<>(fresh.snapshot().namespaces());
+    Stream.concat(fresh.all().stream(), older.all().stream())
+        .forEach(other -> used.add(other.pathText()));
+    String name = mount.entry().path().replaceFirst("/$", "");
+    return ReplacedName.of(
+            name,
+            free ->
+                used.stream()
+                    .noneMatch(other -> other.startsWith(mount.namespacePrefix() + free + "/")))
+        + "/";
+  }
+}

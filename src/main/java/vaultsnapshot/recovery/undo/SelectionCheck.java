@@ -1,0 +1,93 @@
+package vaultsnapshot.recovery.undo;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.inspect.diff.Change;
+import vaultsnapshot.recovery.inspect.diff.ChangedItem;
+import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
+import vaultsnapshot.recovery.write.MountItem;
+
+/**
+ * Checks that each typed path means a change. After a typing error, the command would take back too
+ * little, or what the user wants to keep.
+ */
+public final class SelectionCheck {
+  private SelectionCheck() {}
+
+  public static void require(UndoSelection selection, Incident incident) throws IOException {
+    if (Stream.of(
+            selection.paths(), selection.lines(), selection.excluded(), selection.oldCredentials())
+        .allMatch(Set::isEmpty)) {
+      return;
+    }
+    Set<FullPath> changed = new HashSet<>();
+    for (ChangedItem item : incident.changes()) {
+      item.paths().forEach(path -> changed.add(new FullPath(path)));
+      if (item.change().subject() == Change.Subject.LOCKED_NAMESPACE) {
+        changed.add(new FullPath(item.source().mountPath()));
+      }
+      // A mount that was deleted is one change, whatever it contained.
+      if (item.change().isMount() && item.change().kind() == Change.Kind.DELETED) {
+        NamespacedMount mount =
+            incident.older().owning(item.paths().iterator().next()).orElseThrow();
+        boolean reachesInside =
+            selection.wantsPartOf(mount.path())
+                || selection.excludesPartOf(mount.path())
+                || selection.oldCredentials().stream().anyMatch(mount.path()::contains);
+        if (reachesInside) {
+          MountItem.allOf(incident.older(), mount)
+              .forEach(inner -> changed.add(inner.item().path()));
+        }
+      }
+    }
+    for (UnreadableItems.Unreadable item : incident.unreadable()) {
+      changed.add(new FullPath(item.path()));
+      Stream.of(selection.paths(), selection.lines(), selection.excluded())
+          .flatMap(Set::stream)
+          .filter(path -> item.covers(path.text()))
+          .forEach(changed::add);
+    }
+    Set<FullPath> typeable = waysToType(changed.stream());
+    require("--path", selection.paths(), typeable, selection);
+    require("--paths", selection.lines(), changed, selection);
+    require("--old-credentials", selection.oldCredentials(), typeable, selection);
+    // Somebody who was removed from a group on purpose is excluded by their own path.
+    typeable.addAll(waysToType(incident.identityPaths()));
+    require("--exclude", selection.excluded(), typeable, selection);
+  }
+
+  private static Set<FullPath> waysToType(Stream<FullPath> paths) {
+    return paths
+        .flatMap(path -> UndoSelection.waysToType(path).stream())
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  private static void require(
+      String option, Set<FullPath> typed, Set<FullPath> known, UndoSelection selection)
+      throws InvalidInputException {
+    Optional<FullPath> unknown =
+        typed.stream().filter(path -> !known.contains(path)).sorted().findFirst();
+    if (unknown.isPresent()) {
+      String meant =
+          known.stream()
+              .filter(path -> path.text().equalsIgnoreCase(unknown.get().text()))
+              .sorted()
+              .findFirst()
+              .map(path -> ": " + Printable.shellWord(path.typedIn(selection.namespace())))
+              .orElse("");
+      throw new InvalidInputException(
+          option,
+          "nothing has changed at %s between these snapshots. The path may have a typo. Type the path as 'diff' prints it%s"
+              .formatted(Printable.line(unknown.get().typedIn(selection.namespace())), meant));
+    }
+  }
+}

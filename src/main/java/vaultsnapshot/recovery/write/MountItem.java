@@ -1,0 +1,111 @@
+package vaultsnapshot.recovery.write;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.merge.ItemRef;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.RecordReader;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+import vaultsnapshot.recovery.snapshot.kv.KvMount;
+
+/**
+ * One item of a mount in a snapshot, for a selection that wants only a part of a deleted mount.
+ *
+ * @param keys those of all its records
+ * @param isMountsOwn whether the mount's other items need it, as they need its settings or its CA
+ */
+public record MountItem(ItemRef item, Set<String> keys, boolean isMountsOwn) {
+  /** Lists what can be left out. Salts and revocations never are. */
+  public static List<MountItem> allOf(SnapshotMounts snapshot, NamespacedMount mount)
+      throws IOException {
+    RecordNames names = new RecordNames(snapshot.snapshot());
+    Optional<KvMount> kv = KvMount.of(mount.entry(), snapshot.home(mount));
+    if (kv.isPresent()) {
+      return secretsOf(snapshot.snapshot(), names, kv.get());
+    }
+    return StoredItem.find(
+            snapshot.snapshot(),
+            names,
+            List.of(snapshot.folderOf(mount)),
+            (_, name) -> names.canGoBack(name) && !name.type().isOnlyByName())
+        .values()
+        .stream()
+        .filter(item -> item.main().isPresent())
+        .map(item ->
+            new MountItem(
+                ItemRef.of(item.id(), new FullPath(item.path())),
+                Set.copyOf(item.records().keySet()),
+                item.isSettings()
+                    || item.source().name().startsWith("config")
+                    || item.source().type().form() == RecordType.Form.UNKNOWN))
+        .toList();
+  }
+
+  /**
+   * Describes a mount that is recovered as a whole. For an auth method, it lists who can log in
+   * again.
+   */
+  public static Difference describeMount(
+      SnapshotMounts snapshot, NamespacedMount mount, List<MountItem> leftOut) throws IOException {
+    List<Note> notes = new ArrayList<>(List.of(SideEffect.WHOLE_MOUNT.note(mount.entry().type())));
+    if (!leftOut.isEmpty()) {
+      notes.add(SideEffect.WITHOUT_ITEMS.note(leftOut.size()));
+    }
+    if (mount.entry().isAuthMethod()) {
+      Set<MountItem> excluded = Set.copyOf(leftOut);
+      notes.addAll(
+          SideEffect.WITH_ITEMS.ifAny(
+              allOf(snapshot, mount).stream()
+                  .filter(each -> !each.isMountsOwn() && !excluded.contains(each))
+                  .map(each -> each.item().path().text().substring(mount.pathText().length()))
+                  .toList()));
+    }
+    return Difference.of(Difference.State.MISSING, notes);
+  }
+
+  private static List<MountItem> secretsOf(OpenSnapshot snapshot, RecordNames names, KvMount mount)
+      throws IOException {
+    String saltKey = mount.storage() + "salt";
+    String salt =
+        new String(snapshot.getAll(Set.of(saltKey)).getOrDefault(saltKey, new byte[0]), UTF_8);
+    Instant takenAt = snapshot.takenAt();
+    List<MountItem> secrets = new ArrayList<>();
+    snapshot.scan(
+        List.of(mount.namePrefix(), mount.storage() + "config"),
+        (key, content) -> {
+          ItemPart part = RecordReader.read(names.of(key), content.read(), takenAt).getFirst();
+          Set<String> keys = new HashSet<>(List.of(key));
+          if (part.type().form() == RecordType.Form.KV_METADATA) {
+            keys.addAll(part.versionKeys(salt));
+          }
+          secrets.add(
+              new MountItem(
+                  ItemRef.of(part.id(), new FullPath(part.path())),
+                  keys,
+                  part.type().form().hasDefaults()));
+        });
+    return secrets;
+  }
+
+  /** Leaves out the keys, which can contain the hashes of secrets. */
+  @Override
+  public String toString() {
+    return item.toString();
+  }
+}

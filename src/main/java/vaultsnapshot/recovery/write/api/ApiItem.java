@@ -1,0 +1,49 @@
+package vaultsnapshot.recovery.write.api;
+
+import java.io.IOException;
+import java.util.List;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.snapshot.Content;
+
+/**
+ * A secret, key, CA, policy or setting of a snapshot. Each of its stored fields is written, or
+ * computed by the server, or named in its {@link Difference}.
+ *
+ * @param name its path below its engine
+ * @param inNewEngine its difference to an engine that doesn't exist yet
+ * @param suffix tells it from another item with the same path
+ */
+public record ApiItem(
+    String name, Comparer comparer, Content<Difference> inNewEngine, String suffix) {
+  public ApiItem(String name, Comparer comparer) {
+    this(name, comparer, () -> Difference.MISSING);
+  }
+
+  public ApiItem(String name, Comparer comparer, Content<Difference> inNewEngine) {
+    this(name, comparer, inNewEngine, "");
+  }
+
+  @FunctionalInterface
+  public interface Comparer {
+    /**
+     * Asks the cluster.
+     *
+     * @param target the item's path below the live engine. With {@code --to}, it isn't its name
+     */
+    LiveComparison compare(String target) throws IOException, InterruptedException;
+  }
+
+  /** Returns the item with fields that the snapshot alone shows to be lost. */
+  public ApiItem losing(Content<List<Note>> fields) {
+    return new ApiItem(
+        name,
+        target -> {
+          LiveComparison live = comparer.compare(target);
+          return live.with(live.difference().losing(fields.read()));
+        },
+        () -> inNewEngine.read().losing(fields.read()),
+        suffix);
+  }
+}

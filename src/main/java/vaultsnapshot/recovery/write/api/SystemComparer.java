@@ -1,0 +1,84 @@
+package vaultsnapshot.recovery.write.api;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.cluster.RateLimits;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.Quotas;
+
+/** Compares and writes the stored items below {@code sys/}. */
+public final class SystemComparer {
+  private SystemComparer() {}
+
+  /** Compares a stored policy, password policy, workflow or quota, or the settings of quotas. */
+  public static LiveComparison compare(
+      LiveMount system, Products products, String name, JsonObject stored)
+      throws IOException, InterruptedException {
+    if (name.startsWith(Policies.FOLDER)) {
+      return new Policies(system, products).compareStored(name, stored);
+    }
+    if (name.startsWith(Workflows.FOLDER)) {
+      return new Workflows(system, products).compare(name, stored);
+    }
+    if (name.startsWith(Quotas.FOLDER)) {
+      return compareQuota(system, name, stored, Quotas.pathOf(stored));
+    }
+    // Only Vault's password policies have it.
+    List<String> optional = products.toOpenBao() ? List.of() : List.of("entropy_source");
+    return compare(
+        system,
+        name,
+        new JsonItem(stored, Fields.ofApi().withDocument("policy")).omitting(optional),
+        system.read(name));
+  }
+
+  /**
+   * Compares a stored quota.
+   *
+   * @param path what it is to limit, as the API has that
+   */
+  public static LiveComparison compareQuota(
+      LiveMount system, String name, JsonObject stored, String path)
+      throws IOException, InterruptedException {
+    Optional<JsonObject> live = system.read(name);
+    // After a move of its mount, Vault shows this default as an empty text.
+    live.ifPresent(quota -> quota.asMap().remove("group_by", new JsonPrimitive("")));
+    return compare(system, name, rateLimit(stored, path), live);
+  }
+
+  private static LiveComparison compare(
+      LiveMount system, String name, JsonItem wanted, Optional<JsonObject> live) {
+    return wanted.compare(
+        live,
+        State.LOSES_VALUE,
+        body -> RateLimits.write(system.api(), system.path() + name, body));
+  }
+
+  /** The API has one path instead of three, and seconds. */
+  private static JsonItem rateLimit(JsonObject stored, String path) {
+    JsonObject limit = stored.deepCopy();
+    limit
+        .keySet()
+        .removeAll(List.of("id", "name", "type", "namespace_path", "mount_path", "path_suffix"));
+    limit.addProperty("path", path);
+    for (String field : List.of("interval", "block_interval")) {
+      limit.asMap().computeIfPresent(field, (_, time) -> Mount.seconds(time));
+    }
+    // Without a value, the server chooses its default.
+    for (String field : List.of("group_by", "secondary_rate")) {
+      if (!Fields.isSet(limit.get(field))) {
+        limit.remove(field);
+      }
+    }
+    return new JsonItem(
+        limit,
+        Fields.ofApi().shows("path").ignores("name type").withDefaults(Json.of("group_by", "ip")));
+  }
+}

@@ -1,0 +1,180 @@
+package vaultsnapshot.recovery.write.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.compare.ApiLimits;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+
+/**
+ * Compares and writes a transit key with all its versions. The API takes a missing key as it is
+ * stored. Of a key that exists, it changes only the settings.
+ */
+public final class TransitComparer {
+  private static final String SOFT_DELETED = "soft_deleted";
+
+  private static final List<String> SETTINGS =
+      List.of(
+          "min_decryption_version",
+          "min_encryption_version",
+          "deletion_allowed",
+          "exportable",
+          "allow_plaintext_backup",
+          "auto_rotate_period",
+          SOFT_DELETED);
+
+  public static final Difference MISSING =
+      Difference.MISSING.losing(List.of(Omission.NEWER_KEY_VERSIONS.note()));
+
+  private TransitComparer() {}
+
+  /** Returns the key in a backup, without its archive. */
+  public static JsonObject policyOf(JsonObject backup) {
+    return Json.objectOrEmpty(backup, "policy");
+  }
+
+  public static LiveComparison compare(LiveMount engine, String target, JsonObject backup)
+      throws IOException, InterruptedException {
+    Optional<JsonObject> found = engine.read(target);
+    if (found.isEmpty()) {
+      return new LiveComparison(MISSING, () -> restore(engine, target, backup));
+    }
+    JsonObject policy = policyOf(backup);
+    if (!hasVersionsOf(engine, target, found.get(), policy)) {
+      return LiveComparison.of(Difference.because(Problem.DIFFERENT_KEY.note()));
+    }
+    JsonObject live = settings(found.get());
+    JsonObject wanted = settings(policy);
+    wanted.asMap().computeIfPresent("auto_rotate_period", (_, period) -> Mount.seconds(period));
+    List<Note> problems = new ArrayList<>();
+    for (String flag : ApiLimits.toSwitchOff(policy, live)) {
+      wanted.addProperty(flag, true);
+      problems.add(Problem.NEEDS_EXACT.note(flag));
+    }
+    // Products names the fields that the other product lacks.
+    wanted.keySet().retainAll(live.keySet());
+    JsonItem item = new JsonItem(wanted, Fields.ofApi());
+    Difference difference = item.differenceTo(live, State.DIFFERENT).failing(problems);
+    if (number(found.get(), "latest_version") > number(policy, "latest_version")) {
+      difference =
+          difference.losing(List.of(MergeSkipReason.KEPT_CREDENTIALS.note("latest_version")));
+    }
+    return new LiveComparison(difference, () -> configure(engine, target, item.changesTo(live)));
+  }
+
+  private static JsonObject settings(JsonObject key) {
+    JsonObject settings = new JsonObject();
+    SETTINGS.stream().filter(key::has).forEach(name -> settings.add(name, key.get(name)));
+    return settings;
+  }
+
+  private static boolean hasVersionsOf(
+      LiveMount engine, String target, JsonObject live, JsonObject policy)
+      throws IOException, InterruptedException {
+    if (number(live, "latest_version") < number(policy, "latest_version")
+        || number(live, "min_available_version") > number(policy, "min_available_version")) {
+      return false;
+    }
+    if (Json.text(live, "type").equals(Optional.of("external-key"))) {
+      // OpenBao shows no creation times for these, but each has an HMAC key of its own.
+      return hasSameExternalKeys(live, policy)
+          && Task.unlessRefused(() -> acceptsHmac(engine, target, policy, "hmac_key")).orElse(true);
+    }
+    return live.has("keys")
+        ? hasSameTimes(live, policy)
+        : acceptsHmac(engine, target, policy, "key");
+  }
+
+  private static boolean hasSameExternalKeys(JsonObject live, JsonObject policy) {
+    JsonObject versions = Json.objectOrEmpty(policy, "keys");
+    return Json.objectOrEmpty(live, "keys").entrySet().stream()
+        .filter(version -> versions.has(version.getKey()))
+        .allMatch(version ->
+            version
+                .getValue()
+                .equals(Json.objectOrEmpty(versions, version.getKey()).get("external_key_ref")));
+  }
+
+  /** Vault shows no versions of keys of the type hmac, so only their use identifies them. */
+  private static boolean acceptsHmac(
+      LiveMount engine, String target, JsonObject policy, String keyField)
+      throws IOException, InterruptedException {
+    String version = Long.toString(number(policy, "latest_version"));
+    JsonObject newest = Json.objectOrEmpty(Json.objectOrEmpty(policy, "keys"), version);
+    byte[] key = Base64.getDecoder().decode(Json.text(newest, keyField).orElse(""));
+    if (key.length == 0) {
+      return false;
+    }
+    byte[] input = "vault-snapshot".getBytes(UTF_8);
+    Base64.Encoder base64 = Base64.getEncoder();
+    String hmac = "vault:v" + version + ":" + base64.encodeToString(Sha256.hmac(key, input));
+    JsonObject body = Json.of("input", base64.encodeToString(input), "hmac", hmac);
+    return Json.flag(engine.api().write(pathFor(engine, "verify/", target), body, body), "valid")
+        .orElse(false);
+  }
+
+  private static boolean hasSameTimes(JsonObject live, JsonObject policy) {
+    JsonObject versions = Json.objectOrEmpty(policy, "keys");
+    return Json.objectOrEmpty(live, "keys").entrySet().stream()
+        .filter(version -> versions.has(version.getKey()))
+        .allMatch(version ->
+            createdAt(version.getValue())
+                == number(Json.objectOrEmpty(versions, version.getKey()), "creation_time"));
+  }
+
+  private static void restore(LiveMount engine, String target, JsonObject backup)
+      throws IOException, InterruptedException {
+    byte[] json = backup.toString().getBytes(UTF_8);
+    JsonObject body = Json.of("backup", Base64.getEncoder().encodeToString(json));
+    engine.api().write(pathFor(engine, "restore/", target), body, body);
+  }
+
+  /** OpenBao has two paths of their own for deleting a key softly. */
+  private static void configure(LiveMount engine, String target, JsonObject changes)
+      throws IOException, InterruptedException {
+    Optional<Boolean> softDeleted = Json.flag(changes, SOFT_DELETED);
+    changes.remove(SOFT_DELETED);
+    if (softDeleted.equals(Optional.of(false))) {
+      engine.write(target + "/soft-delete-restore", Json.of());
+    }
+    if (!changes.isEmpty()) {
+      engine.write(target + "/config", changes);
+    }
+    if (softDeleted.equals(Optional.of(true))) {
+      engine.api().delete(engine.path() + target + "/soft-delete");
+    }
+  }
+
+  private static String pathFor(LiveMount engine, String operation, String key) {
+    return engine.path() + key.replaceFirst("^keys/", operation);
+  }
+
+  private static long number(JsonObject key, String name) {
+    return Json.wholeNumber(key, name).orElse(0L);
+  }
+
+  /** Public keys have a text, others only the seconds since 1970. */
+  private static long createdAt(JsonElement version) {
+    return version instanceof JsonObject key
+        ? OffsetDateTime.parse(key.get("creation_time").getAsString()).toEpochSecond()
+        : version.getAsLong();
+  }
+}

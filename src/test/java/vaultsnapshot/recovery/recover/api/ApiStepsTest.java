@@ -1,0 +1,264 @@
+package vaultsnapshot.recovery.recover.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.ParallelCalls;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.apply.Phase;
+import vaultsnapshot.recovery.apply.PlanRunner;
+import vaultsnapshot.recovery.apply.WritePlan;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.pause.PauseWriter;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.recover.RecoveryPlan;
+import vaultsnapshot.recovery.recover.model.Decision.Action;
+import vaultsnapshot.recovery.recover.model.Findings;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.Selection;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.write.api.OwnAccess;
+import vaultsnapshot.support.fakes.SimulatedCluster;
+
+/** Recovers items whose values are in maps instead of a snapshot and a live cluster. */
+final class ApiStepsTest {
+  private final Map<String, String> snapshot = new TreeMap<>();
+  private final Map<String, String> live = new ConcurrentSkipListMap<>();
+  private final List<Integer> progress = Collections.synchronizedList(new ArrayList<>());
+
+  @AutoClose private final SimulatedCluster vault = new SimulatedCluster(1);
+
+  @Test
+  void missingItemsComeBackAndOthersStay() throws Exception {
+    snapshot.putAll(Map.of("kv/a/1", "old", "kv/a/2", "old", "kv/a/3", "old", "kv/b", "old"));
+    live.putAll(Map.of("kv/a/1", "old", "kv/a/2", "new"));
+
+    RecoveryPlan plan = plan("kv/a/", false);
+
+    assertThat(paths(plan, Action.ADD)).containsExactly("kv/a/3");
+    assertThat(paths(plan, Action.KEEP)).containsExactly("kv/a/2");
+    assertThat(plan.findings().same()).isEqualTo(1);
+    assertThat(live).as("a plan changes nothing").hasSize(2);
+    assertThat(run(plan))
+        .isEqualTo(RunResult.of(List.of(new FullPath("kv/a/3")), List.of(), List.of()));
+    assertThat(live).isEqualTo(Map.of("kv/a/1", "old", "kv/a/2", "new", "kv/a/3", "old"));
+  }
+
+  @Test
+  void eachReplacedValueIsNamed() throws Exception {
+    IntStream.range(0, 300).forEach(i -> snapshot.put("kv/" + i, "old"));
+    IntStream.range(0, 300).forEach(i -> live.put("kv/" + i, "new"));
+
+    RecoveryPlan plan = plan("kv/", true);
+
+    assertThat(paths(plan, Action.REPLACE)).hasSize(300);
+    assertThat(run(plan).written()).hasSize(300);
+    assertThat(progress).contains(300);
+  }
+
+  @Test
+  void excludedItemsStay() throws Exception {
+    snapshot.putAll(Map.of("kv/a/1", "old", "kv/a/2", "old", "kv/b", "old", "kv/c", "old"));
+
+    run(plan("kv/", false, "kv/a/", "kv/b"));
+
+    assertThat(live).containsOnlyKeys("kv/c");
+  }
+
+  /** A named item shows that the user wants it back, but not that Vault may lose a value. */
+  @Test
+  void valueIsOnlyLostOnRequest() throws Exception {
+    snapshot.put("kv/a", "old");
+    live.put("kv/a", "new");
+
+    RecoveryPlan plan = plan("kv/a", false);
+
+    assertThat(plan.writes().plan().changes()).isEmpty();
+    assertThat(plan.needsOverwrite()).isTrue();
+    run(plan("kv/a", true));
+    assertThat(live).containsEntry("kv/a", "old");
+  }
+
+  @Test
+  void oddItemsDontStopTheOthers() throws Exception {
+    for (String name : List.of("denied", "fine", "ignored", "unreadable")) {
+      snapshot.put("kv/" + name, name);
+    }
+
+    RecoveryPlan plan = plan("kv/", false);
+    RunResult result = run(plan);
+
+    assertThat(paths(plan, Action.REFUSE)).containsExactly("kv/unreadable");
+
+    assertThat(live).containsOnlyKeys("kv/fine");
+    assertThat(result.written()).hasSize(1);
+    assertThat(failures(result))
+        .isEqualTo(
+            Map.of(
+                "kv/denied", "Permission denied.",
+                "kv/ignored",
+                    "Vault accepted the write, but the item still differs from the snapshot. Check whether another client is changing the item, then run the command again."));
+  }
+
+  @Test
+  void onlyThePlanIsWritten() throws Exception {
+    snapshot.putAll(Map.of("kv/a", "old", "kv/b", "old", "kv/same", "old"));
+    live.putAll(Map.of("kv/a", "new", "kv/same", "old"));
+    RecoveryPlan plan = plan("kv/", true);
+    live.putAll(Map.of("kv/a", "newer", "kv/b", "newer", "kv/same", "newer"));
+
+    RunResult result = run(plan);
+
+    assertThat(live.values()).containsOnly("newer");
+    assertThat(failures(result)).containsOnlyKeys("kv/a", "kv/b");
+  }
+
+  /** Otherwise, each of thousands of requests would wait for its time limit. */
+  @Test
+  void outageEndsTheRecoveryAndTheWritesThatItCutsOffAreNamed() throws Exception {
+    snapshot.put("kv/hanging", "old");
+    IntStream.range(0, 1_000).forEach(i -> snapshot.put("kv/outage" + i, "old"));
+    RecoveryPlan plan = plan("kv/", false);
+    vault.seal(0);
+
+    RunResult result = run(plan);
+
+    assertThat(result.written()).isEmpty();
+    assertThat(failures(result)).hasSize(1_001).containsKey("kv/hanging");
+    assertThat(progress).hasSizeLessThan(100);
+  }
+
+  @Test
+  void interruptionSaysHowMuchWasWritten() throws Exception {
+    snapshot.put("kv/hanging", "old");
+    RecoveryPlan plan = plan("kv/", false);
+    Thread.currentThread().interrupt();
+    assertThatThrownBy(() -> run(plan))
+        .isInstanceOf(InterruptedException.class)
+        .hasMessageContaining("0 of 1");
+  }
+
+  private RecoveryPlan plan(String path, boolean overwrite, String... excluded)
+      throws IOException, InterruptedException {
+    Selection selection = new Selection(List.of(WantedPath.of(path)), List.of(excluded));
+    RecoveryRequest request =
+        new RecoveryRequest(
+            vault.session().data(""),
+            selection,
+            selection,
+            Selection.of(List.of()),
+            Optional.empty(),
+            overwrite ? Set.of(RecoveryRequest.Permission.OVERWRITE) : Set.of());
+
+    Findings findings = new Findings(request, PathsLeftOut.NOTHING, () -> {});
+    readItems(selection, (item, compare) -> findings.compare(item, compare, selection.names(item)));
+    Map<String, PlannedChange> changes = new HashMap<>();
+    snapshot.keySet().stream()
+        .filter(findings::writes)
+        .forEach(key ->
+            changes.put(
+                key,
+                findings.differenceOf(key).asChange(new FullPath(key), Optional.empty(), false)));
+    ApiSteps steps = new ApiSteps();
+    steps.add(Phase.DATA, "", changes.keySet(), (_, action) -> readItems(selection, action));
+    return new RecoveryPlan(
+        new WritePlan(
+            steps.build(findings, changes, () -> OwnAccess.NONE),
+            PauseContent.NOTHING,
+            List.of(),
+            List.of(),
+            0,
+            request.api()::ping),
+        findings,
+        List.of(),
+        List.of(),
+        _ -> true);
+  }
+
+  private RunResult run(RecoveryPlan plan) throws IOException, InterruptedException {
+    return new PlanRunner(plan.writes(), vault.time(), progress::add).run(PauseWriter.NONE);
+  }
+
+  /** The names of some items say what goes wrong. */
+  private void readItems(Selection selection, ApiSteps.Action action)
+      throws IOException, InterruptedException {
+    ParallelCalls.run(calls -> {
+      for (Map.Entry<String, String> item : snapshot.entrySet()) {
+        String path = item.getKey();
+        if (selection.contains(path)) {
+          calls.add(() ->
+              action.run(
+                  path,
+                  () ->
+                      new LiveComparison(
+                          compare(path, item.getValue()), () -> write(path, item.getValue()))));
+        }
+      }
+    });
+  }
+
+  private Difference compare(String target, String value) throws IOException {
+    if (target.contains("unreadable")) {
+      throw new ExplainedException("Can't be read.");
+    }
+    String current = live.get(target);
+    if (current == null) {
+      return Difference.MISSING;
+    }
+    return current.equals(value)
+        ? Difference.SAME
+        : Difference.of(State.LOSES_VALUE, List.of(SideEffect.LOSES_VALUE.note())).seeing(current);
+  }
+
+  private void write(String target, String value) throws IOException, InterruptedException {
+    if (target.contains("hanging")) {
+      Thread.sleep(Duration.ofMinutes(1));
+    }
+    if (target.contains("denied")) {
+      throw new ExplainedException("Permission denied.");
+    }
+    if (target.contains("outage")) {
+      throw VaultException.temporary("No answer.");
+    }
+    if (!target.contains("ignored")) {
+      live.put(target, value);
+    }
+  }
+
+  private static List<String> paths(RecoveryPlan plan, Action action) {
+    return plan.findings().decisions().entrySet().stream()
+        .filter(each -> each.getValue().action() == action)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private static Map<String, String> failures(RunResult result) {
+    return result.remaining().stream()
+        .collect(
+            Collectors.toMap(
+                skip -> skip.path().text(), skip -> skip.reasons().getFirst().values().getFirst()));
+  }
+}
