@@ -20,7 +20,7 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 
 /** Reads the file of {@code --paths}: the lines of {@code diff}, or plain paths. */
-final class PathList {
+public final class PathList {
   private static final int MAX_BYTES = 16 << 20;
 
   /** Word processors and chat programs turn a hyphen into a dash. */
@@ -66,7 +66,7 @@ final class PathList {
   }
 
   /** Skips empty lines, comments, and what was added: {@code recover} never deletes an item. */
-  static List<WantedPath> parse(String text) throws InvalidInputException {
+  public static List<WantedPath> parse(String text) throws InvalidInputException {
     Set<WantedPath> paths = new LinkedHashSet<>();
     // grep can add colors.
     List<String> lines = text.replaceAll("\\e\\[[\\d;]*[mK]", "").lines().toList();

@@ -14,17 +14,17 @@ import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.servers.LocalCa;
 
 /** Reaches a real cluster through a proxy that can fail single writes. */
-final class FaultyConnection implements AutoCloseable {
+public final class FaultyConnection implements AutoCloseable {
   private final OperatedCluster vault;
   private final FaultProxy proxy;
 
-  enum Fault {
+  public enum Fault {
     UNAVAILABLE,
     DENIED,
     LOST_RESPONSE
   }
 
-  FaultyConnection(OperatedCluster vault) {
+  public FaultyConnection(OperatedCluster vault) {
     LocalCa ca = vault.cluster().ca();
     this.vault = vault;
     this.proxy =
@@ -34,14 +34,14 @@ final class FaultyConnection implements AutoCloseable {
             ca.sslContext(ca.serverCertificate()));
   }
 
-  TestCommandLine cli() {
+  public TestCommandLine cli() {
     Map<String, String> variables = new HashMap<>(vault.variables());
     variables.put("VAULT_ADDR", "https://127.0.0.1:" + proxy.address().getPort());
     return new TestCommandLine(variables);
   }
 
   /** Fails the first write whose path matches. The result drops to 0 when that happens. */
-  AtomicInteger failOnce(Predicate<String> path, Fault fault) {
+  public AtomicInteger failOnce(Predicate<String> path, Fault fault) {
     proxy.reset();
     return proxy.fault(
         1,
@@ -58,7 +58,7 @@ final class FaultyConnection implements AutoCloseable {
   }
 
   /** Passes on the path of each write, after Vault has applied it and before the CLI goes on. */
-  void afterEachWrite(Consumer<String> observer) {
+  public void afterEachWrite(Consumer<String> observer) {
     proxy.reset();
     proxy.fault(
         Integer.MAX_VALUE,

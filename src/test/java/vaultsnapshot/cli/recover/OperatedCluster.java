@@ -24,7 +24,7 @@ import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.WorkFolder;
 
 /** A real cluster, and an operator who types commands for it. JSON has single quotes here. */
-final class OperatedCluster implements AutoCloseable {
+public final class OperatedCluster implements AutoCloseable {
   private static final Pattern BACKUP = Pattern.compile("vault-snapshot restore '?([^'\n]+)");
 
   private final LocalCluster cluster;
@@ -32,71 +32,71 @@ final class OperatedCluster implements AutoCloseable {
   private final Map<String, String> variables = new HashMap<>();
   private int snapshots;
 
-  OperatedCluster(int nodes) {
+  public OperatedCluster(int nodes) {
     this(LocalCluster.start(nodes));
   }
 
-  OperatedCluster(LocalCluster cluster) {
+  public OperatedCluster(LocalCluster cluster) {
     this.cluster = cluster;
     variables.put("VAULT_ADDR", cluster.vaultAddress());
     variables.put("VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
     variables.put("VAULT_TOKEN", cluster.keys().rootToken());
   }
 
-  LocalCluster cluster() {
+  public LocalCluster cluster() {
     return cluster;
   }
 
-  BaoApi admin() {
+  public BaoApi admin() {
     return cluster.admin();
   }
 
-  Map<String, String> variables() {
+  public Map<String, String> variables() {
     return Map.copyOf(variables);
   }
 
-  Path file(String name) {
+  public Path file(String name) {
     return folder.resolve(name);
   }
 
   @SuppressWarnings("AnnotateFormatMethod") // Without values, the text is no format.
-  static JsonObject json(String text, Object... values) {
+  public static JsonObject json(String text, Object... values) {
     return JsonParser.parseString(values.length == 0 ? text : text.formatted(values))
         .getAsJsonObject();
   }
 
   /** Returns the answer's data, if it has any. */
-  JsonObject write(String path, String body, Object... values) {
+  public JsonObject write(String path, String body, Object... values) {
     return Json.objectOrEmpty(admin().post(path, json(body, values)).body(), "data");
   }
 
-  JsonObject read(String path) {
+  public JsonObject read(String path) {
     return admin().get(path).data();
   }
 
-  String read(String path, String field) {
+  public String read(String path, String field) {
     return read(path).get(field).getAsString();
   }
 
-  boolean has(String path) {
+  public boolean has(String path) {
     return admin().statusOf(path).equals(Optional.of(200));
   }
 
-  void delete(String... paths) {
+  public void delete(String... paths) {
     Stream.of(paths).forEach(admin()::delete);
   }
 
   /** Enables an engine or an auth method, and returns its accessor. */
-  String enable(String path, String type) {
+  public String enable(String path, String type) {
     if (type.startsWith("kv")) {
-      RecoverIT.mount(admin(), path, type.substring("kv".length()));
+      KvEngines.mount(admin(), path, type.substring("kv".length()));
     } else {
       write((path.startsWith("auth/") ? "sys/" : "sys/mounts/") + path, "{'type':'%s'}", type);
     }
     return read((path.startsWith("auth/") ? "sys/" : "sys/mounts/") + path, "accessor");
   }
 
-  void move(String from, String to) {
+  public void move(String from, String to) {
     String id =
         write("sys/remount", "{'from':'%s','to':'%s'}", from, to).get("migration_id").getAsString();
     Waiting.until(
@@ -106,16 +106,16 @@ final class OperatedCluster implements AutoCloseable {
   }
 
   /** Creates an entity or a group, and returns its ID. */
-  String identity(String kind, String name, String body, Object... values) {
+  public String identity(String kind, String name, String body, Object... values) {
     write("identity/%s/name/%s".formatted(kind, name), body, values);
     return id(kind, name);
   }
 
-  String id(String kind, String name) {
+  public String id(String kind, String name) {
     return read("identity/%s/name/%s".formatted(kind, name), "id");
   }
 
-  void alias(String entity, String accessor, String name) {
+  public void alias(String entity, String accessor, String name) {
     write(
         "identity/entity-alias",
         "{'name':'%s','canonical_id':'%s','mount_accessor':'%s'}",
@@ -125,12 +125,12 @@ final class OperatedCluster implements AutoCloseable {
   }
 
   /** Logs in, and returns the answer's {@code auth}. */
-  JsonObject logIn(String path, String body, Object... values) {
+  public JsonObject logIn(String path, String body, Object... values) {
     return admin().withToken("").post(path, json(body, values)).auth();
   }
 
   /** Returns whether the token of a login may read a path. */
-  boolean mayRead(JsonObject login, String path) {
+  public boolean mayRead(JsonObject login, String path) {
     return admin()
         .withToken(login.get("client_token").getAsString())
         .statusOf(path)
@@ -138,30 +138,30 @@ final class OperatedCluster implements AutoCloseable {
   }
 
   /** Returns the snapshots before and after an incident. */
-  String[] around(Runnable incident) {
+  public String[] around(Runnable incident) {
     String from = snapshot();
     incident.run();
     return new String[] {from, snapshot()};
   }
 
   /** Runs the first command that an output shows for reading or recovering something. */
-  Result follow(String output) {
+  public Result follow(String output) {
     Matcher command = Pattern.compile("run:\\s+vault-snapshot ((?:recover|kv) .*)").matcher(output);
     assertThat(command.find()).as(output).isTrue();
     return run(new TestCommandLine(variables), List.of("yes"), command.group(1).split(" "));
   }
 
   /** Returns the name of a file with a new snapshot. */
-  String snapshot() {
+  public String snapshot() {
     return admin().snapshot(folder.resolve(++snapshots + ".snap")).toString();
   }
 
   /** Restores a snapshot with the server's own means, and waits until that has ended. */
-  void restore(String snapshot) {
+  public void restore(String snapshot) {
     restore(snapshot, admin());
   }
 
-  void restore(String snapshot, BaoApi root) {
+  public void restore(String snapshot, BaoApi root) {
     root.post("cubbyhole/newer", json("{'than':'the snapshot'}"));
     root.restore(Path.of(snapshot), false);
     Waiting.until(
@@ -173,7 +173,7 @@ final class OperatedCluster implements AutoCloseable {
                 && has("sys/health"));
   }
 
-  List<String> keys() {
+  public List<String> keys() {
     return cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
   }
 
@@ -181,7 +181,7 @@ final class OperatedCluster implements AutoCloseable {
    * Returns the lines of {@code diff}, with single blanks. One snapshot is compared with the
    * cluster.
    */
-  List<String> diff(String... snapshots) {
+  public List<String> diff(String... snapshots) {
     Result result =
         run(
             new TestCommandLine(variables),
@@ -196,11 +196,11 @@ final class OperatedCluster implements AutoCloseable {
   }
 
   /** Runs {@code recover}, and agrees to all that it asks. */
-  Result recover(String snapshot, String... arguments) {
+  public Result recover(String snapshot, String... arguments) {
     return recover(new TestCommandLine(variables), snapshot, arguments);
   }
 
-  Result recover(TestCommandLine cli, String snapshot, String... arguments) {
+  public Result recover(TestCommandLine cli, String snapshot, String... arguments) {
     return run(
         cli,
         List.of("yes"),
@@ -208,12 +208,12 @@ final class OperatedCluster implements AutoCloseable {
   }
 
   /** Runs {@code undo}. Standard input has the keys once, and nothing else. */
-  Result undo(String... arguments) {
+  public Result undo(String... arguments) {
     return undo(new TestCommandLine(variables), arguments);
   }
 
   /** Runs {@code undo}, and presses Ctrl-C at the first output that matches. */
-  Result undoUntil(Predicate<String> output, String... arguments) {
+  public Result undoUntil(Predicate<String> output, String... arguments) {
     TestCommandLine cli = new TestCommandLine(variables);
     AtomicBoolean isPressed = new AtomicBoolean();
     cli.when(
@@ -225,11 +225,11 @@ final class OperatedCluster implements AutoCloseable {
     }
   }
 
-  Result undo(TestCommandLine cli, String... arguments) {
+  public Result undo(TestCommandLine cli, String... arguments) {
     return run(cli, List.of(), join(List.of("undo", "--confirm", "127.0.0.1"), arguments));
   }
 
-  TestCommandLine withToken(String token) {
+  public TestCommandLine withToken(String token) {
     Map<String, String> others = new HashMap<>(variables);
     others.put("VAULT_TOKEN", token);
     return new TestCommandLine(others);
@@ -240,7 +240,7 @@ final class OperatedCluster implements AutoCloseable {
   }
 
   /** A pause leaves its backup in the working directory, which is the project's. */
-  Result run(TestCommandLine cli, List<String> answers, String... arguments) {
+  public Result run(TestCommandLine cli, List<String> answers, String... arguments) {
     int exitCode = cli.run(Stream.concat(keys().stream(), answers.stream()).toList(), arguments);
     BACKUP
         .matcher(cli.out() + cli.err())
@@ -252,7 +252,7 @@ final class OperatedCluster implements AutoCloseable {
   }
 
   /** Checks the exit code, and returns all that the command has printed. */
-  static String output(Result result, int exitCode) {
+  public static String output(Result result, int exitCode) {
     assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(exitCode);
     return result.out() + result.err();
   }

@@ -11,11 +11,11 @@ import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.recovery.restore.Stage;
 
 /** What an operator does in reaction to a command's output. */
-final class OperatorSteps {
+public final class OperatorSteps {
   private OperatorSteps() {}
 
   /** Runs the suggested {@code undo} or {@code recover} command that has this argument. */
-  static Result runSuggested(OperatedCluster vault, String output, String argument) {
+  public static Result runSuggested(OperatedCluster vault, String output, String argument) {
     List<String> words =
         Pattern.compile("vault-snapshot ((?:undo|recover) .*)")
             .matcher(output)
@@ -30,7 +30,7 @@ final class OperatorSteps {
   }
 
   /** Runs {@code recover}, and presses Ctrl-C once the cluster has accepted the merged snapshot. */
-  static void interruptRecover(OperatedCluster vault, String snapshot, String... arguments) {
+  public static void interruptRecover(OperatedCluster vault, String snapshot, String... arguments) {
     TestCommandLine cli = new TestCommandLine(vault.variables());
     AtomicBoolean isPressed = new AtomicBoolean();
     cli.when(

@@ -1,0 +1,233 @@
+package vaultsnapshot.cli.recover.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.cli.restore.StageTexts;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.cluster.RequiredCapabilities;
+import vaultsnapshot.recovery.plan.Problem;
+
+/** Runs each command with exactly its documented policy, or with the one that the CLI prints. */
+@Tag("both-products")
+final class PermissionsIT {
+  private static final String USER = "auth/userpass/users/ann";
+  private static final String TYPICAL_ADMIN =
+      Stream.of("auth/*", "sys/auth*", "sys/mounts*", "sys/policies/acl*", "secret/*")
+          .map(
+              "path \"%s\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }\n"
+                  ::formatted)
+          .collect(Collectors.joining());
+  @AutoClose private static OperatedCluster vault;
+  private static int policies;
+
+  @BeforeAll
+  static void start() {
+    vault = new OperatedCluster(1);
+    vault.enable("secret", "kv2");
+    vault.enable("auth/userpass", "userpass");
+    vault.write("sys/quotas/rate-limit/secret", "{'path':'secret/','rate':1000}");
+  }
+
+  @BeforeEach
+  void createUser() {
+    vault.write(USER, "{'password':'right'}");
+  }
+
+  private static TestCommandLine with(String policy) {
+    String name = "operator" + ++policies;
+    vault.admin().post("sys/policies/acl/" + name, Json.of("policy", policy));
+    return vault.withToken(
+        vault
+            .admin()
+            .post("auth/token/create", Json.of("policies", List.of(name)))
+            .auth()
+            .get("client_token")
+            .getAsString());
+  }
+
+  private static TestCommandLine with(RequiredCapabilities task, String... mounts) {
+    return with(RequiredCapabilities.policy(task.rules(List.of(mounts))));
+  }
+
+  private static void assertNothingIsMissing(Result result) {
+    // The autopilot of a test's Vault is idle. AutopilotTickIT checks that permission.
+    assertThat(output(result, 0).replace(StageTexts.UNGUARDED, ""))
+        .doesNotContainIgnoringCase(
+            "your token can't", "token lacks", "permission denied", "Couldn't", "403 ");
+    vault.logIn("auth/userpass/login/ann", "{'password':'right'}");
+  }
+
+  /** Runs a command without keys, and returns the policy that it asks for. */
+  private static String printedPolicy(String held, String... arguments) {
+    TestCommandLine cli = with(held);
+    assertThat(cli.run(List.of(), arguments)).as(cli::err).isEqualTo(3);
+    assertThat(cli.err()).contains("Add these rules");
+    return rulesIn(cli);
+  }
+
+  private static String rulesIn(TestCommandLine cli) {
+    return cli.err()
+        .lines()
+        .filter(line -> line.startsWith("  path "))
+        .collect(Collectors.joining("\n"));
+  }
+
+  @Test
+  void printedPolicyIsEnoughToRecoverAUser() {
+    String snapshot = vault.snapshot();
+    vault.delete(USER);
+
+    String printed = printedPolicy(TYPICAL_ADMIN, "recover", USER, "--snapshot", snapshot);
+
+    assertNothingIsMissing(vault.recover(with(TYPICAL_ADMIN + printed), snapshot, USER));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"diff", "undo", "restore"})
+  void printedRuleKeepsWhatABroaderOneAllows(String command) {
+    assertThat(
+            printedPolicy(
+                "path \"sys/storage/*\" { capabilities = [\"delete\"] }",
+                command,
+                vault.snapshot()))
+        .containsPattern("raft/snapshot\" .*\"read\".*\"delete\"");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+  void rulesForAnInvisibleMountComeBeforeTheKeys(boolean isAdmin, boolean isDisabled) {
+    String mount = "team" + policies;
+    String held = isAdmin ? TYPICAL_ADMIN : "# nothing\n";
+    vault.enable(mount, "kv2");
+    vault.write(mount + "/data/a", "{'data':{'a':'b'}}");
+    String snapshot = vault.snapshot();
+    vault.delete(isDisabled ? "sys/mounts/" + mount : mount + "/metadata/a");
+    TestCommandLine withoutKeys = with(held);
+
+    withoutKeys.run(List.of(), "recover", mount + "/a", "--snapshot", snapshot);
+
+    assertNothingIsMissing(
+        vault.recover(with(held + rulesIn(withoutKeys)), snapshot, mount + "/a"));
+    assertThat(vault.has(mount + "/data/a")).isTrue();
+  }
+
+  @Test
+  void enabledMountThatTheTokenCantUseIsNotCalledUntouched() {
+    vault.enable("hidden", "kv");
+    vault.write("hidden/a", "{'a':'b'}");
+    String snapshot = vault.snapshot();
+    vault.delete("sys/mounts/hidden");
+
+    JsonPlan result =
+        JsonPlan.of(vault.recover(with(TYPICAL_ADMIN), snapshot, "hidden/a", "--json"), 3);
+
+    assertThat(vault.read("sys/mounts").has("hidden/")).isTrue();
+    assertThat(result.codes("hidden/")).doesNotContain(Problem.UNTOUCHED);
+  }
+
+  @Test
+  void undoWithoutAPauseNeedsNoPermissionToRestore() {
+    TestCommandLine cli =
+        with(TYPICAL_ADMIN + "path \"sys/*\" { capabilities = [\"read\", \"list\"] }");
+    vault.write("secret/data/kept", "{'data':{'a':'b'}}");
+
+    output(vault.undo(cli, vault.around(() -> vault.delete("secret/metadata/kept"))), 0);
+  }
+
+  @Test
+  void certRoleIsRecreatedWithUpdateAlone() {
+    String role = "auth/cert/certs/web";
+    vault.enable("auth/cert", "cert");
+    vault.admin().post(role, Json.of("certificate", vault.cluster().ca().pem()));
+    String snapshot = vault.snapshot();
+    vault.delete(role);
+    Map<String, Set<String>> rules = RequiredCapabilities.PAUSE.rules(List.of());
+    rules.put(role, Set.of("read", "update"));
+
+    JsonPlan result =
+        JsonPlan.of(
+            vault.recover(with(RequiredCapabilities.policy(rules)), snapshot, role, "--json"), 0);
+
+    assertThat(result.flagged("pause")).isEmpty();
+    assertThat(vault.has(role)).isTrue();
+  }
+
+  @Test
+  void diff() {
+    assertNothingIsMissing(
+        vault.run(with(RequiredCapabilities.DIFF), List.of(), "diff", vault.snapshot()));
+  }
+
+  @Test
+  void pause() {
+    String snapshot = vault.snapshot();
+    vault.delete("sys/auth/userpass");
+
+    assertNothingIsMissing(
+        vault.recover(
+            with(RequiredCapabilities.PAUSE, "auth/userpass/"),
+            snapshot,
+            "auth/userpass/",
+            "--whole"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void undo(boolean pauses) {
+    TestCommandLine cli = with(RequiredCapabilities.UNDO, "secret/");
+    vault.write("secret/data/a", "{'data':{'a':'b'}}");
+    vault.write("sys/policies/acl/web", "{'policy':'# right'}");
+    vault.identity("group", "dev", "{'policies':'web'}");
+    String snapshot = vault.snapshot();
+    vault.delete("secret/metadata/a", "sys/policies/acl/web", "sys/quotas/rate-limit/secret");
+    vault.identity("group", "dev", "{'policies':'other'}");
+    vault.write("sys/auth/userpass/tune", "{'description':'wrong'}");
+    vault.write(USER, "{'token_ttl':60}");
+    if (pauses) {
+      vault.delete(USER);
+    } else {
+      vault.move("auth/userpass", "auth/moved");
+    }
+
+    Result result = vault.undo(cli, snapshot);
+
+    assertNothingIsMissing(result);
+    assertThat(result.out().contains("[pause]")).isEqualTo(pauses);
+  }
+
+  @Test
+  void restore() {
+    TestCommandLine cli = with(RequiredCapabilities.RESTORE);
+    String snapshot = vault.snapshot();
+    vault.delete(USER);
+
+    assertNothingIsMissing(
+        vault.run(
+            cli,
+            List.of(),
+            "restore",
+            snapshot,
+            "--decrypt",
+            "--no-backup",
+            "--confirm",
+            "127.0.0.1"));
+  }
+}

@@ -1,0 +1,238 @@
+package vaultsnapshot.cli.recover.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.servers.BaoSetup;
+
+/** Both commands revert roles through the API. {@code EachFieldIT} compares the stored records. */
+@Tag("both-products")
+final class RolesWithoutPauseIT {
+  private static final String WEB = "auth/approle/role/web";
+  private static final String ANN = "auth/userpass/users/ann";
+  private static final String POD = "auth/kubernetes/role/pod";
+  private static final String CI = "auth/token/roles/ci";
+
+  @AutoClose private static OperatedCluster vault;
+  private String snapshot;
+
+  @BeforeAll
+  static void start() {
+    vault = new OperatedCluster(1);
+    Stream.of("approle", "userpass", "kubernetes")
+        .forEach(type -> vault.enable("auth/" + type, type));
+  }
+
+  @BeforeEach
+  void changeARole() {
+    vault.write("sys/auth/kubernetes/tune", "{'max_lease_ttl':'9h'}");
+    vault.write(WEB, "{'token_policies':'web', 'token_ttl':60}");
+    vault.write(ANN, "{'password':'right', 'policies':'dev'}");
+    vault.write(
+        POD,
+        "{'bound_service_account_names':'a', 'bound_service_account_namespaces':'b', 'token_period':'2h'}");
+    vault.write(CI, "{'allowed_policies':'ci'}");
+    snapshot = vault.snapshot();
+    vault.write(WEB, "{'token_policies':'admin', 'token_ttl':99}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void clientsSeeNoErrorAndKeepTheirCredentials(String command) {
+    vault.write(ANN, "{'token_policies':'admin'}");
+    vault.delete(POD, CI);
+    String secretId = vault.write(WEB + "/secret-id", "{}").get("secret_id").getAsString();
+    for (int i = 0; i < 6; i++) {
+      vault
+          .admin()
+          .withToken("")
+          .call(
+              "POST", "auth/userpass/login/ann", Optional.of(Json.of("password", "locks her out")));
+    }
+
+    CompletableFuture<Result> running = CompletableFuture.supplyAsync(() -> run(command, "--json"));
+    while (!running.isDone()) {
+      assertThat(vault.admin().statusOf(WEB)).contains(200);
+      LockSupport.parkNanos(10_000_000);
+    }
+
+    JsonPlan plan = JsonPlan.of(running.join(), 0);
+    assertThat(plan.flagged("pause")).isEmpty();
+    assertThat(plan.written()).containsExactlyInAnyOrder(WEB, ANN, POD, CI);
+    assertThat(JsonPlan.of(run(command, "--json"), 0).changes()).isEmpty();
+    assertThat(
+            Json.texts(
+                vault.logIn(
+                    "auth/approle/login",
+                    "{'role_id':'%s', 'secret_id':'%s'}",
+                    vault.read(WEB + "/role-id", "role_id"),
+                    secretId),
+                "policies"))
+        .containsExactly("default", "web");
+    assertThat(
+            Json.texts(vault.logIn("auth/userpass/login/ann", "{'password':'right'}"), "policies"))
+        .containsExactly("default", "dev");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void exactOrAnotherItemKeepsThePause(String command) {
+    assertThat(JsonPlan.of(run(command, "--json --dry-run --exact"), 0).flagged("pause"))
+        .containsExactly(WEB);
+    vault.delete(ANN);
+    assertThat(JsonPlan.of(run(command, "--json --dry-run"), 0).flagged("pause"))
+        .containsExactly(WEB, ANN);
+  }
+
+  @Test
+  void periodAboveTheMountsMaximumKeepsThePause() {
+    vault.delete(POD);
+    vault.write("sys/auth/kubernetes/tune", "{'max_lease_ttl':'1h'}");
+
+    assertThat(JsonPlan.of(run("recover", "--json --dry-run"), 0).flagged("pause")).contains(POD);
+  }
+
+  @Test
+  void tokenThatCannotWriteTheRoleKeepsThePause() {
+    new BaoSetup(vault.admin())
+        .policy(
+            "operator",
+            "path \"sys/*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }");
+    String token =
+        vault
+            .admin()
+            .post("auth/token/create", Json.of("policies", List.of("operator")))
+            .auth()
+            .get("client_token")
+            .getAsString();
+
+    assertThat(
+            JsonPlan.of(run(vault.withToken(token), "undo", "--json --dry-run"), 0)
+                .flagged("pause"))
+        .contains(WEB);
+  }
+
+  /** Token roles are the case to try, because every cluster has their mount. */
+  @Test
+  @Tag("openbao-only")
+  void anotherClusterGetsNoRole() {
+    try (OperatedCluster other = new OperatedCluster(1)) {
+      Result result =
+          vault.run(
+              new TestCommandLine(other.variables()),
+              other.keys(),
+              "recover",
+              CI,
+              "--snapshot",
+              snapshot,
+              "--confirm",
+              "127.0.0.1",
+              "--yes");
+
+      assertThat(output(result, 3)).contains("another cluster");
+      assertThat(other.has(CI)).isFalse();
+    }
+  }
+
+  @Test
+  void yesDoesNotReplaceTheHostName() {
+    output(
+        vault.run(
+            new TestCommandLine(vault.variables()),
+            List.of(),
+            "recover",
+            WEB,
+            "--snapshot",
+            snapshot,
+            "--overwrite",
+            "--yes"),
+        2);
+
+    assertThat(vault.read(WEB, "token_ttl")).isEqualTo("99");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{'token_num_uses':7}", "{'role_id':'another'}"})
+  void roleThatChangesAfterThePlanIsNotWritten(String change) {
+    output(run(afterPlan(() -> vault.write(WEB, change)), "recover", ""), 3);
+
+    assertThat(vault.read(WEB, "token_ttl")).isEqualTo("99");
+  }
+
+  @Test
+  void mountThatIsReplacedAfterThePlanGetsNoRole() {
+    vault.delete(POD);
+    TestCommandLine cli =
+        afterPlan(() -> {
+          vault.delete("sys/auth/kubernetes");
+          vault.enable("auth/kubernetes", "kubernetes");
+        });
+
+    output(run(cli, "recover", ""), 3);
+    assertThat(vault.has(POD)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void rejectedWriteIsReportedAndTheOthersContinue(String command) {
+    vault.delete(POD);
+    TestCommandLine cli =
+        afterPlan(() -> vault.write("sys/auth/kubernetes/tune", "{'max_lease_ttl':'1h'}"));
+
+    assertThat(output(run(cli, command, ""), 3)).contains("maximum lease TTL", "--exact");
+    assertThat(vault.read(WEB, "token_ttl")).isEqualTo("60");
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void rolesInANamespaceNeedNoPause() {
+    vault.write("sys/namespaces/team", "{}");
+    vault.write("team/sys/auth/approle", "{'type':'approle'}");
+    List<String> roles = List.of("team/" + WEB, "team/" + CI);
+    roles.forEach(role -> vault.write(role, "{'token_period':60}"));
+    snapshot = vault.snapshot();
+    roles.forEach(role -> vault.write(role, "{'token_period':99}"));
+
+    assertThat(JsonPlan.of(run("undo", "--json"), 0).flagged("pause")).isEmpty();
+    assertThat(roles).allMatch(role -> vault.read(role, "token_period").equals("60"));
+  }
+
+  private static TestCommandLine afterPlan(Runnable action) {
+    TestCommandLine cli = new TestCommandLine(vault.variables());
+    cli.when("Plan: ", action);
+    return cli;
+  }
+
+  private Result run(String command, String options) {
+    return run(new TestCommandLine(vault.variables()), command, options);
+  }
+
+  /** Standard input has only the keys, as in a script that was written for a pause. */
+  private Result run(TestCommandLine cli, String command, String options) {
+    String selection =
+        command.equals("undo")
+            ? snapshot
+            : String.join(" ", WEB, ANN, POD, CI, "--overwrite --snapshot", snapshot);
+    return vault.run(
+        cli,
+        List.of(),
+        String.join(" ", command, selection, "--confirm 127.0.0.1", options).split(" "));
+  }
+}

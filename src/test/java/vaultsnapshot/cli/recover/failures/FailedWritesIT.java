@@ -1,0 +1,391 @@
+package vaultsnapshot.cli.recover.failures;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.recover.FaultyConnection;
+import vaultsnapshot.cli.recover.FaultyConnection.Fault;
+import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.cli.recover.OperatorSteps;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.PostgresServer;
+import vaultsnapshot.support.servers.Waiting;
+
+/** Single failures and orders that {@link WriteSweepIT}'s incident doesn't have. */
+@Tag("both-products")
+final class FailedWritesIT {
+  private static final String ADMIN =
+      "path \"*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }";
+  @AutoClose private static OperatedCluster vault;
+  @AutoClose private static FaultyConnection connection;
+  private static String accessor;
+  private static int tests;
+  private final String name = "t" + ++tests;
+  private final String policy = "sys/policies/acl/" + name;
+  private final String role = "auth/approle/role/" + name;
+
+  @BeforeAll
+  static void start() {
+    vault = new OperatedCluster(1);
+    connection = new FaultyConnection(vault);
+    vault.enable("kv", "kv2");
+    accessor = vault.enable("auth/approle", "approle");
+  }
+
+  /** Runs either command for the same paths. */
+  private static Result run(TestCommandLine cli, String command, String snapshot, String... paths) {
+    List<String> words =
+        new ArrayList<>(
+            command.equals("undo")
+                ? List.of("undo", snapshot)
+                : List.of("recover", "--snapshot", snapshot, "--overwrite"));
+    Stream.of(paths)
+        .forEach(path ->
+            words.add(command.equals("undo") && !path.startsWith("--") ? "--path=" + path : path));
+    words.addAll(List.of("--json", "--yes", "--confirm", "127.0.0.1"));
+    return vault.run(cli, List.of(), words.toArray(String[]::new));
+  }
+
+  private String logIn(String policies) {
+    vault.write(
+        role,
+        "{'role_id':'%s','bind_secret_id':false,'token_bound_cidrs':'127.0.0.0/8','token_policies':'%s'}",
+        name,
+        policies);
+    return vault
+        .logIn("auth/approle/login", "{'role_id':'%s'}", name)
+        .get("client_token")
+        .getAsString();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void roleWaitsForItsPolicyUnlessThatIsExcluded(String command) {
+    vault.write(policy, "{'policy':'# narrow'}");
+    vault.write(role, "{'token_policies':'%s'}", name);
+    String snapshot = vault.snapshot();
+    vault.write(policy, "{'policy':'# wide'}");
+    vault.write(role, "{'token_policies':[]}");
+    connection.failOnce(policy::equals, Fault.UNAVAILABLE);
+
+    Result failed = run(connection.cli(), command, snapshot, policy, role);
+
+    assertThat(JsonPlan.of(failed, 3).codes(role)).contains(Problem.BLOCKED, Problem.UNTOUCHED);
+    assertThat(Json.texts(vault.read(role), "token_policies")).isEmpty();
+    assertThat(failed.err()).contains("--exclude " + policy);
+    assertThat(
+            JsonPlan.of(
+                    run(connection.cli(), command, snapshot, policy, role, "--exclude=" + policy),
+                    0)
+                .written())
+        .containsExactly(role);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "recover|UNAVAILABLE|{max_versions:2}|false",
+        "undo|DENIED|{max_versions:2}|false",
+        "undo|UNAVAILABLE|{cas_required:true}|false",
+        "recover|DENIED|{cas_required:true}|true"
+      })
+  void failedMetadataStopsTheValue(String command, Fault fault, String damage, boolean hasValue) {
+    IntStream.range(0, 5)
+        .forEach(number -> vault.write("kv/data/" + name, "{'data':{'a':%d}}", number));
+    String snapshot = vault.snapshot();
+    vault.delete("kv/data/" + name);
+    vault.write("kv/metadata/" + name, damage);
+    connection.failOnce(("kv/metadata/" + name)::equals, fault);
+
+    JsonPlan result = JsonPlan.of(run(connection.cli(), command, snapshot, "kv/" + name), 3);
+
+    assertThat(result.codes("kv/" + name))
+        .contains(hasValue ? Problem.PARTLY_WRITTEN : Problem.UNTOUCHED);
+    assertThat(vault.has("kv/data/" + name)).isEqualTo(hasValue);
+    assertThat(vault.has("kv/data/" + name + "?version=1")).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void lostResponseCountsAsWritten(String command) {
+    vault.write("kv/data/" + name, "{'data':{'a':1}}");
+    String snapshot = vault.snapshot();
+    vault.delete("kv/metadata/" + name);
+    AtomicInteger left = connection.failOnce(("kv/data/" + name)::equals, Fault.LOST_RESPONSE);
+
+    assertThat(JsonPlan.of(run(connection.cli(), command, snapshot, "kv/" + name), 0).written())
+        .containsExactly("kv/" + name);
+    assertThat(left).hasValue(0);
+  }
+
+  @Test
+  void roleWaitsForTheSettingsOfItsCa() {
+    vault.enable(name, "pki");
+    vault.write(
+        name + "/root/generate/internal",
+        "{'common_name':'ca','issuer_name':'ca','key_type':'ec'}");
+    vault.write(name + "/roles/web", "{}");
+    String snapshot = vault.snapshot();
+    vault.delete("sys/mounts/" + name);
+    connection.failOnce(path -> path.startsWith(name + "/issuer/"), Fault.UNAVAILABLE);
+
+    assertThat(
+            JsonPlan.of(run(connection.cli(), "recover", snapshot, name + "/"), 3)
+                .codes(name + "/roles/web"))
+        .contains(Problem.BLOCKED);
+    assertThat(vault.has(name + "/roles/web")).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"config,false", "undelete/a,true"})
+  void manualUndeleteIsOnlyOfferedOnceTheLimitIsReverted(String failing, boolean isOffered) {
+    vault.enable(name, "kv2");
+    String snapshot = vault.snapshot();
+    vault.write(name + "/config", "{'delete_version_after':'1h'}");
+    vault.write(name + "/data/a", "{'data':{'a':1}}");
+    connection.failOnce((name + "/" + failing)::equals, Fault.UNAVAILABLE);
+
+    assertThat(
+            output(run(connection.cli(), "undo", snapshot), 3)
+                .contains("vault write " + name + "/undelete/a versions=1"))
+        .isEqualTo(isOffered);
+  }
+
+  @Test
+  void failedUnlockPrintsItsCommandWithoutTheRoleId() {
+    vault.write(role, "{'token_ttl':60}");
+    String snapshot = vault.snapshot();
+    vault.write(role, "{'token_ttl':3600}");
+    connection.failOnce(path -> path.startsWith("sys/locked-users/"), Fault.UNAVAILABLE);
+
+    assertThat(output(run(connection.cli(), "undo", snapshot), 3))
+        .contains("vault write -force sys/locked-users/" + accessor + "/unlock/")
+        .doesNotContain(vault.read(role + "/role-id", "role_id"));
+  }
+
+  @Test
+  void partlyCreatedEntityComesWithItsCommands() {
+    String entity = "identity/entity/name/" + name;
+    vault.alias(vault.identity("entity", name, "{}"), accessor, name);
+    String snapshot = vault.snapshot();
+    vault.delete(entity);
+    connection.failOnce("identity/entity-alias"::equals, Fault.UNAVAILABLE);
+
+    Result failed = run(connection.cli(), "recover", snapshot, entity);
+
+    assertThat(JsonPlan.of(failed, 3).codes(entity)).contains(Problem.PARTLY_WRITTEN);
+    assertThat(failed.err())
+        .containsSubsequence(
+            "vault delete identity/entity/id/" + vault.id("entity", name),
+            "vault-snapshot recover --snapshot " + snapshot,
+            "1 partly written");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"recover,true", "undo,true", "recover,false"})
+  void planShowsThatAnEntityReturnsDisabled(String command, boolean isDisabled) {
+    String entity = "identity/entity/name/" + name;
+    vault.identity("entity", name, "{'disabled':" + isDisabled + "}");
+    String snapshot = vault.snapshot();
+    vault.delete(entity);
+
+    Result result = run(connection.cli(), command, snapshot, entity, "--dry-run");
+
+    assertThat(output(result, 0).contains("recreated-disabled")).isEqualTo(isDisabled);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"recover,true", "undo,true", "recover,false", "undo,false"})
+  void ownAccessIsRevertedLast(String command, boolean throughGroup) {
+    String group = "identity/group/name/" + name;
+    String entity = vault.identity("entity", name, "{}");
+    vault.alias(entity, accessor, name);
+    vault.admin().post(policy, Json.of("policy", throughGroup ? ADMIN : "# nothing"));
+    vault.write(policy + "z", "{'policy':'# right'}");
+    vault.write(group, "{'policies':'%s'}", name);
+    String token = logIn(throughGroup ? "default" : name);
+    String snapshot = vault.snapshot();
+    vault.admin().post(policy, Json.of("policy", ADMIN));
+    vault.write(group, "{'member_entity_ids':'%s'}", throughGroup ? entity : "");
+    vault.write(policy + "z", "{'policy':'# wrong'}");
+    vault.write(role, "{'token_ttl':60}");
+    String own = throughGroup ? group : policy;
+
+    JsonPlan result =
+        JsonPlan.of(run(vault.withToken(token), command, snapshot, own, policy + "z", role), 3);
+
+    assertThat(result.notices()).contains(Notice.AFFECTS_OWN_TOKEN.about(new FullPath(own)));
+    assertThat(result.written()).containsExactly(role, policy + "z");
+    assertThat(result.codes(own)).contains(Problem.STATE_UNKNOWN);
+    assertThat(vault.diff(snapshot)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void disablingTheOwnEntityIsRefused(String command) {
+    vault.alias(vault.identity("entity", name, "{'disabled':true}"), accessor, name);
+    String snapshot = vault.snapshot();
+    vault.identity("entity", name, "{'disabled':false}");
+    vault.admin().post(policy, Json.of("policy", ADMIN));
+
+    JsonPlan result =
+        JsonPlan.of(
+            run(vault.withToken(logIn(name)), command, snapshot, "identity/entity/name/" + name),
+            3);
+
+    assertThat(result.codes("auth/token/lookup-self")).contains(Problem.TOKEN_LOSES_ENTITY);
+    assertThat(vault.read("identity/entity/name/" + name, "disabled")).isEqualTo("false");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void roleIsWrittenWhereItsMountIsByThen(String command) {
+    String mount = "auth/" + name;
+    vault.enable(mount, "approle");
+    vault.write(mount + "/role/web", "{'token_period':7200}");
+    String snapshot = vault.snapshot();
+    vault.write(mount + "/role/web", "{'token_period':60}");
+    vault.write("sys/" + mount + "/tune", "{'max_lease_ttl':600}");
+    vault.move(mount, mount + "-moved");
+
+    JsonPlan result =
+        JsonPlan.of(
+            run(connection.cli(), command, snapshot, mount + "/", "sys/" + mount + "/tune"), 0);
+
+    assertThat(result.flagged("pause")).isEmpty();
+    assertThat(vault.read(mount + "/role/web", "token_period")).isEqualTo("7200");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void policyWithADeadAccessorNeedsRepair(String command) {
+    vault
+        .admin()
+        .post(
+            policy,
+            Json.of(
+                "policy",
+                "path \"kv/{{identity.entity.aliases.%s.name}}\" { capabilities = [\"read\"] }"
+                    .formatted(vault.enable("auth/" + name, "userpass"))));
+    String snapshot = vault.snapshot();
+    vault.delete(policy, "sys/auth/" + name);
+    vault.enable("auth/" + name, "userpass");
+
+    assertThat(
+            JsonPlan.of(run(connection.cli(), command, snapshot, policy), 3)
+                .skipped(Skip.Category.NEEDS_REPAIR))
+        .containsExactly(policy);
+    assertThat(vault.has(policy)).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void pauseTakesPoliciesAndGroupsAlong(String command) {
+    String group = "identity/group/name/" + name;
+    vault.write(policy, "{'policy':'# narrow'}");
+    vault.write(group, "{'policies':'%s'}", name);
+    vault.write(role, "{'token_policies':'%s'}", name);
+    String snapshot = vault.snapshot();
+    vault.write(policy, "{'policy':'# wide'}");
+    vault.write(group, "{'policies':'other'}");
+    vault.delete(role);
+    AtomicInteger announcements = connection.failOnce(policy::equals, Fault.UNAVAILABLE);
+
+    JsonPlan result = JsonPlan.of(run(connection.cli(), command, snapshot, policy, group, role), 0);
+
+    assertThat(result.flagged("pause")).containsExactly(role, group, policy);
+    assertThat(vault.diff(snapshot)).isEmpty();
+    assertThat(announcements).hasValue(0);
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void standbyEnforcesAPolicyFromThePause() {
+    try (OperatedCluster pair = new OperatedCluster(2)) {
+      pair.write(policy, "{'policy':'# narrow','cas_required':true,'cas':-1}");
+      pair.identity("entity", "ann", "{}");
+      String snapshot = pair.snapshot();
+      pair.admin().post(policy, Json.of("policy", ADMIN, "cas", 1));
+      pair.delete("identity/entity/name/ann");
+      BaoApi standby =
+          pair.cluster()
+              .standbys()
+              .getFirst()
+              .api()
+              .withToken(
+                  pair.admin()
+                      .post("auth/token/create", Json.of("policies", List.of(name)))
+                      .auth()
+                      .get("client_token")
+                      .getAsString());
+      Waiting.until(
+          "the wide policy",
+          Duration.ofSeconds(30),
+          () -> standby.statusOf("sys/mounts").equals(Optional.of(200)));
+
+      assertThat(output(pair.undo(snapshot), 0)).doesNotContain("restart");
+
+      assertThat(standby.statusOf("sys/mounts")).hasValue(403);
+      assertThat(pair.read(policy, "cas_required")).isEqualTo("true");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("vault")
+  @Tag("openbao-only")
+  void secondRunOfWholeRotatesTheStaticRole(boolean isSaved) {
+    try (PostgresServer database = PostgresServer.start()) {
+      database.query("CREATE ROLE app LOGIN");
+      vault.enable(name, "database");
+      vault.write(
+          name + "/config/main",
+          "{'plugin_name':'postgresql-database-plugin','connection_url':'%s','username':'%s','password':'%s','allowed_roles':'*'}",
+          database.connectionUrl(),
+          PostgresServer.ADMINISTRATOR,
+          PostgresServer.PASSWORD);
+      vault.write(
+          name + "/static-roles/app",
+          "{'db_name':'main','username':'app','rotation_period':'24h'}");
+      String snapshot = vault.snapshot();
+      vault.write(name + "/rotate-role/app", "{}");
+      vault.delete("sys/mounts/" + name);
+      String file = vault.file("whole.json").toString();
+      output(vault.recover(snapshot, name + "/", "--whole", "--out", file), 0);
+      OperatorSteps.interruptRecover(vault, snapshot, name + "/", "--whole");
+
+      output(
+          isSaved
+              ? vault.run(
+                  connection.cli(), List.of(), "recover", "--plan", file, "--confirm", "127.0.0.1")
+              : vault.recover(snapshot, name + "/", "--whole"),
+          0);
+
+      assertThat(database.accepts("app", vault.read(name + "/static-creds/app", "password")))
+          .isTrue();
+    }
+  }
+}

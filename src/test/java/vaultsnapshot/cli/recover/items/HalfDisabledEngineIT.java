@@ -1,0 +1,75 @@
+package vaultsnapshot.cli.recover.items;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.DynamicUsers;
+import vaultsnapshot.support.servers.PostgresServer;
+import vaultsnapshot.support.servers.Product;
+
+/** With a wrong password, Vault can't delete a database's users, and so can't finish disabling. */
+@Tag("both-products")
+@Tag("vault")
+final class HalfDisabledEngineIT {
+  private static final String NAMESPACE = Product.chosen() == Product.OPENBAO ? "team/child/" : "";
+
+  @AutoClose private static PostgresServer database;
+  @AutoClose private static OperatedCluster vault;
+
+  private static String before;
+  private static String halfDisabled;
+
+  @BeforeAll
+  static void failToDisable() {
+    database = PostgresServer.start();
+    vault = new OperatedCluster(1);
+    if (!NAMESPACE.isEmpty()) {
+      vault.write("sys/namespaces/team", "{}");
+      vault.write("team/sys/namespaces/child", "{}");
+    }
+    DynamicUsers.enable(vault.admin(), database, NAMESPACE);
+    vault.read(NAMESPACE + DynamicUsers.PATH);
+    before = vault.snapshot();
+
+    database.query("ALTER ROLE " + PostgresServer.ADMINISTRATOR + " PASSWORD 'changed'");
+    BaoApi admin = vault.admin();
+    admin.call("POST", NAMESPACE + "database/reset/db", Optional.empty());
+    assertThat(
+            admin.call("DELETE", NAMESPACE + "sys/mounts/database", Optional.empty()).isSuccess())
+        .isFalse();
+    halfDisabled = vault.snapshot();
+  }
+
+  @Test
+  void snapshotOfThatStateIsRefused() {
+    assertThat(output(recover(halfDisabled, "database/roles/"), ExitCode.FAILED))
+        .contains("database/ was being disabled or moved");
+  }
+
+  @Test
+  void engineComesBackAndWorksWithTheCurrentPassword() {
+    assertThat(output(recover(before, "--whole", "database/"), ExitCode.FAILED))
+        .containsPattern("vault write (-namespace=team/child )?database/config/db password=-");
+
+    vault.write(NAMESPACE + "database/config/db", "{'password':'changed'}");
+    vault.read(NAMESPACE + DynamicUsers.PATH);
+  }
+
+  private static Result recover(String snapshot, String... arguments) {
+    Map<String, String> variables = new HashMap<>(vault.variables());
+    variables.put("VAULT_NAMESPACE", NAMESPACE);
+    return vault.recover(new TestCommandLine(variables), snapshot, arguments);
+  }
+}

@@ -1,0 +1,149 @@
+package vaultsnapshot.cli.recover.items;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.cli.recover.OperatorSteps;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.support.servers.LdapServer;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Product;
+
+/** Recovered libraries and static roles have passwords that a real LDAP server accepts. */
+@Tag("vault")
+final class LdapRecoveryIT {
+  @AutoClose private static LdapServer ldap;
+  @AutoClose private static OperatedCluster vault;
+
+  @BeforeAll
+  static void start() {
+    ldap = LdapServer.start();
+    vault = new OperatedCluster(LocalCluster.start(Product.VAULT, 1));
+  }
+
+  private static void enable(String engine, String... accounts) {
+    ldap.addUsers(accounts);
+    vault.enable(engine, "ldap");
+    vault.admin().post(engine + "/config", ldap.configFor(engine));
+    writeLibrary(engine + "/library/team/pool", accounts);
+  }
+
+  private static void writeLibrary(String path, String... accounts) {
+    vault.admin().post(path, Json.of("service_account_names", List.of(accounts)));
+  }
+
+  private static void addStaticRole(String engine, String user) {
+    ldap.addUsers(user);
+    vault.write(
+        engine + "/static-role/team/app", "{'username':'%s','rotation_period':'24h'}", user);
+  }
+
+  private static String passwordOfRole(String engine) {
+    return vault.read(engine + "/static-cred/team/app", "password");
+  }
+
+  /** Checks out the next account, and returns its password, which must work. */
+  private static String checkOut(String engine, String expected) {
+    String password =
+        vault.write(engine + "/library/team/pool/check-out", "{}").get("password").getAsString();
+    assertThat(ldap.accepts(expected, password)).as("the password of " + expected).isTrue();
+    return password;
+  }
+
+  @Test
+  void undoOfADisabledEngineRotatesNestedRolesAndLibraries() {
+    enable("whole", "ann");
+    addStaticRole("whole", "app");
+    String[] incident =
+        vault.around(() -> {
+          checkOut("whole", "ann");
+          vault.write("whole/rotate-role/team/app", "{}");
+          vault.delete("sys/mounts/whole");
+        });
+
+    output(vault.undo(incident), 0);
+
+    checkOut("whole", "ann");
+    assertThat(ldap.accepts("app", passwordOfRole("whole"))).isTrue();
+  }
+
+  @Test
+  void removedAccountReturnsWithoutDisturbingABorrower() {
+    enable("edited", "bob", "cat");
+    String[] incident = vault.around(() -> writeLibrary("edited/library/team/pool", "bob"));
+    String borrowed = checkOut("edited", "bob");
+
+    output(vault.undo(incident), 0);
+
+    checkOut("edited", "cat");
+    assertThat(ldap.accepts("bob", borrowed)).isTrue();
+  }
+
+  @Test
+  void secondRecoverFinishesAnInterruptedOne() {
+    enable("gone", "dan");
+    addStaticRole("gone", "web");
+    enable("kept", "eve");
+    addStaticRole("kept", "job");
+    String before = vault.snapshot();
+    List.of("gone", "kept").forEach(engine -> vault.write(engine + "/rotate-role/team/app", "{}"));
+    vault.delete("sys/mounts/gone", "kept/static-role/team/app", "kept/library/team/pool");
+    OperatorSteps.interruptRecover(vault, before, "gone/", "kept/");
+
+    output(vault.recover(before, "gone/", "kept/"), 0);
+
+    checkOut("gone", "dan");
+    checkOut("kept", "eve");
+    assertThat(ldap.accepts("web", passwordOfRole("gone"))).isTrue();
+    assertThat(ldap.accepts("job", passwordOfRole("kept"))).isTrue();
+  }
+
+  @Test
+  void recoverDoesNotRotateAHealthyRole() {
+    enable("healthy", "fay");
+    addStaticRole("healthy", "api");
+    String password = passwordOfRole("healthy");
+
+    output(vault.recover(vault.snapshot(), "healthy/"), 0);
+
+    assertThat(passwordOfRole("healthy")).isEqualTo(password);
+  }
+
+  @Test
+  void failedCheckInPrintsTheCommandThatRepairsTheLibrary() {
+    enable("locked", "gus");
+    String before = vault.snapshot();
+    vault.delete("locked/library/team/pool");
+    vault.write("locked/config", "{'bindpass':'wrong'}");
+
+    String output = output(vault.recover(before, "locked/library/team/pool"), 3);
+
+    String checkIn = "locked/library/manage/team/pool/check-in";
+    assertThat(output).contains("vault write " + checkIn + " service_account_names=gus");
+    vault.write("locked/config", "{'bindpass':'%s'}", LdapServer.PASSWORD);
+    vault.write(checkIn, "{'service_account_names':'gus'}");
+    checkOut("locked", "gus");
+  }
+
+  @Test
+  void libraryIsRefusedWhileAnotherOneHasItsAccount() {
+    enable("taken", "hal");
+    String[] incident = vault.around(() -> vault.delete("taken/library/team/pool"));
+    writeLibrary("taken/library/other", "hal");
+
+    JsonPlan plan = JsonPlan.of(vault.undo(incident[0], incident[1], "--json"), 3);
+
+    assertThat(plan.notes("taken/library/team/pool"))
+        .contains(Problem.LIBRARY_ACCOUNT_TAKEN.about(new FullPath("taken/library/other")));
+    assertThat(vault.has("taken/library/team/pool")).isFalse();
+  }
+}

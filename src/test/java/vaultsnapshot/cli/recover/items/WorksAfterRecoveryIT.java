@@ -1,0 +1,206 @@
+package vaultsnapshot.cli.recover.items;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+
+import com.google.gson.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.cli.recover.KvEngines;
+import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.servers.Authenticator;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Waiting;
+
+/** After the exit code 0, a recovered item works. Otherwise, the result says what it lacks. */
+@Tag("both-products")
+final class WorksAfterRecoveryIT {
+  @AutoClose private static OperatedCluster vault;
+
+  @BeforeAll
+  static void start() {
+    vault =
+        new OperatedCluster(
+            LocalCluster.start(1, node -> node.addProperty("raw_storage_endpoint", true)));
+  }
+
+  /** A cancelled 'kv metadata delete' has deleted the versions' data, but not yet the metadata. */
+  @ParameterizedTest
+  @CsvSource({"all, all/", "named, named/db"})
+  void secretWithoutItsDataIsRewritten(String mount, String typed) {
+    vault.enable(mount, "kv2");
+    vault.write(mount + "/data/db", "{'data':{'password':'right'}}");
+    String before = vault.snapshot();
+    KvEngines.loseData(vault, mount);
+
+    output(vault.recover(before, typed), 0);
+
+    assertThat(vault.read(mount + "/data/db").toString()).contains("right");
+  }
+
+  /** CAs are imported in the order of their IDs, so the default is the one that comes first. */
+  @ParameterizedTest
+  @ValueSource(strings = {"disabled", "emptied", "halved"})
+  void importedCaDoesNotTakeOverAsTheDefault(String mount) {
+    vault.enable(mount, "pki");
+    for (String name : List.of("one", "two")) {
+      vault.write(mount + "/root/generate/internal", "{'common_name':'%s','key_type':'ec'}", name);
+    }
+    List<String> ids = vault.admin().list(mount + "/issuers").stream().sorted().toList();
+    vault.write(
+        mount + "/config/issuers",
+        "{'default':'%s','default_follows_latest_issuer':true}",
+        ids.getFirst());
+    String certificate = vault.read(mount + "/issuer/default", "certificate");
+    String before = vault.snapshot();
+    switch (mount) {
+      case "disabled" -> vault.delete("sys/mounts/" + mount);
+      case "emptied" -> ids.forEach(id -> vault.delete(mount + "/issuer/" + id));
+      default -> vault.delete(mount + "/issuer/" + ids.getLast());
+    }
+
+    output(vault.recover(before, mount + "/"), 0);
+
+    assertThat(vault.read(mount + "/issuer/default", "certificate")).isEqualTo(certificate);
+    assertThat(vault.read(mount + "/config/issuers", "default_follows_latest_issuer"))
+        .isEqualTo("true");
+  }
+
+  @Test
+  void oidcClientFailsUntilItsKeyAndAssignmentAreBack() {
+    String client = "identity/oidc/client/wiki";
+    String key = "identity/oidc/key/wiki";
+    String assignment = "identity/oidc/assignment/staff";
+    vault.write(key, "{'allowed_client_ids':'*','algorithm':'ES256'}");
+    vault.write(assignment, "{}");
+    vault.write(client, "{'key':'wiki','assignments':'staff,allow_all'}");
+    String before = vault.snapshot();
+    vault.delete(client, key, assignment);
+
+    assertThat(output(vault.undo(before, "--path", client, "--dry-run"), 3))
+        .contains(key, assignment);
+    assertThat(output(vault.recover(before, client), 3)).contains(key, assignment);
+    assertThat(output(vault.recover(before, client), 3)).contains(key, assignment);
+    output(vault.recover(before, client, key, assignment), 0);
+
+    assertThat(List.of(client, key, assignment)).allMatch(vault::has);
+  }
+
+  @Test
+  void rolesAndProvidersNameWhatTheyLack() {
+    vault.enable("db", "database");
+    vault.write(
+        "db/config/main",
+        "{'plugin_name':'postgresql-database-plugin','connection_url':'host=%s','verify_connection':false}",
+        vault.file("no-database"));
+    vault.write("db/roles/app", "{'db_name':'main','creation_statements':'SELECT 1'}");
+    vault.write("identity/oidc/key/app", "{'algorithm':'ES256'}");
+    vault.write("identity/oidc/role/app", "{'key':'app'}");
+    vault.write("identity/oidc/scope/email", "{'template':'{}'}");
+    vault.write("identity/oidc/provider/app", "{'scopes_supported':'email'}");
+    String before = vault.snapshot();
+
+    Map.of(
+            "db/roles/app",
+            "db/config/main",
+            "identity/oidc/role/app",
+            "identity/oidc/key/app",
+            "identity/oidc/provider/app",
+            "identity/oidc/scope/email")
+        .forEach((item, needed) -> {
+          vault.delete(item, needed);
+          assertThat(output(vault.recover(before, item, "--dry-run"), 3)).contains(needed);
+          output(vault.recover(before, item, needed, "--dry-run"), 0);
+        });
+  }
+
+  @Test
+  void suggestedCommandRecoversADestroyedTotpEnrolment() {
+    String accessor = vault.enable("auth/staff", "userpass");
+    vault.write("auth/staff/users/ann", "{'password':'right'}");
+    String entity = vault.identity("entity", "ann", "{}");
+    vault.alias(entity, accessor, "ann");
+    String method =
+        vault.write("identity/mfa/method/totp", "{'issuer':'test'}").get("method_id").getAsString();
+    Authenticator phone = new Authenticator(vault.admin(), method, entity);
+    vault.write(
+        "identity/mfa/login-enforcement/staff",
+        "{'mfa_method_ids':['%s'],'auth_method_accessors':['%s']}",
+        method,
+        accessor);
+    String before = vault.snapshot();
+    vault.write(
+        "identity/mfa/method/totp/admin-destroy",
+        "{'method_id':'%s','entity_id':'%s'}",
+        method,
+        entity);
+    String path = "identity/entity/name/ann";
+
+    assertThat(
+            List.of(
+                output(vault.recover(before, path), 0),
+                output(vault.recover(before, path, "--exact"), 0)))
+        .allSatisfy(text -> assertThat(text).contains("--exact --overwrite --old-credentials"));
+    output(vault.recover(before, path, "--exact", "--overwrite", "--old-credentials"), 0);
+
+    JsonObject login = vault.logIn("auth/staff/login/ann", "{'password':'right'}");
+    assertThat(phone.finish(vault.admin(), login).get("entity_id").getAsString()).isEqualTo(entity);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"policies", "token_policies"})
+  void undoRevertsAUserThatVault11Wrote(String field) {
+    String mount = "auth/old-" + field;
+    vault.enable(mount, "userpass");
+    vault.write(mount + "/users/bob", "{'password':'right'}");
+    String raw = "sys/raw/auth/" + vault.read("sys/" + mount, "uuid") + "/user/bob";
+    JsonObject user =
+        OperatedCluster.json(
+            "{'Password':'','Policies':['dev','ops'],'TTL':600000000000,'MaxTTL':0,'BoundCIDRs':null}");
+    user.add("PasswordHash", OperatedCluster.json(vault.read(raw, "value")).get("PasswordHash"));
+    vault.admin().post(raw, Json.of("value", user.toString()));
+    String[] incident =
+        vault.around(() -> vault.write(mount + "/users/bob", "{'%s':'dev,admin'}", field));
+
+    output(vault.undo(incident), 0);
+
+    JsonObject login = vault.logIn(mount + "/login/bob", "{'password':'right'}");
+    assertThat(Json.texts(login, "policies")).containsExactly("default", "dev", "ops");
+    assertThat(login.get("lease_duration").getAsInt()).isEqualTo(600);
+  }
+
+  @Test
+  void undoCountsRevokedTokensButNotExpiredOnes() {
+    String parent = createToken(vault.admin(), "1h");
+    for (int i = 0; i < 20; i++) {
+      createToken(vault.admin().withToken(parent), "1h");
+    }
+    createToken(vault.admin(), "2s");
+    String before = vault.snapshot();
+    vault.write("auth/token/revoke", "{'token':'%s'}", parent);
+    Waiting.until(
+        "the end of the tokens",
+        Duration.ofSeconds(30),
+        () -> vault.admin().list("sys/leases/lookup/auth/token/create/").isEmpty());
+
+    assertThat(output(vault.undo(before), 0)).contains("21 unexpired tokens", "nothing to undo");
+  }
+
+  private static String createToken(BaoApi parent, String ttl) {
+    return parent
+        .post("auth/token/create", Json.of("ttl", ttl))
+        .auth()
+        .get("client_token")
+        .getAsString();
+  }
+}

@@ -1,0 +1,285 @@
+package vaultsnapshot.cli.recover.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.recover.Buckets;
+import vaultsnapshot.cli.recover.KvEngines;
+import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCluster;
+
+/** A deleted or overwritten KV v2 secret takes one command. Each test damages its own secrets. */
+@Tag("both-products")
+final class CommonIncidentsIT {
+  @AutoClose private static OperatedCluster vault;
+  private static Map<String, String> variables;
+  private static CommandRunner cli;
+
+  @BeforeAll
+  static void takeASnapshot() throws InterruptedException {
+    vault =
+        new OperatedCluster(
+            LocalCluster.start(1, node -> node.addProperty("raw_storage_endpoint", true)));
+    vault.enable("broken", "kv2");
+    vault.write("broken/data/db", "{'data':{'password':'right'}}");
+    vault.enable("kv", "kv2");
+    vault.write("kv/config", "{'cas_required':true, 'max_versions':3}");
+    Stream.of(
+            "deleted",
+            "overwritten",
+            "full",
+            "line1",
+            "line2",
+            "it's",
+            "limited",
+            "held",
+            "raced",
+            "declined",
+            "api",
+            "data/real",
+            "restored")
+        .forEach(name -> put(name, "old"));
+    vault.write("kv/data/number", "{'options':{'cas':0}, 'data':{'a':12345678901234567891}}");
+    String earlier = vault.snapshot();
+    put("restored", "right");
+    // A snapshot's time is rounded, so a version within a second of it can't be chosen by date.
+    Thread.sleep(1_100);
+    variables = new HashMap<>(LocalAws.shared().environment());
+    variables.putAll(Buckets.newBucket("prod"));
+    variables.putAll(vault.variables());
+    cli = new CommandRunner(variables);
+    output(cli.run("snapshot", "--label", "Before_Upgrade"), 0);
+    vault.restore(earlier);
+    Thread.sleep(1_100);
+  }
+
+  @Test
+  void deletedSecretIsUndeleted() {
+    vault.delete("kv/data/deleted");
+
+    assertThat(recover(0, "kv/deleted --snapshot Before_Upgrade").written())
+        .containsExactly("kv/deleted");
+    assertThat(recover(0, "kv/deleted").changes()).isEmpty();
+    assertThat(state("deleted")).isEqualTo("old, version 1");
+  }
+
+  @Test
+  void overwrittenSecretGetsOneNewVersion() {
+    put("overwritten", "wrong");
+
+    assertThat(recover(0, "kv/overwritten").flagged("irreversible")).isEmpty();
+    assertThat(recover(0, "kv/overwritten").changes()).isEmpty();
+    assertThat(state("overwritten")).isEqualTo("old, version 3");
+  }
+
+  @Test
+  void evictionIsIrreversible() {
+    put("full", "wrong");
+    put("full", "worse");
+
+    JsonPlan undo =
+        JsonPlan.of(
+            cli.answer(vault.keys(), "undo", "0m", "--path", "kv/full", "--dry-run", "--json"), 0);
+    for (JsonPlan plan : List.of(undo, recover(0, "kv/full"))) {
+      assertThat(plan.flagged("irreversible")).containsExactly("kv/full");
+      assertThat(plan.notes("kv/full")).contains(SideEffect.EVICTS_VERSIONS.note(1));
+    }
+    assertThat(vault.read("kv/metadata/full").getAsJsonObject("versions").keySet())
+        .containsExactly("2", "3", "4");
+  }
+
+  @Test
+  void linesAreUndeletedButReplacedOnlyWithOverwrite() throws IOException {
+    vault.delete("kv/data/line1");
+    put("line2", "rotated");
+    Path lines = Files.writeString(vault.file("lines"), "- kv/line1\n~ kv/line2\n");
+
+    assertThat(recover(3, "--paths " + lines).codes("kv/line2")).contains(Problem.NEEDS_OVERWRITE);
+    assertThat(state("line1")).isEqualTo("old, version 1");
+    assertThat(state("line2")).isEqualTo("rotated, version 2");
+    assertThat(recover(0, "--overwrite --paths " + lines).written()).containsExactly("kv/line2");
+  }
+
+  @Test
+  void yesComparesWithTheSnapshotWhereDatesMislead() {
+    put("restored", "wrong");
+
+    output(atTerminal(variables, "recover kv/restored --yes", keys()), 0);
+
+    assertThat(state("restored")).isEqualTo("right, version 3");
+  }
+
+  @Test
+  void versionWithoutItsDataIsNotOffered() {
+    KvEngines.loseData(vault, "broken");
+
+    assertThat(output(cli.run("recover", "broken/db"), 3)).doesNotContain("still has version");
+    output(
+        vault.run(TestCommandLine.onTerminal(variables), List.of("yes"), "recover", "broken/db"),
+        0);
+
+    assertThat(vault.read("broken/data/db").toString()).contains("right");
+  }
+
+  @Test
+  void scriptWithoutKeysGetsAdvice() {
+    put("it's", "wrong");
+
+    assertThat(output(cli.run("recover", "kv/it's", "--yes"), 3))
+        .contains("kv rollback -version=1 $'kv/it\\x27s'");
+    assertThat(state("it's")).isEqualTo("wrong, version 2");
+  }
+
+  @Test
+  void limitedTokenNeedsTheRightHostButNoUndelete() {
+    vault.delete("kv/data/limited");
+    new BaoSetup(vault.admin())
+        .policy(
+            "app",
+"""
+path "kv/data/*" { capabilities = ["read", "update"] }
+path "kv/metadata/*" { capabilities = ["read"] }\
+""");
+    Map<String, String> limited = new HashMap<>(variables);
+    limited.put(
+        "VAULT_TOKEN",
+        vault
+            .admin()
+            .post("auth/token/create", Json.of("policies", List.of("app")))
+            .auth()
+            .get("client_token")
+            .getAsString());
+    CommandRunner app = new CommandRunner(limited);
+
+    output(app.answer(vault.keys(), "recover", "kv/limited", "--yes", "--confirm", "staging"), 2);
+    assertThat(vault.has("kv/data/limited")).isFalse();
+    output(app.answer(vault.keys(), "recover", "kv/limited", "--yes", "--confirm", "127.0.0.1"), 0);
+    assertThat(state("limited")).isEqualTo("old, version 2");
+  }
+
+  @Test
+  void promptOffersTheHeldVersionWithoutKeys() {
+    vault.delete("kv/data/held");
+    output(atTerminal(variables, "recover kv/held", "y"), 0);
+    assertThat(state("held")).isEqualTo("old, version 1");
+
+    put("held", "wrong");
+    assertThat(output(atTerminal(variables, "recover kv/held", "y"), 0))
+        .contains("version 1 (written 20", "hasn't been compared with the snapshot", "Recovered");
+    output(atTerminal(variables, "recover kv/held", keys()), 0);
+    assertThat(state("held")).isEqualTo("old, version 3");
+  }
+
+  @Test
+  void writeDuringTheOfferIsKept() {
+    put("raced", "wrong");
+    TestCommandLine terminal = TestCommandLine.onTerminal(variables);
+    terminal.when("[y/N]", () -> put("raced", "fixed"));
+
+    assertThat(terminal.run(List.of("y"), "recover", "kv/raced")).isEqualTo(3);
+    assertThat(state("raced")).isEqualTo("fixed, version 3");
+  }
+
+  @Test
+  void declinedOfferLeadsToTheSnapshot() {
+    put("declined", "wrong");
+
+    output(atTerminal(variables, "recover kv/declined", "n", keys(), "y"), 0);
+
+    assertThat(state("declined")).isEqualTo("old, version 3");
+  }
+
+  @Test
+  void numberThatVaultWouldRoundNeedsTheSnapshot() {
+    put("number", "wrong");
+
+    output(atTerminal(variables, "recover kv/number", "y"), 3);
+
+    assertThat(state("number")).isEqualTo("wrong, version 2");
+  }
+
+  @Test
+  void apiPathIsCorrectedOnlyOnATerminal() {
+    put("api", "wrong");
+
+    assertThat(recover(3, "kv/data/api").changes()).isEmpty();
+    output(atTerminal(variables, "recover kv/data/api", keys(), "y", "y"), 0);
+    assertThat(state("api")).isEqualTo("old, version 3");
+    output(atTerminal(variables, "recover kv/data/real", keys()), 0);
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void undoWithoutArgumentsFindsTheIncidentWithOneSetOfKeys() throws IOException {
+    Map<String, String> bucket = new HashMap<>(variables);
+    bucket.putAll(Buckets.newBucket("prod"));
+    put("incident", "old");
+    put("later", "old");
+    Path before = Path.of(vault.snapshot());
+    vault.delete("kv/metadata/incident");
+    Path after = Path.of(vault.snapshot());
+    put("later", "rotated");
+    Path damaged = Files.writeString(vault.file("damaged"), "damaged");
+    List<Path> days = List.of(before, after, after, damaged, after, after, after);
+    for (int day = 1; day <= days.size(); day++) {
+      Buckets.put(bucket, "prod/2025110%dT000000Z.snap".formatted(day), days.get(day - 1));
+    }
+
+    String screen =
+        output(atTerminal(bucket, "undo", keys(), "1", "q", "2", "6", "m", "6", "127.0.0.1"), 0);
+
+    assertThat(screen)
+        .containsPattern("6 +2025-11-01T00:00:00Z +2025-11-02T00:00:00Z +1 +0 +0 +kv/incident");
+    assertThat(state("incident")).isEqualTo("old, version 1");
+    assertThat(state("later")).isEqualTo("rotated, version 2");
+    output(new CommandRunner(bucket).answer(vault.keys(), "undo"), 2);
+  }
+
+  private static JsonPlan recover(int exitCode, String arguments) {
+    return JsonPlan.of(
+        cli.answer(vault.keys(), ("recover --yes --json " + arguments).split(" ")), exitCode);
+  }
+
+  private static Result atTerminal(
+      Map<String, String> environment, String command, String... answers) {
+    TestCommandLine terminal = TestCommandLine.onTerminal(environment);
+    return new Result(
+        terminal.run(List.of(answers), command.split(" ")), terminal.out(), terminal.err());
+  }
+
+  private static String keys() {
+    return String.join("\n", vault.keys());
+  }
+
+  private static void put(String name, String value) {
+    String metadata = "kv/metadata/" + name;
+    String version = vault.has(metadata) ? vault.read(metadata, "current_version") : "0";
+    vault.write("kv/data/" + name, "{'options':{'cas':%s}, 'data':{'a':'%s'}}", version, value);
+  }
+
+  private static String state(String name) {
+    return vault.read("kv/data/" + name).getAsJsonObject("data").get("a").getAsString()
+        + ", version "
+        + vault.read("kv/metadata/" + name, "current_version");
+  }
+}

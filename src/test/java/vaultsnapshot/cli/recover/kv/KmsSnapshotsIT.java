@@ -1,0 +1,117 @@
+package vaultsnapshot.cli.recover.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.kv.KvCluster.commandLine;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.cli.FakeKms;
+import vaultsnapshot.cli.recover.Buckets;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+
+/** Reads and recovers secrets from snapshots that AWS KMS has sealed. */
+final class KmsSnapshotsIT {
+
+  @TempDir private static Path folder;
+  private static KvCluster vault;
+
+  @BeforeAll
+  static void start() {
+    vault = new KvCluster(folder);
+  }
+
+  @AfterAll
+  static void stop() {
+    vault.close();
+  }
+
+  @Test
+  void awsKmsOpensSnapshot() throws IOException, InterruptedException {
+    try (FakeKms kms = new FakeKms("awskms-keys.json")) {
+      Result read =
+          new CommandLineProcess(folder, kms.environment())
+              .run(
+                  "kv",
+                  "list",
+                  "--snapshot",
+                  OpenableSnapshots.file("awskms.snap").toAbsolutePath().toString());
+      assertThat(read.out()).as(read.err()).contains("secret/a/b");
+      assertThat(read.err()).contains("KMS key arn:aws:kms:eu-central-1:111122223333:key/");
+    }
+  }
+
+  /** Whoever can write to the bucket can encrypt a snapshot with a KMS key of another account. */
+  @Nested
+  final class SnapshotWithAnotherKmsKey {
+    private final Map<String, String> bucket = Buckets.newBucket("kms");
+    private final CommandRunner cli = commandLine(bucket, vault.variables());
+
+    @BeforeEach
+    void storeTwoSnapshots() {
+      Buckets.put(
+          bucket, "kms/20261101T000000Z.snap", OpenableSnapshots.file("vault-1.15.3-awskms.snap"));
+      Buckets.put(bucket, "kms/20261102T000000Z.snap", OpenableSnapshots.file("awskms.snap"));
+    }
+
+    /** Only a process can have its own address of KMS. */
+    private Result recoverWithKms(String... answers) throws IOException {
+      try (FakeKms kms = new FakeKms("awskms-keys.json")) {
+        Map<String, String> variables = new HashMap<>(cli.variables());
+        variables.putAll(kms.environment());
+        return new CommandLineProcess(folder, variables)
+            .answer(List.of(answers), "recover", "secret/a/b");
+      }
+    }
+
+    @Test
+    void noStopsBeforeTheDecryption() {
+      Result refused = cli.answer(List.of("no"), "recover", "secret/a/b");
+
+      assertThat(refused.out())
+          .as(refused.err())
+          .containsSubsequence("a different seal key", ":111122223333:", ":000000000000:", "[y/N]");
+      assertThat(refused.err()).doesNotContain("Decrypting");
+      assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
+    }
+
+    @Test
+    void optionYesIsNoConsent() {
+      assertThat(cli.answer(List.of("no"), "recover", "secret/a/b", "--yes").err())
+          .contains("The snapshot wasn't used")
+          .doesNotContain("Decrypting");
+    }
+
+    @Test
+    void restoreWarnsToo() {
+      assertThat(cli.answer(vault.answers(""), "restore", "newest", "--move").out())
+          .contains("a different seal key");
+    }
+
+    @Test
+    void consentLeadsToThePlan() throws IOException {
+      assertThat(recoverWithKms("yes", "no").out()).contains("+ secret/a/b", "Apply?");
+    }
+
+    @Test
+    void nextSnapshotWithThatKeyNeedsNoConsent() throws IOException {
+      Buckets.put(bucket, "kms/20261103T000000Z.snap", OpenableSnapshots.file("awskms.snap"));
+
+      assertThat(recoverWithKms("no").out())
+          .contains("+ secret/a/b", "Apply?")
+          .doesNotContain("a different seal key");
+    }
+  }
+}

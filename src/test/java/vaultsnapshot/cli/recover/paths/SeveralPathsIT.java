@@ -1,0 +1,105 @@
+package vaultsnapshot.cli.recover.paths;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.recover.Buckets;
+import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.support.servers.LocalAws;
+
+/**
+ * Several paths in one {@code recover}, each damaged at another time before the newest snapshot.
+ */
+@Tag("both-products")
+final class SeveralPathsIT {
+  @AutoClose private static OperatedCluster vault;
+  private static Map<String, String> variables;
+  private static CommandRunner runner;
+
+  @BeforeAll
+  static void damageOneAfterAnother() {
+    vault = new OperatedCluster(1);
+    variables = new HashMap<>(Buckets.newBucket("prod"));
+    vault.enable("kv", "kv1");
+    List.of("early", "late", "deleted")
+        .forEach(name -> vault.write("kv/" + name, "{'is':'right'}"));
+    store("122300Z");
+    vault.write("kv/early", "{'is':'wrong'}");
+    store("132300Z");
+    damageAll();
+    store("142300Z");
+    variables.putAll(LocalAws.shared().environment());
+    variables.putAll(vault.variables());
+    runner = new CommandRunner(variables);
+  }
+
+  private static void store(String time) {
+    Buckets.put(variables, "prod/20251224T" + time + ".snap", Path.of(vault.snapshot()));
+  }
+
+  private static void damageAll() {
+    List.of("early", "late").forEach(name -> vault.write("kv/" + name, "{'is':'wrong'}"));
+    vault.delete("kv/deleted");
+  }
+
+  @BeforeEach
+  void damageAgain() {
+    damageAll();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kv/deleted", "kv/late"})
+  void terminalSearchesForEachPath(String other) {
+    output(
+        vault.run(
+            TestCommandLine.onTerminal(variables),
+            Collections.nCopies(4, "yes"),
+            "recover",
+            other,
+            "kv/early"),
+        0);
+
+    assertThat(List.of(other, "kv/early")).allMatch(path -> vault.read(path, "is").equals("right"));
+  }
+
+  @Test
+  void scriptEndsWithThePathThatWasNotRecovered() {
+    List<String> input = Stream.concat(vault.keys().stream(), Stream.of("yes", "yes")).toList();
+
+    CommandLineProcess.Result result = runner.answer(input, "recover", "kv/deleted", "kv/early");
+
+    output(result, 0);
+    assertThat(result.out().lines().toList().getLast())
+        .contains("kv/early", "--snapshot")
+        .doesNotContain("kv/deleted");
+  }
+
+  @Test
+  void pathInAMovedMountIsNotCalledMatching() {
+    vault.enable("old", "kv1");
+    vault.write("old/db", "{'is':'right'}");
+    String before = vault.snapshot();
+    vault.delete("old/db");
+    vault.move("old", "new");
+
+    assertThat(output(vault.recover(before, "old/db", "kv/early"), 0))
+        .contains("kv/early")
+        .doesNotContain("old/db");
+  }
+}

@@ -1,0 +1,124 @@
+package vaultsnapshot.cli.recover.paths;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/** People type the paths that the API accepts, and not always those that {@code diff} prints. */
+@Tag("both-products")
+final class TypedPathsIT {
+  @AutoClose private static OperatedCluster vault;
+  private static String snapshot;
+  private static String entity;
+
+  @BeforeAll
+  static void start() {
+    vault = new OperatedCluster(1);
+    vault.enable("auth/userpass", "userpass");
+    vault.enable("auth/approle", "approle");
+    vault.enable("secret", "kv2");
+    vault.write("secret/data/db", "{'data':{'a':'b'}}");
+    List.of("AMiller", "departed")
+        .forEach(name -> vault.write("auth/userpass/users/" + name, "{'password':'secret'}"));
+    vault.write("auth/approle/role/Web", "{}");
+    IntStream.range(0, 12)
+        .forEach(number -> vault.write("sys/policies/acl/a" + number, "{'policy':'#'}"));
+    vault.write("sys/policies/acl/payments", "{'policy':'#'}");
+    entity = vault.identity("entity", "Ann", "{}");
+    snapshot = vault.snapshot();
+    vault.delete(
+        "auth/approle/role/web",
+        "identity/entity/name/Ann",
+        "sys/auth/userpass",
+        "sys/mounts/secret");
+  }
+
+  private static JsonPlan plan(int exitCode, String path) {
+    return JsonPlan.of(vault.recover(snapshot, path, "--dry-run", "--json"), exitCode);
+  }
+
+  @Test
+  void otherSpellingsOfAnItemAreFound() {
+    assertThat(plan(0, "auth/approle/role/WEB").changes())
+        .containsEntry("auth/approle/role/web", "create");
+    assertThat(plan(0, "identity/entity/name/ann").changes())
+        .containsEntry("identity/entity/name/Ann", "create");
+    assertThat(plan(0, "identity/entity/id/" + entity).changes())
+        .containsEntry("identity/entity/name/Ann", "create");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"sys/auth/userpass, auth/userpass/", "sys/mounts/secret, secret/"})
+  void apiPathOfAMountIsRefusedWithASuggestion(String path, String mount) {
+    assertThat(output(vault.recover(snapshot, path, "--dry-run"), 3))
+        .contains("path: " + mount)
+        .doesNotContain("isn't in this snapshot");
+  }
+
+  @Test
+  void partOfAnItemNamesTheItem() {
+    String item = "auth/approle/role/web";
+    String part = item + "/role-id";
+
+    assertThat(plan(3, part).notes(part))
+        .containsExactly(Problem.PART_OF_ITEM.about(new FullPath(item)));
+  }
+
+  @Test
+  void listBeginsWithTheNearestNameAndSaysThatItIsCut() {
+    assertThat(output(vault.recover(snapshot, "sys/policies/acl/paymnets", "--dry-run"), 3))
+        .containsPattern("The snapshot has: sys/policies/acl/payments, .*, and \\d+ more");
+  }
+
+  @Test
+  void nothingOfADisabledEngineIsTheSame() {
+    assertThat(plan(0, "secret/").unchanged()).isZero();
+  }
+
+  @Test
+  void wholeAuthMethodComesBackWithoutAnExcludedUser() {
+    Result refused =
+        vault.recover(
+            snapshot,
+            "auth/userpass/",
+            "--whole",
+            "--exclude",
+            "auth/userpass/users/nobody",
+            "--dry-run");
+    assertThat(output(refused, 2)).contains("--exclude");
+
+    Result result =
+        vault.recover(
+            snapshot,
+            "auth/userpass/",
+            "--whole",
+            "--exclude",
+            "auth/userpass/users/Departed",
+            "--json");
+
+    JsonPlan plan = JsonPlan.of(result, 0);
+    assertThat(plan.notes("auth/userpass/")).contains(SideEffect.WITHOUT_ITEMS.note(1));
+    assertThat(Json.texts(plan.json(), "excluded"))
+        .singleElement()
+        .asString()
+        .isEqualToIgnoringCase("auth/userpass/users/departed");
+
+    assertThat(vault.admin().list("auth/userpass/users")).containsExactly("amiller");
+    vault.logIn("auth/userpass/login/AMiller", "{'password':'secret'}");
+  }
+}

@@ -1,0 +1,158 @@
+package vaultsnapshot.cli.recover.pause;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.production.ProductionCluster;
+import vaultsnapshot.support.servers.BaoAnswer;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.HaProxy;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.Waiting;
+
+/** Faults behind a TCP round-robin balancer, where each new connection leads to another node. */
+final class BalancedPauseIT {
+  @AutoClose private static ProductionCluster production;
+  @AutoClose private static OperatedCluster operator;
+
+  private final TestCommandLine cli = new TestCommandLine(production.variables());
+  private final String role = "auth/approle/role/" + UUID.randomUUID();
+  private String snapshot;
+
+  @BeforeAll
+  static void start() throws IOException {
+    production = new ProductionCluster(HaProxy.Mode.TCP_ROUND_ROBIN, Duration.ZERO, _ -> {});
+    operator = new OperatedCluster(production.cluster());
+  }
+
+  @BeforeEach
+  void loseRole(@TempDir Path folder) {
+    production.admin().post(role);
+    snapshot = production.admin().snapshot(folder.resolve("before.snap")).toString();
+    production.admin().delete(role);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void slowWriteIsNotErased(boolean reconnects) throws Exception {
+    String mount = "auth/jwt-" + reconnects;
+    production.admin().post("sys/" + mount, Json.of("type", "jwt"));
+    // The first request from each address passes a pause.
+    BaoApi client = production.admin().fromAddress(100);
+    CompletableFuture<Boolean> isRunning = new CompletableFuture<>();
+    CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
+    try (FakeVault issuer = FakeVault.startWithoutTls()) {
+      issuer.answer(
+          "/.well-known/openid-configuration",
+          _ -> {
+            isRunning.complete(true);
+            mayEnd.completeOnTimeout(true, 30, TimeUnit.SECONDS).join();
+            return FakeVault.json(200, Json.of("issuer", issuer.address().toString()).toString());
+          });
+      FutureTask<BaoAnswer> write =
+          new FutureTask<>(() ->
+              client.post(
+                  mount + "/config", Json.of("oidc_discovery_url", issuer.address().toString())));
+      once(
+          Stage.SENDING,
+          () -> {
+            Thread.ofPlatform().start(write);
+            isRunning.orTimeout(1, TimeUnit.MINUTES).join();
+            if (reconnects) {
+              production.link().drop();
+              // The HTTP client only checks connections that have been idle for a while.
+              Instant idle = Instant.now().plusSeconds(1);
+              Waiting.until(
+                  "idle connections", Duration.ofMinutes(1), () -> Instant.now().isAfter(idle));
+            }
+          });
+      once(Stage.REPEATING, () -> mayEnd.complete(true));
+      once(Stage.APPLYING, () -> mayEnd.complete(true));
+
+      output(operator.recover(cli, snapshot, role), 0);
+
+      assertThat(write.get().isSuccess()).isTrue();
+    }
+    assertThat(production.admin().statusOf(mount + "/config")).contains(200);
+    assertThat(production.admin().statusOf(role)).contains(200);
+  }
+
+  @Test
+  void rateLimitedRestoreReachesTheActiveNode() {
+    production
+        .admin()
+        .post(
+            "sys/quotas/rate-limit/uploads",
+            Json.of("path", "sys/storage/raft/snapshot", "rate", 1, "interval", "5s"));
+    once(
+        Stage.SENDING,
+        () -> production.admin().withToken("").statusOf("sys/storage/raft/snapshot"));
+
+    Result result = operator.run(cli, List.of(), "restore", snapshot, "--confirm=127.0.0.1");
+
+    // OpenBao's standbys don't notice that the restore has removed the quota.
+    production.admin().delete("sys/quotas/rate-limit/uploads");
+    assertThat(output(result, 0)).contains("rate limit quota is slowing");
+    assertThat(production.admin().statusOf(role)).contains(200);
+    assertThat(production.cluster().nodes()).noneMatch(LocalNode::isSealed);
+  }
+
+  @Nested
+  final class AfterAnElection {
+    @Test
+    void nothingIsRestoredEvenIfWritesMayBeLost() {
+      LocalNode first = production.cluster().leader();
+      once(
+          Stage.SENDING,
+          () -> {
+            production.admin().fromAddress(101).post("sys/step-down");
+            Waiting.until(
+                "another leader",
+                Duration.ofMinutes(1),
+                () -> production.cluster().leader() != first);
+          });
+
+      Result result = operator.recover(cli, snapshot, role, "--allow-lost-writes");
+
+      assertThat(output(result, 3)).contains("no longer the leader");
+      assertThat(production.admin().statusOf(role)).contains(404);
+      assertThat(production.admin().list("sys/quotas/rate-limit")).isEmpty();
+      assertThat(production.cluster().nodes()).noneMatch(LocalNode::isSealed);
+    }
+  }
+
+  private void once(Stage stage, Runnable action) {
+    AtomicBoolean hasRun = new AtomicBoolean();
+    cli.when(
+        stage,
+        () -> {
+          if (!hasRun.getAndSet(true)) {
+            action.run();
+          }
+        });
+  }
+}

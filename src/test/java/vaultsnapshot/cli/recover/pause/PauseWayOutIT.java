@@ -1,0 +1,237 @@
+package vaultsnapshot.cli.recover.pause;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.json;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.config.VaultVariables;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.RateLimits;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.support.Machine;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.LocalNode;
+
+/** Colleagues write quotas during a pause, and after its command was killed. */
+@Tag("both-products")
+final class PauseWayOutIT {
+  private static final String LIMITS = "sys/quotas/rate-limit";
+  private static final String CONFIG = "sys/quotas/config";
+  private static final String USER = "auth/userpass/users/ann";
+
+  @AutoClose private static OperatedCluster vault;
+  private static String snapshot;
+
+  @BeforeAll
+  static void start() {
+    vault = new OperatedCluster(1);
+    vault.enable("auth/userpass", "userpass");
+    vault.write(USER, "{'password':'secret'}");
+    snapshot = vault.snapshot();
+  }
+
+  @BeforeEach
+  void deleteLimitsAndUser() {
+    vault.admin().list(LIMITS).forEach(name -> vault.delete(LIMITS + "/" + name));
+    vault.write(CONFIG, "{'rate_limit_exempt_paths':['sys/health']}");
+    vault.delete(USER);
+  }
+
+  /** Leaves the pause that a killed command leaves. */
+  private static void pause() throws IOException, InterruptedException {
+    Environment variables = new Environment(vault.variables(), new Problems());
+    try (VaultClient client =
+        new VaultClient(VaultVariables.settings(variables), Instant.now().plusSeconds(60))) {
+      DataApi api = client.data(new Secret(vault.cluster().keys().rootToken()), "");
+      ClientPause.of(RateLimits.read(api), "ann", Instant.now()).begin(api);
+    }
+  }
+
+  private static void clearExemptPaths() {
+    vault.write(CONFIG, "{'enable_rate_limit_audit_logging':true}");
+  }
+
+  private static boolean isPaused(BaoApi api, String path) {
+    api.statusOf(path);
+    return api.statusOf(path).equals(Optional.of(429));
+  }
+
+  private static Result endPause() {
+    TestCommandLine cli = new TestCommandLine(vault.variables());
+    return new Result(cli.run(List.of(), "end-pause", "--yes"), cli.out(), cli.err());
+  }
+
+  @Test
+  void otherCommandsDontWaitForAPauseAsForARateLimit() throws Exception {
+    pause();
+    TestCommandLine cli = new TestCommandLine(vault.variables());
+
+    cli.run(List.of(), "raft", "peers");
+
+    assertThat(endPause().exitCode()).isZero();
+    assertThat(cli.err()).contains("end-pause").doesNotContain("slowing this command down");
+  }
+
+  @Test
+  void pauseEndsWithoutExemptPathsAndAfterARestart() throws Exception {
+    vault.write(LIMITS + "/all", "{'rate':5000}");
+    vault.write(LIMITS + "/probes", "{'rate':700,'path':'sys/health'}");
+    String before = vault.snapshot();
+    pause();
+    clearExemptPaths();
+    LocalNode node = vault.cluster().leader();
+    node.kill();
+    vault.cluster().startNode(node);
+    assertThat(isPaused(vault.admin(), "sys/mounts")).isTrue();
+
+    assertThat(output(endPause(), 3))
+        .containsSubsequence(
+            "vault-snapshot-pause-leader",
+            "The pause of client requests has ended",
+            LIMITS + "/all",
+            LIMITS + "/probes",
+            "recover sys/quotas/");
+
+    assertThat(isPaused(vault.admin(), "sys/mounts")).isFalse();
+    assertThat(vault.admin().list(LIMITS)).containsExactlyInAnyOrder("all", "probes");
+    assertThat(output(endPause(), 0)).contains("is not paused");
+    output(vault.recover(before, "sys/quotas/", "--overwrite"), 0);
+    assertThat(vault.read(LIMITS + "/all", "rate")).isEqualTo("5000");
+  }
+
+  @Test
+  void endPauseShowsTheLimitsAndKeepsAColleaguesQuota() throws Exception {
+    vault.write(LIMITS + "/logins", "{'rate':500,'path':'auth/userpass/'}");
+    vault.write(LIMITS + "/probes", "{'rate':700,'path':'sys/health'}");
+    pause();
+    vault.write(LIMITS + "/new", "{'rate':600,'path':'identity/'}");
+
+    assertThat(output(endPause(), 0))
+        .containsSubsequence(
+            "logins: reset it to 500 requests per 1 s",
+            "vault-snapshot-pause: delete it",
+            "The pause of client requests has ended.");
+
+    assertThat(
+            vault.admin().list(LIMITS).stream()
+                .map(name -> name + " " + vault.read(LIMITS + "/" + name, "rate")))
+        .containsExactlyInAnyOrder("logins 500", "new 600", "probes 700");
+  }
+
+  /** Version 0.2.0 added no limits for the way out. */
+  @Test
+  void pauseWithoutAWayOutEndsWithThePrintedRequest() throws Exception {
+    Machine.assumeLinux("several loopback addresses");
+    BaoApi admin = vault.admin();
+    pause();
+    admin.list(LIMITS).stream()
+        .filter(name -> name.startsWith("vault-snapshot-pause-"))
+        .forEach(name -> admin.delete(LIMITS + "/" + name));
+    clearExemptPaths();
+    assertThat(isPaused(admin, "sys/health")).isTrue();
+
+    Matcher request = Pattern.compile("vault delete (\\S+)").matcher(output(endPause(), 3));
+
+    assertThat(request.find()).isTrue();
+    admin.fromAddress(77).delete(request.group(1));
+    assertThat(isPaused(admin, "sys/mounts")).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "sys/quotas/rate-limit/new | {'rate':600,'path':'identity/'} | rate | 600",
+        "sys/quotas/config | {'enable_rate_limit_audit_logging':true} | enable_rate_limit_audit_logging | true"
+      })
+  void quotaThatIsWrittenDuringThePauseStays(String path, String body, String field, String value) {
+    TestCommandLine cli = new TestCommandLine(vault.variables());
+    BaoApi admin = vault.admin();
+    AtomicBoolean isWritten = new AtomicBoolean();
+    cli.when(
+        Stage.SENDING,
+        () -> {
+          if (!isWritten.getAndSet(true)) {
+            admin.post(path, json(body));
+          }
+        });
+
+    assertThat(output(vault.recover(cli, snapshot, USER), 3))
+        .contains("The cluster was not changed", "The pause of client requests has ended");
+
+    assertThat(vault.read(path, field)).isEqualTo(value);
+    assertThat(admin.list(LIMITS)).noneMatch(name -> name.startsWith("vault-snapshot"));
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void namespacesArePausedAlthoughTheGlobalLimitIsNotInherited() throws Exception {
+    vault.write("sys/namespaces/team", "{}");
+    vault.write(LIMITS + "/all", "{'rate':5000,'inheritable':false}");
+
+    pause();
+
+    assertThat(isPaused(vault.admin(), "team/sys/mounts")).isTrue();
+    output(endPause(), 0);
+    assertThat(vault.read(LIMITS + "/all", "inheritable")).isEqualTo("false");
+  }
+
+  @Test
+  void limitOfAMovedEngineKeepsItsNewPath() {
+    vault.enable("before", "kv");
+    vault.write(LIMITS + "/moved", "{'rate':500,'path':'before/'}");
+    vault.move("before/", "after/");
+
+    assertThat(output(vault.recover(snapshot, USER), 0))
+        .contains("The pause of client requests has ended.");
+
+    assertThat(vault.read(LIMITS + "/moved", "path")).isEqualTo("after/");
+  }
+
+  @Test
+  void limitOfAMovedEngineGetsItsOldRateAtItsNewPath() {
+    vault.enable("first", "kv");
+    vault.write(LIMITS + "/moved", "{'rate':500,'path':'first/'}");
+    vault.write(LIMITS + "/tokens", "{'rate':600,'path':'auth/token/'}");
+    vault.move("first/", "second/");
+    String before = vault.snapshot();
+    vault.delete(LIMITS + "/moved", LIMITS + "/tokens");
+
+    JsonPlan refused =
+        JsonPlan.of(vault.recover(before, "sys/quotas/", "--overwrite", "--json"), 3);
+    assertThat(refused.notes(LIMITS + "/moved"))
+        .contains(Problem.QUOTA_MOUNT_MOVED.about(new FullPath("first/")));
+    assertThat(vault.admin().list(LIMITS)).containsExactly("tokens");
+
+    vault.write(LIMITS + "/moved", "{'rate':999,'path':'second/'}");
+    output(vault.recover(before, "sys/quotas/", "--overwrite"), 0);
+    assertThat(vault.read(LIMITS + "/moved", "rate")).isEqualTo("500");
+    assertThat(vault.read(LIMITS + "/moved", "path")).isEqualTo("second/");
+  }
+}

@@ -1,0 +1,99 @@
+package vaultsnapshot.cli.recover.plans;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.servers.ClusterKeys;
+import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.Waiting;
+
+/**
+ * Applies the plans in {@code saved-plans}, which version 0.3.0 saved for a throwaway cluster.
+ * Those in {@code 0.4} are the same plans from version 0.4.0. Between them, they have every kind of
+ * state that a MAC covers. Never regenerate them.
+ */
+final class ReleasedPlansIT {
+  private static final Path FIXTURES =
+      InstalledTools.projectFolder().resolve("src/test/resources/saved-plans");
+  @AutoClose private static OperatedCluster vault;
+  private static ClusterKeys keys;
+
+  @BeforeAll
+  static void restoreTheDamagedCluster() throws IOException {
+    JsonObject stored = read("keys");
+    keys =
+        new ClusterKeys(
+            stored.get("root_token").getAsString(), Json.texts(stored, "keys_base64"), 1);
+    vault = new OperatedCluster(LocalCluster.start(Product.OPENBAO, 1));
+    LocalNode node = vault.cluster().leader();
+    vault.admin().restore(FIXTURES.resolve("after.snap"), true);
+    Waiting.until("the node seals itself", Duration.ofMinutes(1), node::isSealed);
+    node.kill();
+    node.start();
+    node.unseal(keys);
+    node.awaitUnsealed();
+    vault.cluster().leader();
+  }
+
+  private static JsonObject read(String name) throws IOException {
+    return Json.object(Files.readString(FIXTURES.resolve(name + ".json"))).orElseThrow();
+  }
+
+  private static JsonPlan apply(String name, String option) throws IOException {
+    JsonObject plan = read(name);
+    for (JsonObject snapshot : Json.objects(plan, "snapshots")) {
+      snapshot.addProperty(
+          "location", FIXTURES.resolve(snapshot.get("location").getAsString()).toString());
+    }
+    Path file = Files.writeString(vault.file("plan.json"), plan.toString());
+    TestCommandLine cli = vault.withToken(keys.rootToken());
+    int exitCode =
+        cli.run(
+            keys.unsealKeys(),
+            plan.get("command").getAsString(),
+            "--plan=" + file,
+            "--json",
+            option);
+    assertThat(exitCode).as(cli.err()).isZero();
+    return JsonPlan.parse(cli.out());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"undo", "undo-until-now", "recover", "recover-exact", "recover-secrets"})
+  void planIsStillCurrent(String name) throws IOException {
+    for (String file : List.of(name, "0.4/" + name)) {
+      assertThat(apply(file, "--dry-run").changes())
+          .containsOnlyKeys(new JsonPlan(read(file)).changes().keySet());
+    }
+  }
+
+  @Nested
+  final class Applied {
+    @ParameterizedTest
+    @ValueSource(strings = {"recover", "0.4/recover"})
+    void planWritesAllItsChangesOnce(String name) throws IOException {
+      vault.restore(
+          FIXTURES.resolve("after.snap").toString(), vault.admin().withToken(keys.rootToken()));
+      assertThat(apply(name, "--yes").written())
+          .hasSameElementsAs(new JsonPlan(read(name)).changes().keySet());
+      assertThat(apply(name, "--yes").changes()).isEmpty();
+    }
+  }
+}

@@ -1,0 +1,313 @@
+package vaultsnapshot.cli.recover.undo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.WritingClient;
+import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.cli.restore.StageTexts;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip.Category;
+import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.Waiting;
+
+/** One {@code undo} takes back an incident with many kinds of items, while a client writes. */
+@Tag("both-products")
+final class UndoOnThreeNodesIT {
+  private static final String PASSWORD = "{'password':'secret'}";
+
+  @AutoClose private static OperatedCluster vault;
+
+  private static String from;
+  private static String to;
+  private static List<String> oldRoleIds;
+  private static String oldGroupId;
+  private static String oldCiphertext;
+  private static String laterCiphertext;
+
+  private static List<String> beforeDryRun;
+  private static List<String> afterDryRun;
+  private static WritingClient client;
+  private static Result dryRun;
+  private static Result result;
+
+  /** A pause takes many seconds, so the tests share one. Each looks at other items. */
+  @BeforeAll
+  static void undoAnIncident() {
+    vault = new OperatedCluster(3);
+    fill();
+    from = vault.snapshot();
+    haveAnIncident();
+    to = vault.snapshot();
+    workLater();
+
+    beforeDryRun = vault.diff(from);
+    dryRun = vault.undo(from, to, "--dry-run");
+    output(dryRun, 0);
+    afterDryRun = vault.diff(from);
+
+    try (WritingClient writing = new WritingClient(vault.cluster(), "busy/client/")) {
+      client = writing;
+      result = vault.undo(from, to, "--json");
+    }
+    output(result, 0);
+  }
+
+  private static void fill() {
+    vault.enable("secret", "kv2");
+    List.of("wrong", "deleted-before").forEach(name -> secret(name, "old"));
+    vault.delete("secret/data/deleted-before");
+    vault.enable("busy", "kv1");
+    vault.write("busy/plain", "{'value':'old'}");
+
+    vault.enable("auth/approle", "approle");
+    List.of("mailer", "web", "again").forEach(name -> appRole(name, "old"));
+    oldRoleIds = List.of(roleId("mailer"), roleId("again"));
+
+    String userpass = vault.enable("auth/userpass", "userpass");
+    List.of("ann", "bob").forEach(name -> vault.write("auth/userpass/users/" + name, PASSWORD));
+    String ann = vault.identity("entity", "ann", "{}");
+    vault.alias(ann, userpass, "ann");
+    oldGroupId = vault.identity("group", "dev", "{'member_entity_ids':'%s','policies':'dev'}", ann);
+
+    vault.enable("pay", "kv1");
+    vault.write("pay/card", "{'value':'old'}");
+
+    vault.enable("transit", "transit");
+    vault.write("transit/keys/k", "{}");
+    vault.write("transit/keys/k/config", "{'deletion_allowed':true}");
+    oldCiphertext = encrypt("transit", "k");
+  }
+
+  private static void haveAnIncident() {
+    List.of("wrong", "added").forEach(name -> secret(name, "accident"));
+    vault.delete(
+        "secret/metadata/deleted-before",
+        "auth/approle/role/mailer",
+        "auth/approle/role/again",
+        "identity/group/name/dev",
+        "identity/entity/name/ann",
+        "sys/mounts/pay",
+        "transit/keys/k");
+    vault.write("busy/plain", "{'value':'accident'}");
+    vault.write("auth/approle/role/web", "{'token_ttl':'1m'}");
+    appRole("again", "new");
+    vault.identity("group", "dev", "{'policies':'dev'}");
+    vault.enable("pay", "kv1");
+    vault.write("transit/keys/k", "{}");
+    vault.write("auth/userpass/users/bob", "{'token_policies':'admin'}");
+  }
+
+  private static void workLater() {
+    vault.write("pay/card", "{'value':'later'}");
+    laterCiphertext = encrypt("transit", "k");
+    vault.write("auth/userpass/users/bob/password", "{'password':'later'}");
+    vault.write("auth/approle/role/web/custom-secret-id", "{'secret_id':'later'}");
+    vault.logIn("auth/userpass/login/ann", PASSWORD);
+    logIn(roleId("again"), "new");
+  }
+
+  @Test
+  void dryRunChangesNothing() {
+    assertThat(afterDryRun).isNotEmpty().isEqualTo(beforeDryRun);
+  }
+
+  @Test
+  void onePauseLosesNoWrite() {
+    assertThat(result.err()).containsOnlyOnce(StageTexts.stage(Stage.PAUSING));
+    client.assertNothingIsLost(vault.admin());
+  }
+
+  @Test
+  void planSaysWhatHappensToEachItem() {
+    JsonPlan plan = JsonPlan.of(result, 0);
+    String roles = "auth/approle/role/";
+    String group = "identity/group/name/dev";
+
+    assertThat(plan.flagged("access"))
+        .contains(roles + "again", roles + "mailer", roles + "web", group);
+    assertThat(plan.notes(roles + "again")).contains(SideEffect.INVALIDATES_SECRET_IDS.note(1));
+    assertThat(plan.notes(roles + "mailer")).contains(SideEffect.WITH_SECRET_IDS.note(1));
+    assertThat(plan.fields(roles + "web")).contains(new FieldDiff.Value("token_ttl", "1m", "1h"));
+    assertThat(plan.codes(group)).contains(SideEffect.ORIGINAL_ID);
+    assertThat(plan.notes("pay/"))
+        .contains(SideEffect.MOVES_MOUNT_ASIDE.about(new FullPath("pay-replaced/")));
+    assertThat(plan.notes("transit/keys/k"))
+        .contains(SideEffect.RENAMES_KEY.about(new FullPath("transit/keys/k-replaced")));
+    assertThat(plan.changes())
+        .containsEntry(roles + "mailer", "create")
+        .containsEntry("pay/", "replace")
+        .containsEntry("transit/keys/k", "replace")
+        .containsEntry("busy/plain", "update");
+    assertThat(plan.fields("busy/plain"))
+        .containsExactly(new FieldDiff.Sensitive("value", FieldDiff.Edit.CHANGE));
+    assertThat(plan.flagged("irreversible")).contains("busy/plain");
+    assertThat(plan.skipped(Category.ADDED)).contains("secret/added");
+  }
+
+  @Test
+  void resultListsWhatAnAttackerCouldStillUse() {
+    assertThat(JsonPlan.of(result, 0).notices())
+        .anyMatch(notice ->
+            notice.is(Notice.ADDED_SINCE) && notice.paths().contains(new FullPath("secret/added")))
+        .contains(Notice.CREDENTIALS_CHANGED_SINCE.about(new FullPath("auth/userpass/users/bob")))
+        .anyMatch(notice -> notice.is(Notice.ISSUED_SINCE));
+    assertThat(result.err()).contains("Undone.");
+  }
+
+  @Test
+  void outputHasNoRoleId() {
+    assertThat(output(dryRun, 0) + output(result, 0)).doesNotContain(oldRoleIds);
+  }
+
+  @Test
+  void changedSecretGoesBackAndKeepsItsVersions() {
+    assertThat(valueOf("wrong")).isEqualTo("old");
+    assertThat(vault.has("secret/data/wrong?version=2")).isTrue();
+  }
+
+  @Test
+  void addedSecretStays() {
+    assertThat(valueOf("added")).isEqualTo("accident");
+  }
+
+  @Test
+  void secretThatWasDeletedBeforeStaysDeleted() {
+    assertThat(vault.has("secret/data/deleted-before")).isFalse();
+  }
+
+  @Test
+  void engineComesBackBesideItsReplacement() {
+    assertThat(vault.read("pay/card", "value")).isEqualTo("old");
+    assertThat(vault.read("pay-replaced/card", "value")).isEqualTo("later");
+  }
+
+  @Test
+  void transitKeyComesBackBesideItsReplacement() {
+    // The renamed key must write to its own record.
+    vault.write("transit/keys/k-replaced/rotate", "{}");
+
+    assertDecrypts("transit", "k-replaced", laterCiphertext);
+    assertDecrypts("transit", "k", oldCiphertext);
+    assertThat(vault.diff(from)).noneMatch(line -> line.startsWith("~ transit/keys/k "));
+  }
+
+  @Test
+  void deletedAndReplacedRolesTakeTheirOldCredentials() {
+    oldRoleIds.forEach(roleId -> logIn(roleId, "old"));
+  }
+
+  @Test
+  void changedRoleKeepsItsLaterSecretId() {
+    logIn(roleId("web"), "later");
+  }
+
+  @Test
+  void userLosesTheAddedPolicyAndKeepsTheLaterPassword() {
+    assertThat(
+            Json.texts(vault.logIn("auth/userpass/login/bob", "{'password':'later'}"), "policies"))
+        .containsExactly("default");
+  }
+
+  @Test
+  void groupComesBackWithItsIdAndItsMember() {
+    assertThat(Json.texts(vault.logIn("auth/userpass/login/ann", PASSWORD), "identity_policies"))
+        .containsExactly("dev");
+    assertThat(vault.id("group", "dev")).isEqualTo(oldGroupId);
+  }
+
+  /** The standbys of OpenBao still have the entity and the group that were removed. */
+  @Test
+  void standbysThatNeedARestartAreNamed() {
+    assertThat(
+            result
+                .err()
+                .matches(
+                    "(?s).*standbys keep an outdated copy of [^\n]*identity/group/name/dev.*node\\d.*"))
+        .isEqualTo(Product.chosen() == Product.OPENBAO);
+  }
+
+  @Test
+  void secondRunHasNothingToUndo() {
+    Result second = vault.undo(from, to, "--json");
+
+    assertThat(JsonPlan.of(second, 0).changes()).isEmpty();
+    assertThat(output(second, 0))
+        .contains("There is nothing to undo")
+        .doesNotContain("Pausing", "secret/wrong");
+  }
+
+  @Test
+  void eachNodeKnowsTheRecoveredIdentities() {
+    String entity = vault.identity("entity", "known", "{}");
+    String group = vault.identity("group", "known", "{'member_entity_ids':'%s'}", entity);
+    String external = vault.identity("group", "outside", "{'type':'external'}");
+    String before = vault.snapshot();
+    vault.delete(
+        "identity/entity/name/known", "identity/group/name/known", "identity/group/name/outside");
+
+    assertThat(output(vault.undo(before), 0)).doesNotContain("restart and unseal", "Restart");
+
+    for (LocalNode node : vault.cluster().nodes()) {
+      BaoApi api = node.api().withToken(vault.cluster().keys().rootToken());
+      // For some seconds after a restore, Vault's standbys redirect instead of forwarding.
+      Waiting.until(
+          "an answer",
+          Duration.ofMinutes(1),
+          () -> !api.statusOf("sys/auth").equals(Optional.of(307)));
+      assertThat(Json.texts(api.get("identity/entity/id/" + entity).data(), "group_ids"))
+          .containsExactly(group);
+      api.get("identity/group/id/" + external);
+    }
+  }
+
+  private static void secret(String name, String value) {
+    vault.write("secret/data/" + name, "{'data':{'value':'%s'}}", value);
+  }
+
+  private static String valueOf(String name) {
+    return vault.read("secret/data/" + name).getAsJsonObject("data").get("value").getAsString();
+  }
+
+  private static String encrypt(String engine, String key) {
+    return vault
+        .write(engine + "/encrypt/" + key, "{'plaintext':'aGk='}")
+        .get("ciphertext")
+        .getAsString();
+  }
+
+  private static void assertDecrypts(String engine, String key, String text) {
+    assertThat(vault.write(engine + "/decrypt/" + key, "{'ciphertext':'%s'}", text).toString())
+        .contains("aGk=");
+  }
+
+  private static void appRole(String name, String secretId) {
+    vault.write("auth/approle/role/" + name, "{'token_ttl':'1h'}");
+    vault.write("auth/approle/role/" + name + "/custom-secret-id", "{'secret_id':'%s'}", secretId);
+  }
+
+  private static String roleId(String role) {
+    return vault.read("auth/approle/role/" + role + "/role-id", "role_id");
+  }
+
+  /** Fails if the login is refused. */
+  private static void logIn(String roleId, String secretId) {
+    vault.logIn("auth/approle/login", "{'role_id':'%s','secret_id':'%s'}", roleId, secretId);
+  }
+}

@@ -1,0 +1,182 @@
+package vaultsnapshot.cli.recover.undo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.recover.Buckets;
+import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.Terminal;
+
+/**
+ * Types the times of an incident, and not those of snapshots. These are from 12:23, 13:23, 14:23
+ * and 15:23. Good work was done at 13:00, and the incident happened at 13:41.
+ */
+final class UndoTimesIT {
+  private static final String DAY = "2025-12-24T";
+
+  @AutoClose private static OperatedCluster vault;
+  private static Map<String, String> variables;
+
+  @BeforeAll
+  static void haveAnIncident() {
+    vault = new OperatedCluster(1);
+    variables = new HashMap<>(Buckets.newBucket("prod"));
+    vault.enable("kv", "kv1");
+    vault.write("kv/good", "{'a':'old'}");
+    vault.write("kv/db", "{'a':'old'}");
+    vault.write("sys/policies/acl/payments", "{'policy':'#'}");
+    store("110000Z-before-upgrade");
+    store("120000Z-before-upgrade");
+    store("122300Z");
+    vault.write("kv/good", "{'a':'new'}");
+    store("132300Z");
+    vault.delete("kv/db");
+    store("135000Z-before-restore");
+    store("142300Z");
+    store("152300Z");
+    variables.putAll(vault.variables());
+  }
+
+  @BeforeEach
+  void repeatTheIncident() {
+    vault.delete("kv/db", "kv/later");
+  }
+
+  private static void store(String name) {
+    Buckets.put(variables, "prod/20251224T" + name + ".snap", Path.of(vault.snapshot()));
+  }
+
+  private static Result run(String command) {
+    return new CommandRunner(variables)
+        .answer(vault.keys(), command.replaceAll("(?<= )\\d\\d:\\d\\d", DAY + "$0Z").split(" "));
+  }
+
+  @Test
+  void scriptGetsTheCommandThatWorks() {
+    String output = output(run("undo 13:40 13:45 --confirm 127.0.0.1"), 2);
+
+    assertThat(vault.has("kv/db")).isFalse();
+    assertThat(output)
+        .contains("cover a longer period: 2025-12-24T13:23:00Z to 2025-12-24T14:23:00Z")
+        .doesNotContain("before-restore");
+    assertThat(output(run(output.replaceFirst("(?s).*run:\n  vault-snapshot ([^\n]*).*", "$1")), 0))
+        .contains("covers more time", "that no snapshot captured", "Undone.");
+    assertThat(vault.has("kv/db")).isTrue();
+  }
+
+  @Test
+  void fullHoursDoNotTakeBackTheGoodWorkBefore() {
+    assertThat(output(run("undo 13:00 14:00 --confirm 127.0.0.1"), 2))
+        .contains("If the incident was over by 2025-12-24T13:23:00Z");
+
+    assertThat(vault.read("kv/good", "a")).isEqualTo("new");
+  }
+
+  @Test
+  void terminalPlansUpToTheNextSnapshot() throws IOException, InterruptedException {
+    Map<String, String> environment = new HashMap<>(LocalAws.shared().environment());
+    environment.putAll(variables);
+    environment.put("PATH", System.getenv("PATH"));
+    Iterator<String> keys = vault.keys().iterator();
+
+    String output =
+        new Terminal(vault.file(""), environment)
+            .run(
+                "stty cols 200; %s undo %s13:40Z %s13:45Z"
+                    .formatted(CommandLineProcess.inShell(LocalAws.shared()), DAY, DAY),
+                screen -> {
+                  return screen.endsWith("(127.0.0.1): ")
+                      ? "127.0.0.1"
+                      : screen.endsWith("(hidden): ") ? keys.next() : "";
+                });
+
+    assertThat(output)
+        .containsSubsequence(
+            "13:23:00 UTC to 2025-12-24 14:23:00 UTC",
+            "+ kv/db",
+            "covers more time",
+            "Undone. Reverted 1 item");
+    assertThat(vault.has("kv/db")).isTrue();
+  }
+
+  @Test
+  void runningClusterIsOfferedWithAWarning() {
+    vault.write("kv/later", "{'a':'b'}");
+
+    assertThat(output(run("undo 13:40 15:45 --dry-run"), 2))
+        .contains("including work done after the incident", "undo 2025-12-24T13:40Z --dry-run");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"14:45", "14:23", "2025-12-24"})
+  void endThatLeavesNoDoubtGoesOn(String end) {
+    assertThat(JsonPlan.of(run("undo 13:40 " + end + " --dry-run --json"), 0).changes())
+        .containsEntry("kv/db", "create");
+  }
+
+  @Test
+  void oneSnapshotForBothEndsIsAWrongArgument() {
+    assertThat(output(run("undo 13:23 13:23 --dry-run"), 2)).contains("select the same snapshot");
+  }
+
+  @Test
+  void diffNamesTheTimeThatItDoesNotCover() {
+    String output = output(run("diff 13:40 13:45"), 0);
+
+    assertThat(output)
+        .contains("between 2025-12-24T13:23:00Z and 2025-12-24T13:45:00Z aren't shown");
+    assertThat(run(output.replaceFirst("(?s).*run:\n  vault-snapshot ([^\n]*).*", "$1")).out())
+        .isEqualTo("- kv/db\n");
+  }
+
+  @Test
+  void recoverSuggestsThePathOfAnItemWithThatName() {
+    assertThat(output(run("recover policy/payments --dry-run"), 3))
+        .contains("Did you mean sys/policies/acl/payments?");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "diff @",
+        "diff 12:23 @",
+        "kv list --snapshot @",
+        "usage @",
+        "list --limit 1 --from @"
+      })
+  void ageOrLabelSelectsASnapshot(String command) {
+    long minutes = Duration.between(Instant.parse(DAY + "13:40:00Z"), Instant.now()).toMinutes();
+
+    assertThat(output(run(command.replace("@", minutes + "m")), 0)).contains("T132300Z.snap");
+    assertThat(output(run(command.replace("@", "before-upgrade")), 0))
+        .contains("2 snapshots have the label", "T120000Z-before-upgrade.snap");
+    assertThat(output(run(command.replace("@", "2025-12-24-upgrade")), 2))
+        .contains("Unknown snapshot");
+  }
+
+  @Test
+  void suggestedCommandHasNoAgeThatWouldDrift() {
+    long minutes = Duration.between(Instant.parse(DAY + "13:40:00Z"), Instant.now()).toMinutes();
+
+    assertThat(output(run("undo %dm %dm --dry-run".formatted(minutes, minutes - 5)), 2))
+        .containsPattern("undo 2025-12-24T13:4\\S+ prod/20251224T142300Z.snap --dry-run");
+  }
+}
