@@ -37,6 +37,8 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
   private Optional<PausePlan> pause = Optional.empty();
 
   /**
+   * What stays the same when the run is planned again.
+   *
    * @param hasAllPaths false if the request has only the paths that a newer snapshot lacked
    */
   public record Inputs(

@@ -40,6 +40,8 @@ public final class UndoRun implements PlannedRun<UndoRun> {
   private Optional<List<FullPath>> differing = Optional.empty();
 
   /**
+   * What stays the same when the run is planned again.
+   *
    * @param isWiderThanRequested whether the snapshots span more time than the user has asked for
    */
   public record Inputs(

@@ -10,7 +10,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class PresentDataTest {
+final class CurrentDataTest {
   /** Scripts restore several clusters at once from one folder. */
   @Test
   void backupsOfTheSameSecondGetFilesOfTheirOwn(@TempDir Path folder) throws IOException {
