@@ -1,7 +1,5 @@
 package vaultsnapshot.account;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.GeneralSecurityException;
@@ -17,6 +15,7 @@ import javax.net.ssl.X509TrustManager;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.TlsTrustManagersProvider;
 import vaultsnapshot.core.config.Pem;
+import vaultsnapshot.core.config.TextDecoder;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.errors.Problems;
@@ -55,7 +54,7 @@ public final class CaBundle {
             : Printable.line("ca_bundle in the AWS profile '" + profile + "'");
     try {
       Problems problems = new Problems();
-      String pem = new String(Files.readAllBytes(variables.file(name.get())), UTF_8);
+      String pem = TextDecoder.decode(Files.readAllBytes(variables.file(name.get())));
       List<X509Certificate> cas = Pem.certificates(origin, pem, problems);
       problems.throwIfAny("Configuration error");
       TrustManager[] managers = withJavaCas(cas);

@@ -1,7 +1,5 @@
 package vaultsnapshot.account;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +8,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import software.amazon.awssdk.profiles.ProfileFile;
+import vaultsnapshot.core.config.TextDecoder;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 
@@ -35,7 +34,7 @@ record ProfileFiles(ProfileFile all, ProfileFile credentials) {
   private static ProfileFile read(Path file, ProfileFile.Type type) throws InvalidInputException {
     try {
       boolean exists = Files.isRegularFile(file) && Files.isReadable(file);
-      String text = exists ? new String(Files.readAllBytes(file), UTF_8) : "";
+      String text = exists ? TextDecoder.decode(Files.readAllBytes(file)) : "";
       return ProfileFile.builder().type(type).content(normalize(text)).build();
     } catch (IOException | IllegalArgumentException | IllegalStateException malformed) {
       throw new InvalidInputException(

@@ -2,10 +2,18 @@ package vaultsnapshot.account;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.profiles.ProfileFile;
 
 final class ProfileFilesTest {
@@ -33,6 +41,24 @@ final class ProfileFilesTest {
           .as(styled.toString())
           .isEqualTo(parse(plain.toString()));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void byteOrderMarkIsIgnored(Charset encoding, @TempDir Path folder) throws IOException {
+    Path file =
+        Files.write(
+            folder.resolve("config"),
+            "\uFEFF[default]\r\nregion = eu-west-1\r\n".getBytes(encoding));
+    AwsVariables variables =
+        new AwsVariables(
+            Map.of(
+                "AWS_CONFIG_FILE",
+                file.toString(),
+                "AWS_SHARED_CREDENTIALS_FILE",
+                file.toString()));
+
+    assertThat(ProfileFiles.read(variables).setting("default", "region")).contains("eu-west-1");
   }
 
   private static ProfileFile parse(String text) {
