@@ -1,21 +1,20 @@
 package vaultsnapshot.programs.bench;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.InstalledTools;
 
 /**
  * Measures what the checks with keys add to a restore, from the command's start until the cluster
  * answers. Start it with {@code bench/restore}.
  */
 public final class RestoreBench {
-  /** The times of one round, in seconds. */
-  private record Round(double withoutKeys, double withKeys) {}
-
   private RestoreBench() {}
 
   /**
@@ -32,34 +31,32 @@ public final class RestoreBench {
           .parallel()
           .forEach(i -> api.post("kept/" + i, PauseBench.secret(i)));
       cluster.snapshot("old.snap");
-      List<Round> rounds = new ArrayList<>();
-      for (int i = 0; i < Candidate.ROUNDS; i++) {
-        rounds.add(new Round(restore(cluster, ""), restore(cluster, " --decrypt")));
-        System.out.println(rounds.getLast());
+      List<Candidate> restores = new ArrayList<>();
+      restores.add(
+          new Candidate(
+              "without keys", () -> restore(cluster, InstalledTools.commandLineJar(), "")));
+      restores.addAll(
+          Candidate.forEachBuild("with keys", jar -> restore(cluster, jar, " --decrypt")));
+      Candidate.measure(restores);
+      double withoutKeys = restores.getFirst().median(Cost::wallSeconds);
+      for (Candidate restore : restores) {
+        double seconds = restore.median(Cost::wallSeconds);
+        System.out.printf(
+            Locale.ROOT, "%s: %.1f s (%.2f)%n", restore.name(), seconds, seconds / withoutKeys);
       }
-      double without = Candidate.median(rounds, Round::withoutKeys);
-      double with = Candidate.median(rounds, Round::withKeys);
-      System.out.println("| data | without keys | with keys |\n|---|---:|---:|");
-      System.out.printf(
-          Locale.ROOT,
-          "| %d MB | %.1f s | %.1f s (%.2f) |%n",
-          megabytes,
-          without,
-          with,
-          with / without);
     }
   }
 
   /** The command ends when the cluster answers. */
-  private static double restore(BenchCluster cluster, String options)
+  private static Cost restore(BenchCluster cluster, Path jar, String options)
       throws IOException, InterruptedException {
     cluster.api().post("kept/later", Json.of("password", "1"));
     String host = cluster.server().leader().address().getHost();
-    double seconds = cluster.run("restore old.snap --confirm " + host + options).wallSeconds();
+    Cost cost = cluster.run(jar, "restore old.snap --confirm " + host + options);
     if (cluster.output().contains("1 added") == options.isEmpty()) {
       throw new IllegalStateException("The command made other checks: " + cluster.output());
     }
     cluster.shell("rm ./*-before-restore.snap");
-    return seconds;
+    return cost;
   }
 }
