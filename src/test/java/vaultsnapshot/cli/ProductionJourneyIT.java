@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,7 +37,7 @@ import vaultsnapshot.support.servers.function.FunctionProcess;
 final class ProductionJourneyIT {
   private static final HaProxy.Mode MODE = HaProxy.Mode.chosen();
   private static final Pattern ROLLBACK =
-      Pattern.compile("vault-snapshot restore '?(s3://[^'\\s]+)");
+      Pattern.compile("VAULT_ADDR=(\\S+) vault-snapshot restore '?(s3://[^'\\s]+)");
 
   /** Of the stack, its secret and its bucket. */
   private final String name = "journey-" + UUID.randomUUID();
@@ -190,11 +191,9 @@ final class ProductionJourneyIT {
     assertThat(output).containsPattern("Contents .*apps/");
     assertThat(passwordOfApplication()).isEqualTo("first");
 
-    run(
-        0,
-        "restore",
-        ROLLBACK.matcher(output).results().findFirst().orElseThrow().group(1),
-        "--confirm=127.0.0.1");
+    MatchResult rollback = ROLLBACK.matcher(output).results().findFirst().orElseThrow();
+    variables.put("VAULT_ADDR", rollback.group(1));
+    run(0, "restore", rollback.group(2), "--confirm=127.0.0.1");
     assertThat(passwordOfApplication()).isEqualTo("later");
   }
 

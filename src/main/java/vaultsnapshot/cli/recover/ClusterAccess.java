@@ -48,6 +48,10 @@ record ClusterAccess(
 
   PlanReport.Cluster describe() throws IOException, InterruptedException {
     SealStatus status = vault.system().sealStatus(address());
+    if (status.sealed()) {
+      // A sealed node doesn't know its cluster. Behind a load balancer, the others can be fine.
+      status = vault.system().sealStatus(vault.findActiveNode().address());
+    }
     return new PlanReport.Cluster(
         address().toString(),
         status.clusterId().orElse(""),

@@ -64,6 +64,11 @@ public record TargetCluster(
     awaitHeartbeats(cluster, peers);
     Map<String, URI> standbys = standbys(cluster, peers, address);
     SnapshotOrigin origin = readOrigin(cluster);
+    if (!standbys.isEmpty()) {
+      // The aborted download has closed the connection to the active node, and an OpenBao standby
+      // can have outdated mounts and quotas.
+      cluster.vault().refreshRaftIndex(node);
+    }
     return new TargetCluster(
         node,
         address,
@@ -107,11 +112,14 @@ public record TargetCluster(
 
   /**
    * Returns VAULT_ADDR for printed commands. Behind a gateway or a load balancer, the node's own
-   * address is often out of reach. But a tunnel's port can later lead to another cluster.
+   * address is often out of reach. But a tunnel's port can later lead to another cluster, so it is
+   * only used if the node's own address is a loopback one too.
    */
   public URI addressForCommands() {
     URI reached = node.address();
-    return VaultAddressParser.isLoopback(reached) && reached.getRawPath().isEmpty()
+    return VaultAddressParser.isLoopback(reached)
+            && reached.getRawPath().isEmpty()
+            && !VaultAddressParser.isLoopback(address)
         ? address
         : reached;
   }

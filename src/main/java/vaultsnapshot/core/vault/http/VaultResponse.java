@@ -112,6 +112,10 @@ public record VaultResponse(
     return status == 404 && (hasErrors() || json().filter(json -> json.has("data")).isPresent());
   }
 
+  public boolean isFromSealedNode() {
+    return status == 503 && hasErrors() && body.contains("is sealed");
+  }
+
   /** Returns whether the error comes from Vault itself, not from a load balancer. */
   public boolean hasErrors() {
     // Some gateways have this field too, but with objects in it.

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
@@ -32,6 +33,7 @@ import vaultsnapshot.support.servers.BaoAnswer;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.HaProxy;
 import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.Relay;
 import vaultsnapshot.support.servers.Waiting;
 
 /** Faults behind a TCP round-robin balancer, where each new connection leads to another node. */
@@ -119,6 +121,34 @@ final class BalancedPauseIT {
     assertThat(output(result, 0)).contains("rate limit quota is slowing");
     assertThat(production.admin().statusOf(role)).contains(200);
     assertThat(production.cluster().nodes()).noneMatch(LocalNode::isSealed);
+  }
+
+  @Test
+  void sealedStandbyInRotationStopsNothing() {
+    LocalNode standby = production.cluster().standbys().getFirst();
+    standby.kill();
+    standby.start();
+    // Unlike HAProxy, this relay has no health check.
+    try (Relay balancer =
+        Relay.balancing(List.of(standby.address(), production.cluster().leader().address()))) {
+      Map<String, String> variables = production.variables();
+      variables.put("VAULT_ADDR", balancer.address().toString());
+      for (int i = 0; i < 10; i++) {
+        production.admin().post("secret/data/many/" + i, Json.of("data", Json.of("a", "b")));
+      }
+      String before = production.admin().snapshot(operator.file("many.snap")).toString();
+      production
+          .admin()
+          .list("secret/metadata/many")
+          .forEach(name -> production.admin().delete("secret/metadata/many/" + name));
+
+      assertThat(output(operator.undo(new TestCommandLine(variables), before), 0))
+          .contains("vault-cluster-");
+      assertThat(production.admin().list("secret/metadata/many")).hasSize(10);
+    } finally {
+      standby.unseal(production.cluster().keys());
+      standby.awaitUnsealed();
+    }
   }
 
   @Nested
