@@ -64,10 +64,13 @@ final class NoticeTexts {
           "'undo' doesn't revoke the %s issued since the snapshot that you reverted to. If you are undoing an attack, revoke the attacker's credentials yourself."
               .formatted(issued(note));
       case TOKENS_REVOKED ->
-          "%s disappeared in this period, including any from ordinary logouts. 'undo' can't revive tokens, so affected clients must log in again or get new ones."
+          "%s disappeared in this period, including any from ordinary logouts and backups. 'undo' can't revive tokens, so affected clients must log in again or get new ones."
               .formatted(note.count(0, "unexpired token"));
       case ALREADY_MOUNTED ->
           "%s is already mounted, so --whole doesn't replace it. This plan compares its items one by one instead."
+              .formatted(note.paths());
+      case POLICIES_MISSING ->
+          "Warning: This plan can lock users out, because it replaces their current policies with ones that don't exist: %s. Add those paths to this command to recover them too."
               .formatted(note.paths());
       case AFFECTS_OWN_TOKEN ->
           "Warning: These changes could take access away from your own token: %s. They are written as late as is safe, but the command may then be unable to finish or to verify its result. Use a token that this plan doesn't affect."

@@ -90,6 +90,15 @@ public record ResultRenderer(
     if (result.written().size() > 1 && (listsAll || !isUndo)) {
       lines.add(new Line("Recovered %s.".formatted(count), Colour.GREEN));
     }
+    long withCurrentCredentials =
+        written.stream().filter(change -> change.has(MergeSkipReason.KEPT_CREDENTIALS)).count();
+    if (!isUndo && withCurrentCredentials > 0) {
+      lines.addAll(
+          text(
+              "The passwords, keys or IDs of %s weren't reverted, so clients with the old ones can still fail. To revert them too, add --old-credentials."
+                  .formatted(Amounts.count(withCurrentCredentials, "item")),
+              Colour.NONE));
+    }
     if (isUndo && result.status() == Status.COMPLETE) {
       lines.addAll(
           text(

@@ -26,6 +26,7 @@ import vaultsnapshot.cli.plan.SavedPlan;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.ScriptInput;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
@@ -157,6 +158,8 @@ public final class RecoverCommand implements Callable<Integer> {
                 new PlanDialog(access, planOptions, pause, yes.isGiven(), saved, runRecord))
             ? ExitCode.SUCCESS
             : ExitCode.FAILED;
+      } catch (ExplainedException refusal) {
+        throw runRecord.corrected(refusal);
       }
     }
   }

@@ -8,12 +8,15 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import vaultsnapshot.cli.plan.JsonFile;
 import vaultsnapshot.cli.plan.PlanJson;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
@@ -28,6 +31,10 @@ import vaultsnapshot.recovery.plan.RunResult.Status;
  * to its backup, because Vault's audit log doesn't show what a pause writes.
  */
 final class RunRecord implements AutoCloseable {
+  private static final Pattern UNCHANGED =
+      Pattern.compile(
+          "The cluster was not changed|[Nn]othing was changed|this command changed nothing");
+
   private final CommandContext context;
   private final Operation operation;
   private final boolean isPrinted;
@@ -85,6 +92,24 @@ final class RunRecord implements AutoCloseable {
   /** Decides whether the command may say that nothing was changed. It can apply several plans. */
   boolean hasSentWrites() {
     return runners.stream().anyMatch(PlanRunner::hasSentWrites);
+  }
+
+  /**
+   * A check that refuses a plan can't know that an earlier plan of the command has been written.
+   */
+  ExplainedException corrected(ExplainedException refusal) {
+    Matcher claim = UNCHANGED.matcher(refusal.getMessage());
+    if (!hasSentWrites() || !claim.find()) {
+      return refusal;
+    }
+    String message =
+        claim.replaceAll(found ->
+            (Character.isUpperCase(found.group().charAt(0)) ? "Only" : "only")
+                + " the writes reported above were made");
+    // The type decides the exit code.
+    return refusal instanceof InvalidInputException
+        ? new InvalidInputException(message)
+        : new ExplainedException(message, refusal);
   }
 
   /** Saves the document before the pause begins, so that even a killed run leaves its plan. */

@@ -32,6 +32,7 @@ import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.ScriptInput;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.recovery.plan.RunResult;
@@ -155,6 +156,8 @@ public final class UndoCommand implements Callable<Integer> {
         RunResult result =
             from.isEmpty() ? pickAndUndo(arguments, dialog) : undo(arguments, dialog);
         return result.status() == RunResult.Status.COMPLETE ? ExitCode.SUCCESS : ExitCode.FAILED;
+      } catch (ExplainedException refusal) {
+        throw runRecord.corrected(refusal);
       }
     }
   }

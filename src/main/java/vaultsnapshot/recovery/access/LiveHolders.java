@@ -82,7 +82,7 @@ public final class LiveHolders {
     try {
       return orMissed(() -> api.read(path).orElse(Json.of()), Json.of());
     } catch (VaultException failure) {
-      if (!failure.getMessage().contains("returned 500")) {
+      if (api.answerTo(path).status() != 500) {
         throw failure;
       }
       // A role with a damaged record must not stop the recovery of a policy.

@@ -41,6 +41,8 @@ public enum Notice implements Note.Code {
   ALREADY_MOUNTED,
   /** Paths: the changes. */
   AFFECTS_OWN_TOKEN,
+  /** Paths: the policies. */
+  POLICIES_MISSING,
   /** Paths: the failed writes. */
   ACCESS_CHANGES_BLOCKED,
   LOST_WRITES,

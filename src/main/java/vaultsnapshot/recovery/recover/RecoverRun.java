@@ -33,6 +33,7 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
   private final PathsLeftOut withheld;
   private final List<Note> notices;
   private final RecoveryPlan plan;
+  private final List<Note> missingPolicies;
   private final OpenSnapshot source;
   private Optional<PausePlan> pause = Optional.empty();
 
@@ -65,13 +66,15 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
       PathsLeftOut withheld,
       List<Note> notices,
       OpenSnapshot source,
-      RecoveryPlan plan) {
+      RecoveryPlan plan,
+      List<Note> missingPolicies) {
     this.inputs = inputs;
     this.request = request;
     this.withheld = withheld;
     this.notices = notices;
     this.source = source;
     this.plan = plan;
+    this.missingPolicies = missingPolicies;
   }
 
   /**
@@ -120,8 +123,15 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
       RecoverPlanner planner =
           new RecoverPlanner(
               request, withheld, source, inputs.cluster(), inputs.listener().comparing());
+      RecoveryPlan plan = planner.plan(inputs.hasAllPaths());
       return new RecoverRun(
-          inputs, request, withheld, notices, source, planner.plan(inputs.hasAllPaths()));
+          inputs,
+          request,
+          withheld,
+          notices,
+          source,
+          plan,
+          MissingPolicies.find(plan.writes().plan(), source, request.api()));
     } finally {
       inputs.listener().compared();
     }
@@ -172,7 +182,8 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
     return writes()
         .plan()
         .withNotices(couldKeepIds() ? List.of(Notice.EXACT_KEEPS_IDS.note()) : List.of())
-        .withNotices(notices);
+        .withNotices(notices)
+        .withNotices(missingPolicies);
   }
 
   @Override

@@ -9,6 +9,11 @@ import vaultsnapshot.core.vault.login.TokenStatus;
 
 /** Refuses the kinds of token that can't finish a restore. */
 public final class RestoreToken {
+  /**
+   * A small restore takes about 50 requests. Polling and the checks afterwards can take many more.
+   */
+  private static final int MIN_USES = 500;
+
   private RestoreToken() {}
 
   /**
@@ -19,7 +24,7 @@ public final class RestoreToken {
   public static void require(VaultSession cluster, boolean newCluster)
       throws IOException, InterruptedException {
     TokenStatus token = cluster.data("").ownToken();
-    if (token.isLimited()) {
+    if (token.isLimited() && token.uses() < MIN_USES) {
       throw new ExplainedException(
           "Your token has a use limit, and could run out in the middle of the restore, which polls the cluster. Use a token without num_uses.");
     }

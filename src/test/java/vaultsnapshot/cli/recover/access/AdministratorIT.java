@@ -31,8 +31,11 @@ import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.cli.recover.PauseProgress;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.servers.Waiting;
 
 /** The operator has no root token, and gets all rights through a group. */
@@ -180,6 +183,28 @@ final class AdministratorIT {
     assertThat(vault.diff(damaged)).isEmpty();
     assertThat(result.codes("auth/token/lookup-self"))
         .containsExactly(Problem.TOKEN_LOCKED_OUT, Problem.NEEDS_OTHER_TOKEN);
+  }
+
+  @Test
+  void planWarnsIfAGroupWouldGetADeletedPolicy() {
+    String snapshot = vault.snapshot();
+    put(other, ADMIN);
+    vault.write(group, "{'policies':'%s-ops'}", name);
+    vault.delete(policy);
+    Note warning = Notice.POLICIES_MISSING.about(new FullPath(policy));
+
+    assertThat(JsonPlan.of(run("recover", snapshot, group, "--dry-run"), 0).notices())
+        .contains(warning);
+    assertThat(JsonPlan.of(run("recover", snapshot, group, policy), 0).notices())
+        .doesNotContain(warning);
+  }
+
+  @Test
+  void generousUseLimitIsEnoughForARestore() {
+    useNewToken(Json.of("num_uses", 1_000));
+
+    OperatedCluster.output(
+        vault.run(vault.withToken(token), List.of(), "restore", vault.snapshot(), "--dry-run"), 0);
   }
 
   @ParameterizedTest

@@ -77,6 +77,19 @@ final class WorksAfterRecoveryIT {
   }
 
   @Test
+  void resultSaysThatARecreatedRoleKeepsItsNewRoleId() {
+    String role = "auth/recreated/role/web";
+    vault.enable("auth/recreated", "approle");
+    vault.write(role, "{'token_policies':'web'}");
+    String before = vault.snapshot();
+    vault.delete(role);
+    vault.write(role, "{}");
+
+    assertThat(output(vault.recover(before, role, "--overwrite"), 0))
+        .containsSubsequence("Recovered " + role, "add --old-credentials");
+  }
+
+  @Test
   void oidcClientFailsUntilItsKeyAndAssignmentAreBack() {
     String client = "identity/oidc/client/wiki";
     String key = "identity/oidc/key/wiki";

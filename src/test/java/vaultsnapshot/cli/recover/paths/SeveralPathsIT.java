@@ -39,7 +39,10 @@ final class SeveralPathsIT {
     vault.enable("kv", "kv1");
     List.of("early", "late", "deleted")
         .forEach(name -> vault.write("kv/" + name, "{'is':'right'}"));
+    vault.enable("auth/approle", "approle");
+    vault.write("auth/approle/role/old", "{}");
     store("122300Z");
+    vault.delete("auth/approle/role/old");
     vault.write("kv/early", "{'is':'wrong'}");
     store("132300Z");
     damageAll();
@@ -88,6 +91,22 @@ final class SeveralPathsIT {
     assertThat(result.out().lines().toList().getLast())
         .contains("kv/early", "--snapshot")
         .doesNotContain("kv/deleted");
+  }
+
+  @Test
+  void refusalOfASecondPlanAdmitsTheFirst() {
+    CommandLineProcess.Result result =
+        vault.run(
+            new TestCommandLine(variables),
+            List.of("yes", "yes"),
+            "recover",
+            "kv/deleted",
+            "auth/approle/role/old");
+
+    assertThat(output(result, 2))
+        .contains("Only the writes reported above")
+        .doesNotContain("was not changed");
+    assertThat(vault.has("kv/deleted")).isTrue();
   }
 
   @Test

@@ -1,0 +1,59 @@
+package vaultsnapshot.recovery.recover;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.snapshot.Folders;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+
+/**
+ * Finds the changes that swap a holder's policies for ones that don't exist, which Vault allows.
+ */
+final class MissingPolicies {
+  private MissingPolicies() {}
+
+  /**
+   * Returns a warning, unless the plan recovers those policies too, or the token can't read them.
+   */
+  static List<Note> find(Plan plan, OpenSnapshot source, DataApi api)
+      throws IOException, InterruptedException {
+    Set<String> namespaces = source.namespaces();
+    Set<FullPath> attached = new TreeSet<>();
+    for (PlannedChange change : plan.changes()) {
+      for (FieldDiff field : change.fields()) {
+        if (field instanceof FieldDiff.Members policies
+            && policies.name().matches("(token_)?policies")
+            && !policies.removed().isEmpty()) {
+          String namespace =
+              Folders.upFrom(change.path().text()).stream()
+                  .filter(namespaces::contains)
+                  .findFirst()
+                  .orElse("");
+          FullPath prefix = new FullPath(namespace + "sys/policies/acl/");
+          policies
+              .added()
+              .forEach(name -> attached.add(prefix.resolve(name.toLowerCase(Locale.ROOT))));
+        }
+      }
+    }
+    plan.changes().forEach(change -> attached.remove(change.path()));
+    List<FullPath> missing = new ArrayList<>();
+    for (FullPath policy : attached) {
+      if (Task.unlessRefused(() -> api.in("").read(policy.text()).isEmpty()).orElse(false)) {
+        missing.add(policy);
+      }
+    }
+    return missing.isEmpty() ? List.of() : List.of(Notice.POLICIES_MISSING.about(missing));
+  }
+}
