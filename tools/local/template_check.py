@@ -57,7 +57,7 @@ def check(engine, file, stack):
     if "Transform" in template:
         template = Translator({}, Parser()).translate(template, given)
     defaults = {name: parameter.get("Default") for name, parameter in template["Parameters"].items()}
-    deployed = Conditions(template.pop("Conditions"), {**defaults, **given}).apply(template)
+    deployed = Conditions(template.pop("Conditions"), {"AWS::Partition": "aws", **defaults, **given}).apply(template)
     config = ValidateConfig(parameter_overrides=given, exclude=RuleFilterConfig(ids=IGNORED), severity_level=Severity.WARN,
                             pseudo_parameter_overrides=PseudoParameterOverrides(region=REGION))
     report = engine.validate_template(TemplateContent(json.dumps(deployed)), config)
