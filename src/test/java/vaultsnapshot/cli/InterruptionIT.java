@@ -60,6 +60,8 @@ final class InterruptionIT {
             "{\"data\":{\"config\":{\"servers\":[{\"node_id\":\"raft1\",\"leader\":true,"
                 + "\"address\":\"127.0.0.1:8201\",\"voter\":true}]}}}"));
     vault.answer("/v1/sys/policy", json(200, "{\"data\":{\"keys\":[\"default\",\"root\"]}}"));
+    vault.answer("/v1/sys/mounts", json(200, "{\"data\":{\"sys/\":{\"type\":\"system\"}}}"));
+    vault.answer("/v1/sys/auth", json(200, "{\"data\":{\"token/\":{\"type\":\"token\"}}}"));
     SharedCertificates.CA.writePem(folder.resolve("ca.pem"));
     LocalAws.shared().createBucket(bucket);
   }

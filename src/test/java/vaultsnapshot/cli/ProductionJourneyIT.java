@@ -37,7 +37,7 @@ import vaultsnapshot.support.servers.function.FunctionProcess;
 final class ProductionJourneyIT {
   private static final HaProxy.Mode MODE = HaProxy.Mode.chosen();
   private static final Pattern ROLLBACK =
-      Pattern.compile("VAULT_ADDR=(\\S+) vault-snapshot restore '?(s3://[^'\\s]+)");
+      Pattern.compile("vault-snapshot restore '?(s3://[^'\\s]+)");
 
   /** Of the stack, its secret and its bucket. */
   private final String name = "journey-" + UUID.randomUUID();
@@ -192,8 +192,9 @@ final class ProductionJourneyIT {
     assertThat(passwordOfApplication()).isEqualTo("first");
 
     MatchResult rollback = ROLLBACK.matcher(output).results().findFirst().orElseThrow();
-    variables.put("VAULT_ADDR", rollback.group(1));
-    run(0, "restore", rollback.group(2), "--confirm=127.0.0.1");
+    // The CLI takes a balancer on loopback for a tunnel, and prints the firewalled api_addr
+    // instead.
+    run(0, "restore", rollback.group(1), "--confirm=127.0.0.1");
     assertThat(passwordOfApplication()).isEqualTo("later");
   }
 

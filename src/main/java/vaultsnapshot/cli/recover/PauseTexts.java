@@ -111,7 +111,7 @@ final class PauseTexts {
         .formatted(
             problem.node(),
             target.openBao()
-                ? "After the recovery, once the node is running and has caught up with the leader, restart and unseal it to clear its caches. Until then, it may reject requests or serve outdated data."
+                ? "After the recovery, make sure that it is running and has caught up with the leader. Then restart and unseal it to clear its caches, even if you have just started it. Until then, it may reject requests or serve outdated data."
                 : "It will catch up automatically once it is running and unsealed.");
   }
 }

@@ -112,14 +112,11 @@ public record TargetCluster(
 
   /**
    * Returns VAULT_ADDR for printed commands. Behind a gateway or a load balancer, the node's own
-   * address is often out of reach. But a tunnel's port can later lead to another cluster, so it is
-   * only used if the node's own address is a loopback one too.
+   * address is often out of reach. But a tunnel's port can later lead to another cluster.
    */
   public URI addressForCommands() {
     URI reached = node.address();
-    return VaultAddressParser.isLoopback(reached)
-            && reached.getRawPath().isEmpty()
-            && !VaultAddressParser.isLoopback(address)
+    return VaultAddressParser.isLoopback(reached) && reached.getRawPath().isEmpty()
         ? address
         : reached;
   }

@@ -214,14 +214,15 @@ final class SetupIT {
 
   @Test
   @Tag("openbao-only")
-  void yesStillAsksAboutTheNodes() throws IOException {
+  void yesWithoutInputDeclinesTheNodes() throws IOException {
     String state = state();
 
-    assertThat(setUp(List.of(), "--yes")).isEqualTo(ExitCode.FAILED);
+    assertThat(setUp(List.of())).isEqualTo(ExitCode.FAILED);
     assertThat(state()).isEqualTo(state);
 
-    assertThat(setUp(List.of("n"), "--yes")).as(cli.err()).isZero();
-    assertThat(state()).isNotEqualTo(state);
+    assertThat(setUp(List.of(), "--yes")).as(cli.err()).isZero();
+    assertThat(cli.out()).contains("Assuming no");
+    assertThat(file).content().contains("VaultAddr=" + variables.get("VAULT_ADDR") + "\"");
   }
 
   @Test

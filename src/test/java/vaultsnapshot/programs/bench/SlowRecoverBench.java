@@ -6,18 +6,20 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.production.SlowLink;
 import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.BaoSetup;
-import vaultsnapshot.support.servers.KvStore;
 import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.WorkFolder;
 
 /**
@@ -49,10 +51,17 @@ public final class SlowRecoverBench {
   }
 
   private void run(SlowLink link) throws IOException, InterruptedException {
-    KvStore store = new BaoSetup(cluster.admin()).kv("secret");
+    BaoApi admin = cluster.admin();
+    admin.post("sys/mounts/secret", Json.of("type", "kv-v2"));
+    Waiting.until(
+        "KV v2",
+        Duration.ofMinutes(1),
+        () -> admin.statusOf("secret/config").equals(Optional.of(200)));
     IntStream.range(0, secrets)
         .parallel()
-        .forEach(i -> store.write("app/" + i, Map.of("password", "password " + i)));
+        .forEach(i ->
+            admin.post(
+                "secret/data/app/" + i, Json.of("data", Json.of("password", "password " + i))));
     Path snapshot = cluster.admin().snapshot(folder.resolve("before.snap"));
     List<Candidate> direct = new ArrayList<>();
     List<Candidate> distant = new ArrayList<>();

@@ -100,7 +100,7 @@ final class PauseFailuresIT {
 
       assertThat(cli.err())
           .containsSubsequence(
-              "The node " + standby.id(), "caught up", "restart and unseal it once more");
+              "The node " + standby.id(), "caught up", "even if you have just started it");
       assertThat(cli.err()).containsOnlyOnce("The node ");
       // At its first start, it loads the mounts that it had before it went down.
       standby.kill();
