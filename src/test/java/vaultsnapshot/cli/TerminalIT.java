@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -12,6 +14,7 @@ import vaultsnapshot.docs.Page;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.Terminal;
+import vaultsnapshot.support.servers.Waiting;
 
 /** Runs the packaged command line on a terminal, as people do. */
 final class TerminalIT {
@@ -113,6 +116,13 @@ final class TerminalIT {
                 commands,
                 text -> {
                   if (text.endsWith("1 of 3 (hidden): ")) {
+                    // The CLI spawns a process right after the prompt, and can't be suspended in
+                    // the middle of that.
+                    Instant spawned = Instant.now().plusSeconds(2);
+                    Waiting.until(
+                        "a person's reaction time",
+                        Duration.ofMinutes(1),
+                        () -> Instant.now().isAfter(spawned));
                     return Terminal.CTRL_Z;
                   }
                   return text.endsWith("Resumed: ") && !text.contains("2 of 3")
