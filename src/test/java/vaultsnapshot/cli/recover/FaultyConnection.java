@@ -76,7 +76,9 @@ public final class FaultyConnection implements AutoCloseable {
 
   private static boolean isWrite(RecordedRequest request) {
     return !request.getMethod().equals("GET")
-        && !pathOf(request).matches("sys/capabilities-self|sys/wrapping/lookup|identity/lookup/.*");
+        && !pathOf(request)
+            .matches(
+                "sys/capabilities-self|sys/wrapping/lookup|identity/lookup/.*|[^/]+/verify/.*");
   }
 
   @Override

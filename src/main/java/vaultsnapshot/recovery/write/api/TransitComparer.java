@@ -93,14 +93,28 @@ public final class TransitComparer {
         || number(live, "min_available_version") > number(policy, "min_available_version")) {
       return false;
     }
-    if (Json.text(live, "type").equals(Optional.of("external-key"))) {
-      // OpenBao shows no creation times for these, but each has an HMAC key of its own.
-      return hasSameExternalKeys(live, policy)
-          && Task.unlessRefused(() -> acceptsHmac(engine, target, policy, "hmac_key")).orElse(true);
+    if (!live.has("keys") && !isExternal(live)) {
+      // Vault shows no versions of keys of the type hmac.
+      byte[] key = newestKey(policy, "key");
+      return key.length > 0 && acceptsHmac(engine, target, policy, key);
     }
-    return live.has("keys")
-        ? hasSameTimes(live, policy)
-        : acceptsHmac(engine, target, policy, "key");
+    boolean looksSame =
+        isExternal(live) ? hasSameExternalKeys(live, policy) : hasSameTimes(live, policy);
+    return looksSame && !hasOtherHmacKey(engine, target, policy);
+  }
+
+  /** OpenBao shows no creation times for these. */
+  private static boolean isExternal(JsonObject key) {
+    return Json.text(key, "type").equals(Optional.of("external-key"));
+  }
+
+  /** Two keys can be created in the same second, but each version gets a random HMAC key. */
+  private static boolean hasOtherHmacKey(LiveMount engine, String target, JsonObject policy)
+      throws IOException, InterruptedException {
+    byte[] key = newestKey(policy, "hmac_key");
+    // Vault refuses if the token may not verify, or if that version is disabled.
+    return key.length > 0
+        && !Task.unlessRefused(() -> acceptsHmac(engine, target, policy, key)).orElse(true);
   }
 
   private static boolean hasSameExternalKeys(JsonObject live, JsonObject policy) {
@@ -113,16 +127,15 @@ public final class TransitComparer {
                 .equals(Json.objectOrEmpty(versions, version.getKey()).get("external_key_ref")));
   }
 
-  /** Vault shows no versions of keys of the type hmac, so only their use identifies them. */
-  private static boolean acceptsHmac(
-      LiveMount engine, String target, JsonObject policy, String keyField)
-      throws IOException, InterruptedException {
+  private static byte[] newestKey(JsonObject policy, String field) {
     String version = Long.toString(number(policy, "latest_version"));
     JsonObject newest = Json.objectOrEmpty(Json.objectOrEmpty(policy, "keys"), version);
-    byte[] key = Base64.getDecoder().decode(Json.text(newest, keyField).orElse(""));
-    if (key.length == 0) {
-      return false;
-    }
+    return Base64.getDecoder().decode(Json.text(newest, field).orElse(""));
+  }
+
+  private static boolean acceptsHmac(LiveMount engine, String target, JsonObject policy, byte[] key)
+      throws IOException, InterruptedException {
+    long version = number(policy, "latest_version");
     byte[] input = "vault-snapshot".getBytes(UTF_8);
     Base64.Encoder base64 = Base64.getEncoder();
     String hmac = "vault:v" + version + ":" + base64.encodeToString(Sha256.hmac(key, input));

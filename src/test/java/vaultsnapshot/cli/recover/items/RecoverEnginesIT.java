@@ -11,6 +11,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -96,10 +97,7 @@ final class RecoverEnginesIT {
     String first = encrypt("taken", "payments", "first");
     String file = snapshot("taken");
     deleteKey("taken/keys/payments");
-    // The command recognises a key by the second in which it was created.
-    long second = Instant.now().getEpochSecond();
-    Waiting.until(
-        "the next second", Duration.ofSeconds(30), () -> Instant.now().getEpochSecond() > second);
+
     api.post("taken/keys/payments");
     String newest = encrypt("taken", "payments", "newest");
 
@@ -109,6 +107,48 @@ final class RecoverEnginesIT {
 
     recover("taken/keys/payments", file, "yes", "--to", "taken/keys/payments-old");
     assertThat(decrypt("taken", "payments-old", first)).isEqualTo("first");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"aes256-gcm96", "ed25519"})
+  void transitKeyFromTheSameSecondIsStillAnotherKey(String type) {
+    String key = type + "/keys/a";
+    api.post("sys/mounts/" + type, json("{'type': 'transit'}"));
+    api.post(key, Json.of("type", type));
+    String file = snapshot(type);
+    JsonElement created = Json.objectOrEmpty(api.get(key).data(), "keys").get("1");
+    deleteKey(key);
+    createKeyAt(
+        type,
+        created instanceof JsonObject version
+            ? OffsetDateTime.parse(version.get("creation_time").getAsString()).toInstant()
+            : Instant.ofEpochSecond(created.getAsLong()));
+
+    assertThat(recover(key, file, "", "--json")).isEqualTo(ExitCode.FAILED);
+    assertThat(plan().codes(key)).contains(Problem.DIFFERENT_KEY);
+  }
+
+  /** Only a key's backup can set its creation time. The mount is named after the type. */
+  private static void createKeyAt(String type, Instant time) {
+    api.post(
+        type + "/keys/other",
+        Json.of("type", type, "exportable", true, "allow_plaintext_backup", true));
+    byte[] exported =
+        Base64.getDecoder()
+            .decode(api.get(type + "/backup/other").data().get("backup").getAsString());
+    JsonObject backup = Json.object(new String(exported, StandardCharsets.UTF_8)).orElseThrow();
+    JsonObject policy = backup.getAsJsonObject("policy");
+    policy.addProperty("exportable", false);
+    policy.addProperty("allow_plaintext_backup", false);
+    JsonObject version = policy.getAsJsonObject("keys").getAsJsonObject("1");
+    version.addProperty("time", time.toString());
+    version.addProperty("creation_time", time.getEpochSecond());
+    api.post(
+        type + "/restore/a",
+        Json.of(
+            "backup",
+            Base64.getEncoder()
+                .encodeToString(backup.toString().getBytes(StandardCharsets.UTF_8))));
   }
 
   @Test
