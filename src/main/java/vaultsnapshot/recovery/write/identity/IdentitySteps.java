@@ -142,14 +142,11 @@ public final class IdentitySteps {
               ? settings(Phase.REVOKE, edit, both)
               : settings(Phase.LOGINS, edit, both).granting(AccessGain.ANY_POLICY));
     }
-    Set<String> detached =
-        edit.lostPolicies().stream()
-            .filter(policy -> isWritten.test(Policies.pathOf(mount.namespace(), policy)))
-            .collect(Collectors.toSet());
+    Set<String> detached = detachedFrom(edit);
     // Detaching first could leave the operator without the right to attach anything.
     boolean swapsAtOnce =
         isOwn(edit)
-            && !isGainedByOperator(detached)
+            && !yieldsToOwnGroup(edit)
             && (!detached.isEmpty() || (!edit.gainedPolicies().isEmpty() && !settings.has("name")));
     if (swapsAtOnce) {
       // Another identity may still have the name.
@@ -171,10 +168,32 @@ public final class IdentitySteps {
     return edit.expected().filter(own::mayInclude).isPresent();
   }
 
-  /** A policy that moves between the operator's groups must be rewritten between their writes. */
-  private boolean isGainedByOperator(Set<String> policies) {
+  /** Returns the policies that the identity loses, and whose text the run changes. */
+  private Set<String> detachedFrom(IdentityEdit edit) {
+    return edit.lostPolicies().stream()
+        .filter(policy -> isWritten.test(Policies.pathOf(mount.namespace(), policy)))
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * A policy that moves between two of the operator's groups must be rewritten between their
+   * writes, so only one of them can be in {@link Phase#OWN_GROUPS}.
+   */
+  private boolean yieldsToOwnGroup(IdentityEdit edit) {
     return edits.values().stream()
-        .anyMatch(edit -> isOwn(edit) && !Collections.disjoint(edit.gainedPolicies(), policies));
+        .filter(this::isOwn)
+        .anyMatch(other ->
+            (movesPolicy(edit, other) && !onlySourceSwaps(edit, other))
+                || (movesPolicy(other, edit) && onlySourceSwaps(other, edit)));
+  }
+
+  private boolean movesPolicy(IdentityEdit source, IdentityEdit target) {
+    return !Collections.disjoint(detachedFrom(source), target.gainedPolicies());
+  }
+
+  /** Such a source needs the single request more, because the target has nothing to detach. */
+  private boolean onlySourceSwaps(IdentityEdit source, IdentityEdit target) {
+    return !source.gainedPolicies().isEmpty() && detachedFrom(target).isEmpty();
   }
 
   private void addDetachment(IdentityEdit edit, Set<String> detached) {

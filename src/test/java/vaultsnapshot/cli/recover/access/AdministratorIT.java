@@ -185,6 +185,36 @@ final class AdministratorIT {
         .containsExactly(Problem.TOKEN_LOCKED_OUT, Problem.NEEDS_OTHER_TOKEN);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"undo", "recover"})
+  void policyReturnsToAnotherGroupOfTheOperator(String command) {
+    vault.write(group + "-ops", "{'policies':'%s-ops','member_entity_ids':'%s'}", name, entity);
+    String snapshot = vault.snapshot();
+    put(other, ADMIN);
+    vault.write(group, "{'policies':'%s-ops'}", name);
+    vault.write(group + "-ops", "{'policies':[]}");
+
+    output(run(command, snapshot, other, group, group + "-ops"), 0);
+
+    assertThat(vault.diff(snapshot)).isEmpty();
+  }
+
+  /** Any order that keeps the operator's rights gives one of the groups the wrong text. */
+  @Test
+  void onlyPolicyIsNotBothRewrittenAndMoved() {
+    vault.write(group + "-ops", "{'member_entity_ids':'%s'}", entity);
+    String snapshot = vault.snapshot();
+    put(policy, ADMIN + rule("hr/*", "deny"));
+    vault.write(group, "{'policies':[]}");
+    vault.write(group + "-ops", "{'policies':'%s'}", name);
+    String damaged = vault.snapshot();
+
+    JsonPlan refused = JsonPlan.of(run("undo", snapshot), 3);
+
+    assertThat(refused.codes("auth/token/lookup-self")).contains(Problem.TOKEN_LOCKED_OUT);
+    assertThat(vault.diff(damaged)).isEmpty();
+  }
+
   @Test
   void planWarnsIfAGroupWouldGetADeletedPolicy() {
     String snapshot = vault.snapshot();
