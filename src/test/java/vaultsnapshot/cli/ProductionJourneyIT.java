@@ -42,7 +42,7 @@ final class ProductionJourneyIT {
   /** Of the stack, its secret and its bucket. */
   private final String name = "journey-" + UUID.randomUUID();
 
-  private final String namespace = ProductionCluster.namespaces().getLast();
+  private final String namespace = ProductionCluster.namespaces(Product.chosen()).getLast();
   private final String secret = namespace + "secret/data/db";
   private final String role = namespace + "auth/approle/role/web";
   private final String policy = namespace + "sys/policies/acl/web";

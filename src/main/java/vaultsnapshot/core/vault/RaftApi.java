@@ -104,7 +104,7 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
           failure,
           "The snapshot may have been restored despite the error. Repeat the restore only if the cluster doesn't have the snapshot's data");
     }
-    return new VaultException(
+    return new VaultException.CutOff(
         "%s. Vault stopped reading after %s of %s bytes, so it restored nothing. Increase http_read_timeout in the listener's configuration, for example to 30m. If the upload failed within seconds, check for a rate limit quota instead"
             .formatted(failure.getMessage(), sentBytes, sizeBytes),
         failure);

@@ -41,8 +41,9 @@ final class RestoreBody extends AbstractHttpEntity {
       // Count first: the connection can break after it has sent the bytes.
       sentBytes.addAndGet(count);
       out.write(buffer, 0, count);
+      // A closed connection must fail here, before the next bytes are counted.
+      out.flush();
     }
-    out.flush();
   }
 
   private int read(byte[] buffer) throws IOException {

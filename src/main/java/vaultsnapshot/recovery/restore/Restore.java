@@ -144,19 +144,28 @@ public final class Restore {
     boolean marked = !(force && target.seal().isShamir());
     prepare(marked);
     for (int attempt = 1; effect != Effect.ACCEPTED; attempt++) {
+      Instant start = polling.clock().instant();
       try (InputStream archive = snapshot.run()) {
         send(archive, sizeBytes, force, beforeEnd);
-      } catch (VaultException.Redirected toActiveNode) {
-        // A load balancer that routes each request anew has chosen one of Vault's standbys.
-        if (toReceiver.isPinned()
-            || target.standbys().isEmpty()
+      } catch (VaultException notRestored) {
+        if (!mayReachStandby()
+            || !StandbyRejection.explains(notRestored, since(start))
             || attempt == HttpTransport.TRIES_THROUGH_BALANCER) {
-          throw toActiveNode;
+          throw notRestored;
         }
       }
     }
     progress.accept(Stage.APPLYING);
     awaitCompletion(marked);
+  }
+
+  /** Returns whether a load balancer routes each request anew, which only Vault tolerates. */
+  private boolean mayReachStandby() {
+    return !toReceiver.isPinned() && !target.standbys().isEmpty();
+  }
+
+  private Duration since(Instant start) {
+    return Duration.between(start, polling.clock().instant());
   }
 
   private void prepare(boolean marked) throws IOException, InterruptedException {
@@ -191,13 +200,16 @@ public final class Restore {
       throws IOException, InterruptedException {
     Instant start = polling.clock().instant();
     AtomicBoolean isEndWithheld = new AtomicBoolean();
+    IoRunnable awaitDelivery = () -> polling.sleeper().sleep(link.backlogAfter(since(start)));
+    InputStream archive =
+        mayReachStandby()
+            ? StandbyRejection.revealBeforeEnd(
+                snapshot, sizeBytes, awaitDelivery, polling.sleeper())
+            : snapshot;
     IoRunnable onceDelivered =
         () -> {
-          // Otherwise the end would queue behind buffered bytes, and arrive long after the step's
-          // checks.
-          polling
-              .sleeper()
-              .sleep(link.backlogAfter(Duration.between(start, polling.clock().instant())));
+          // Otherwise the end would queue behind buffered bytes, and arrive long after the checks.
+          awaitDelivery.run();
           try {
             beforeEnd.run();
           } catch (IOException refused) {
@@ -207,7 +219,7 @@ public final class Restore {
         };
     InputStream tracked =
         new ProgressInputStream(
-            new HeldBackEnd(snapshot, sizeBytes, onceDelivered),
+            new HeldBackEnd(archive, sizeBytes, onceDelivered),
             sentBytes -> {
               if (sentBytes > sizeBytes - RaftApi.END_BYTES) {
                 effect = Effect.UNCLEAR;
@@ -220,7 +232,7 @@ public final class Restore {
       if (failure instanceof VaultException) {
         effect = Effect.UNCHANGED;
       }
-      boolean isCutOff = failure.getCause() instanceof VaultException cause && cause.unanswered();
+      boolean isCutOff = failure instanceof VaultException.CutOff;
       if (target.openBao() && effect == Effect.UNCHANGED && (isCutOff || isEndWithheld.get())) {
         RestoreToken.requireNoControlGroup(toReceiver.within(CHECK_TIMEOUT), force);
       }

@@ -42,6 +42,7 @@ public final class ProductionCluster implements AutoCloseable {
           new FirewalledPort(),
           "node3",
           new FirewalledPort());
+  private final Product product;
   private final LocalCluster cluster;
   private final HaProxy balancer;
   private final SlowLink link;
@@ -57,16 +58,23 @@ public final class ProductionCluster implements AutoCloseable {
    */
   public ProductionCluster(HaProxy.Mode mode, Duration roundTrip, Consumer<JsonObject> changes)
       throws IOException {
+    this(Product.chosen(), mode, roundTrip, changes);
+  }
+
+  public ProductionCluster(
+      Product product, HaProxy.Mode mode, Duration roundTrip, Consumer<JsonObject> changes)
+      throws IOException {
+    this.product = product;
     // Without HAProxy, this skips the tests before the cluster starts.
     InstalledTools.haproxy();
-    cluster = LocalCluster.start(3, changes.andThen(this::configure));
+    cluster = LocalCluster.start(product, 3, changes.andThen(this::configure));
     BaoApi root = cluster.admin();
-    if (Product.chosen() == Product.VAULT) {
+    if (product == Product.VAULT) {
       root.post("sys/audit/file", auditDevice());
     } else {
       root.post("sys/namespaces/team");
     }
-    for (String namespace : namespaces()) {
+    for (String namespace : namespaces(product)) {
       root.post(namespace + "sys/mounts/secret", Json.of("type", "kv-v2"));
       root.post(namespace + "sys/auth/approle", Json.of("type", "approle"));
       Waiting.until(
@@ -89,15 +97,15 @@ public final class ProductionCluster implements AutoCloseable {
   }
 
   /** Returns the prefixes of the namespaces. The root namespace is the first. */
-  public static List<String> namespaces() {
-    return Product.chosen() == Product.VAULT ? List.of("") : List.of("", "team/");
+  public static List<String> namespaces(Product product) {
+    return product == Product.VAULT ? List.of("") : List.of("", "team/");
   }
 
   private void configure(JsonObject node) {
     String id =
         node.getAsJsonObject("storage").getAsJsonObject("raft").get("node_id").getAsString();
     node.addProperty("api_addr", apiAddresses.get(id).address().toString());
-    if (Product.chosen() == Product.OPENBAO) {
+    if (product == Product.OPENBAO) {
       node.asMap().putAll(Json.of("audit", List.of(auditDevice())).asMap());
     }
   }

@@ -68,6 +68,13 @@ public sealed class VaultException extends ExplainedException {
     }
   }
 
+  /** An upload broke off before its end, so the node has ignored it. */
+  public static final class CutOff extends VaultException {
+    public CutOff(String message, VaultException cause) {
+      super(message, cause);
+    }
+  }
+
   /** A control group holds the request until someone approves it. */
   public static final class AwaitsApproval extends VaultException {
     AwaitsApproval(String message) {
