@@ -182,7 +182,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
     }
   }
 
-  /** Returns the command that takes back what was changed or deleted in an interval. */
+  /** Returns the command that reverts what was changed or deleted in an interval. */
   private Optional<String> recovery(Interval interval) {
     List<ChangedItem> reverted =
         interval.diff().items().stream()

@@ -99,7 +99,7 @@ public record PlanFile(
                 "",
                 plan.paths().sorted().toList(),
                 List.of()));
-    Optional<JsonObject> run = Json.object(json, "result").filter(_ -> !json.has("request"));
+    Optional<JsonObject> run = json.has("request") ? Optional.empty() : Json.object(json, "result");
     PlanFile file =
         new PlanFile(
             report,

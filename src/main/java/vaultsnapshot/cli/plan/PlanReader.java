@@ -123,8 +123,9 @@ public final class PlanReader {
                 change.irreversible()
                     || !(note.code() instanceof SideEffect effect && effect.isIrreversible()))
             .toList(),
-        Optional.of(new AccessChange(change.attachments(), change.secretIds()))
-            .filter(_ -> change.access()),
+        change.access()
+            ? Optional.of(new AccessChange(change.attachments(), change.secretIds()))
+            : Optional.empty(),
         change.pause(),
         change.writtenOutside().isEmpty()
             ? new WriteTimes(change.writtenAt(), false)

@@ -55,7 +55,7 @@ final class SnapshotSearch implements AutoCloseable {
     this.usesCurrentKeys = usesCurrentKeys;
   }
 
-  /** Returns whether everything came back. */
+  /** Returns whether everything was recovered. */
   boolean recover(RecoveryRequest typed) throws IOException, InterruptedException {
     CommandContext context = dialog.context();
     RecoveryRequest request = typed;
@@ -174,7 +174,7 @@ final class SnapshotSearch implements AutoCloseable {
         : OlderSnapshots.before(dialog.context(), location);
   }
 
-  /** Returns false only if a different state was found, and didn't come back. */
+  /** Returns false only if a different state was found, and wasn't recovered. */
   private boolean searchDifference(RecoveryRequest request, String location, String finding)
       throws IOException, InterruptedException {
     OlderSnapshots older = olderThan(location);
@@ -219,7 +219,7 @@ final class SnapshotSearch implements AutoCloseable {
   /**
    * Searches older snapshots for the absent paths, if the user wants that.
    *
-   * @return whether all paths came back
+   * @return whether all paths were recovered
    */
   private boolean searchOlder(RecoveryRequest request, String location)
       throws IOException, InterruptedException {

@@ -65,7 +65,7 @@ record UndoTimes(
     return second.map(SelectedSnapshot::location).equals(Optional.of(first.location()));
   }
 
-  /** Says what goes back if the undo ends at the next snapshot, or at the running cluster. */
+  /** Says what is reverted if the undo ends at the next snapshot, or at the running cluster. */
   String offer(Instant firstTime) {
     UncoveredTime end = uncovered.orElseThrow();
     String asked =

@@ -18,13 +18,13 @@ import vaultsnapshot.recovery.restore.Rotations;
 import vaultsnapshot.recovery.snapshot.Lease;
 
 /**
- * The part of a restore's plan about what can't go back. It has only the rows that apply.
+ * The part of a restore's plan about what can't be reverted. It has only the rows that apply.
  *
  * @param listAll whether to show the ID of each lease
  */
 record ConsequenceTexts(Consequences consequences, boolean listAll, Folding folding) {
 
-  /** Returns how many items the restore takes back. */
+  /** Returns how many items the restore reverts. */
   static String lost(ItemChanges items) {
     long all = items.added() + items.changed() + items.deleted();
     String count =

@@ -45,9 +45,10 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
 
   /** Like {@link #endOf}, but returns nothing for a date without a time. */
   public static Optional<Instant> timeOfDay(String text) {
-    return endOf(text)
-        .filter(_ -> text.length() != DATE_LENGTH)
-        .map(time -> time.truncatedTo(ChronoUnit.SECONDS));
+    if (text.length() == DATE_LENGTH) {
+      return Optional.empty();
+    }
+    return endOf(text).map(time -> time.truncatedTo(ChronoUnit.SECONDS));
   }
 
   /** Returns whether a text is a date or a time that doesn't name its zone. */

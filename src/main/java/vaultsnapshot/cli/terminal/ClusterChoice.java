@@ -36,7 +36,7 @@ public final class ClusterChoice {
   private Optional<String> option = Optional.empty();
 
   /**
-   * @param samConfig where to look for the stacks' names. The file needn't exist
+   * @param samConfig where to look for the stacks' names. The file doesn't need to exist
    */
   public ClusterChoice(Optional<Path> samConfig) {
     this.samConfig = samConfig;

@@ -7,7 +7,7 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /**
  * Decides which changes concern access. It looks only at what is touched, and never at the
- * direction: a policy that comes back can deny, and a setting that goes away can open.
+ * direction: a policy that is restored can deny, and a setting that goes away can open.
  *
  * <p>Judging each setting would require Vault's whole policy engine, and a wrong guess would hide
  * the line that matters.

@@ -27,7 +27,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * @param seen a hash of what Vault has now, so that a later change is noticed
  * @param remarks what else the write does; for {@link State#FINAL}, why
  * @param lost what stays as it is on purpose, or doesn't exist in this cluster
- * @param problems what should come back or work, and won't. The command then fails
+ * @param problems what should be recovered or work, and won't. The command then fails
  */
 public record Difference(
     State state,
@@ -50,7 +50,7 @@ public record Difference(
     LOSES_VALUE,
     /** Vault has the same, as far as writing could change it. A remark says if that will change. */
     SAME,
-    /** The item differs, but can't or needn't be written. */
+    /** The item differs, but can't or doesn't need to be written. */
     FINAL
   }
 

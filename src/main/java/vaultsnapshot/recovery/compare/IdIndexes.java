@@ -35,7 +35,7 @@ public final class IdIndexes {
     return current;
   }
 
-  /** Returns what happens to IDs if a mount comes back as a whole, and replaces empty ones. */
+  /** Returns what happens to IDs if a mount is recovered as a whole, and replaces empty ones. */
   public ReferenceChange ofMount(NamespacedMount original, List<NamespacedMount> replaced)
       throws IOException, InterruptedException {
     Set<String> removed = new HashSet<>();

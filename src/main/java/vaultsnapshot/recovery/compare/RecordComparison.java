@@ -57,7 +57,7 @@ public final class RecordComparison {
   /**
    * @param old nothing for settings that had their defaults
    * @param now the same item, one that was created again in its place, or its leftovers
-   * @param oldCredentials whether the credentials go back too
+   * @param oldCredentials whether the credentials are reverted too
    */
   public RecordComparison(
       Optional<StoredItem> old, Optional<StoredItem> now, boolean oldCredentials)

@@ -23,7 +23,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * <ul>
  *   <li>An old item may not replace a working reference with a dead one.
  *   <li>An ID may not be removed while an item that stays names it.
- *   <li>Other items may come back with dead references, which the plan names.
+ *   <li>Other items may be recovered with dead references, which the plan names.
  *   <li>The plan also names the {@link Dependencies} that stay missing.
  * </ul>
  */

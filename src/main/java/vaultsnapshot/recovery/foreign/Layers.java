@@ -130,7 +130,7 @@ record Layers(String newFolder) {
 
   private Diagnosis openZip(InputStream in, int depth) throws IOException {
     Members members = new Members(content -> examine(content, depth + 1));
-    // Names needn't be UTF-8, and this encoding accepts all bytes.
+    // Names don't need to be UTF-8, and this encoding accepts all bytes.
     try (ZipInputStream zip = new ZipInputStream(in, StandardCharsets.ISO_8859_1)) {
       for (ZipEntry entry = zip.getNextEntry();
           entry != null && members.wantsMore();

@@ -64,7 +64,7 @@ final class AliasMerge {
   }
 
   /**
-   * @param returning the UUIDs of the auth methods that come back
+   * @param returning the UUIDs of the auth methods that are recovered
    */
   AliasMerge(
       IdentityDraft draft, UndoSelection selection, ThreeStates states, Set<String> returning) {
@@ -199,7 +199,7 @@ final class AliasMerge {
         .anyMatch(alias -> !to.containsKey(alias.id()) && old.isSame(now.get(alias.id())));
   }
 
-  /** An alias that can't go back stays where it is, and may block the next one. */
+  /** An alias that can't be reverted stays where it is, and may block the next one. */
   private void dropBlocked() {
     for (boolean hasChanged = true; hasChanged; ) {
       hasChanged = false;

@@ -91,8 +91,10 @@ public final class CaRecords {
 
   /** Returns the ID of the issuer or key that these settings make the default, if they are such. */
   public static Optional<String> defaultOf(StoredItem settings) {
+    if (!settings.source().name().matches("config/(issuers|keys)")) {
+      return Optional.empty();
+    }
     return Json.text(settings.fields(), "default")
-        .filter(_ -> settings.source().name().matches("config/(issuers|keys)"))
         .map(id -> settings.source().key().replaceFirst("s$", "/") + id);
   }
 

@@ -23,7 +23,7 @@ import vaultsnapshot.recovery.snapshot.items.Fields;
  *   <tr><th>the incident<th>now the field is<th>result
  *   <tr><td>didn't change it<td>anything<td>untouched
  *   <tr><td>changed it<td>as before the incident<td>already done
- *   <tr><td>changed it<td>as the incident left it<td>goes back
+ *   <tr><td>changed it<td>as the incident left it<td>is reverted
  *   <tr><td>changed it<td>something else<td>a conflict: it stays
  * </table>
  *
@@ -110,7 +110,8 @@ public final class FieldMerge {
   /**
    * Merges the fields of an item before the incident, after it, and now.
    *
-   * @param oldCredentials whether its passwords and keys go back too, with all that belongs to them
+   * @param oldCredentials whether its passwords and keys are reverted too, with all that belongs to
+   *     them
    */
   public static Result of(
       Fields rules, JsonObject from, JsonObject to, JsonObject now, boolean oldCredentials) {
@@ -118,8 +119,8 @@ public final class FieldMerge {
   }
 
   /**
-   * Like {@link #of}, for a user, a role or an auth method. Its policies go back only together with
-   * its settings, which say who may log in.
+   * Like {@link #of}, for a user, a role or an auth method. Its policies are reverted only together
+   * with its settings, which say who may log in.
    */
   static Result ofLogin(
       Fields rules, JsonObject from, JsonObject to, JsonObject now, boolean oldCredentials) {

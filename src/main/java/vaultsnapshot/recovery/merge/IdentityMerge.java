@@ -37,7 +37,7 @@ public final class IdentityMerge {
   /**
    * Merges those of one {@code identity/} mount.
    *
-   * @param returning the UUIDs of the auth methods that come back
+   * @param returning the UUIDs of the auth methods that are recovered
    */
   public static MergedIdentities of(
       ThreeStates states,
@@ -84,7 +84,7 @@ public final class IdentityMerge {
     return draft.result();
   }
 
-  /** A copy stands for its original, unless that is excluded, or is to come back itself. */
+  /** A copy stands for its original, unless that is excluded, or is to be recovered itself. */
   private static Map<String, String> findStandingCopies(
       ThreeStates states, IdentityDraft byIds, IdentityStore current, UndoSelection selection) {
     IdentityScope scope = byIds.scope;

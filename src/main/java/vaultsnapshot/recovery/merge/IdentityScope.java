@@ -3,8 +3,8 @@ package vaultsnapshot.recovery.merge;
 /**
  * How far the merge of entities and groups goes.
  *
- * @param overwrites whether those that exist go back too. They always get their links to those that
- *     come back
+ * @param overwrites whether those that exist are reverted too. They always get their links to those
+ *     that are recovered
  * @param givesOldIds whether the writer can bring an ID back. The API can't
  * @param trustsNames whether the first state comes from another cluster, which shares no ID with
  *     this one

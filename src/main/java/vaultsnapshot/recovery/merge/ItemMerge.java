@@ -143,7 +143,7 @@ final class ItemMerge {
               revertEdit(item, mount, TransitVersions.usableFrom(oldest, old), to))
           .noting(item, MergeSkipReason.TRIMMED, List.of(Long.toString(oldest)));
     }
-    // Switching versions off also takes them out of the key's record, but they come back.
+    // Switching versions off also takes them out of the key's record, but they are recovered.
     Merge merge = revertEdit(item, mount, old, to);
     return TransitVersions.wasRotatedByHand(old, to) ? merge : withoutKeptCredentials(merge);
   }
@@ -198,7 +198,7 @@ final class ItemMerge {
     }
     List<String> kept = new ArrayList<>(lost);
     kept.removeAll(Merge.apiNames(rulesOf(old).differing(result.fields(), now.get().fields())));
-    // Secret IDs are records of their own, so the fields don't show that they come back.
+    // Secret IDs are records of their own, so the fields don't show that they are recovered.
     FieldMerge.Result ofAllRecords = oldCredentials && !lost.isEmpty() ? result.writing() : result;
     return Merge.ofFields(
             item,
@@ -219,7 +219,7 @@ final class ItemMerge {
         : MergeSkipReason.KEPT_CREDENTIALS;
   }
 
-  /** Only records in JSON have fields that are merged alone. All others go back as they were. */
+  /** Only records in JSON have fields that are merged alone. All others are reverted as a whole. */
   private static StoredItem withFields(StoredItem old, JsonObject fields) {
     return old.source().type().form().isJson() ? old.withFields(fields) : old;
   }

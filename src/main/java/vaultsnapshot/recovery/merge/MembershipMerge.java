@@ -55,7 +55,7 @@ final class MembershipMerge {
     parents.forEach((group, ids) -> draft.change(group, each -> each.withParents(ids)));
   }
 
-  /** If such a parent comes back, only the memberships that are put back may come with it. */
+  /** If such a parent is recovered, only the memberships that are put back may come with it. */
   private void forgetDeletedParents() {
     for (Identity group : draft.now.all()) {
       for (String parent : group.parents()) {
@@ -91,7 +91,7 @@ final class MembershipMerge {
     }
   }
 
-  /** Puts back a membership that the incident has removed. What comes back implies its own. */
+  /** Puts back a membership that the incident has removed. What is recovered implies its own. */
   private void revertRemoval(Membership link) {
     boolean isOfHolder = isChosenAndExists(link.holder());
     String own = isOfHolder ? link.holder() : link.other();

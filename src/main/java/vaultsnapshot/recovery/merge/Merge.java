@@ -23,7 +23,7 @@ public record Merge(List<Revert> wanted, List<Leftover> leftovers) {
   /** Merges the cluster before the incident, after it, and now. */
   public static Merge of(ThreeStates states, UndoSelection selection) {
     Merge mounts = new MountMerge(states, selection).run();
-    // Quotas and aliases belong to mounts, so they must know which ones come back.
+    // Quotas and aliases belong to mounts, so they must know which ones are recovered.
     Set<String> returning =
         mounts.wanted().stream()
             .filter(Revert.WholeMount.class::isInstance)

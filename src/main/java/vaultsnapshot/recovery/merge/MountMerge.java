@@ -52,7 +52,7 @@ public final class MountMerge {
     return Merge.join(parts.stream());
   }
 
-  /** An item can't come back without its mount, but it can while that is at another path. */
+  /** An item can't be recovered without its mount, but it can while that is at another path. */
   private boolean wantsAnyOf(MountState old) {
     ItemRef item = refOf(old);
     return selection.wants(item)

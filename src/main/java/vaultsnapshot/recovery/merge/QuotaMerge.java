@@ -30,7 +30,7 @@ final class QuotaMerge {
   private final Set<String> returning;
 
   /**
-   * @param returning the UUIDs of the mounts that come back
+   * @param returning the UUIDs of the mounts that are recovered
    */
   QuotaMerge(ThreeStates states, UndoSelection selection, Set<String> returning) {
     this.states = states;
@@ -82,7 +82,7 @@ final class QuotaMerge {
     return Merge.ofFields(item, result, () -> new Revert.Quota(item, current, old, limited));
   }
 
-  /** A mount that comes back implies its quotas. */
+  /** A mount that is recovered implies its quotas. */
   private boolean isChosen(ItemRef item, Optional<MountState> mount) {
     boolean isImplied =
         mount.isPresent()

@@ -32,7 +32,7 @@ public sealed interface Revert {
   }
 
   /**
-   * A mount comes back with its records.
+   * A mount is recovered with its records.
    *
    * @param successor the one that was enabled at its path, and gives way
    * @param waitsForMove whether its path is free only after another mount has moved back
@@ -136,7 +136,7 @@ public sealed interface Revert {
     }
   }
 
-  /** A request that takes back what the incident has done beyond an item's own records. */
+  /** A request that reverts what the incident has done beyond an item's own records. */
   sealed interface FollowUp extends Revert {
     /** Returns the item's mount as it is now. */
     NamespacedMount mount();

@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * @param paths those of {@code --path}
  * @param lines the paths of single lines of {@code diff}. Without these and {@code paths}, all
  *     changes are chosen
- * @param oldCredentials the items whose passwords and keys go back too
+ * @param oldCredentials the items whose passwords and keys are reverted too
  * @param refused the IDs of items that the plan can't write. The merge does without them
  */
 public record UndoSelection(

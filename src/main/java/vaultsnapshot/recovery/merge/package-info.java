@@ -1,6 +1,6 @@
 /**
- * Decides what {@code undo} takes back, from three states of a cluster. For {@code recover}, the
- * last two are the same. It reads no snapshot and asks no server. Start reading at {@link
+ * Decides what {@code undo} reverts, from three states of a cluster. For {@code recover}, the last
+ * two are the same. It reads no snapshot and asks no server. Start reading at {@link
  * vaultsnapshot.recovery.merge.Merge}, and then at {@link vaultsnapshot.recovery.merge.FieldMerge}.
  */
 @NullMarked

@@ -35,7 +35,7 @@ public final class CurrentClusterReader implements Task<CurrentCluster>, AutoClo
     return read(true);
   }
 
-  /** Like {@link #run}, but the token needn't be one that can pause the clients. */
+  /** Like {@link #run}, but the token doesn't need to be one that can pause the clients. */
   public CurrentCluster readWithAnyToken() throws IOException, InterruptedException {
     return read(false);
   }

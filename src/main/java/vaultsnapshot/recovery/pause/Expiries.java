@@ -37,7 +37,7 @@ public final class Expiries {
     try {
       Leases.forEach(snapshot, expiries::add);
     } catch (ExplainedException unreadable) {
-      // The pause copies leases as they are, so this needn't stop it.
+      // The pause copies leases as they are, so this doesn't need to stop it.
       expiries.isComplete = false;
     }
     return expiries;

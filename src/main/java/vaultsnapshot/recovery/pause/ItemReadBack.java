@@ -100,9 +100,11 @@ public final class ItemReadBack {
 
   /** An answer can contain secrets. */
   private static Optional<String> hash(VaultResponse answer) {
+    if (answer.status() != 200) {
+      return Optional.empty();
+    }
     return answer
         .json()
-        .filter(_ -> answer.status() == 200)
         .flatMap(json -> Json.object(json, "data"))
         .map(data -> Sha256.hex(data.toString().getBytes(UTF_8)));
   }

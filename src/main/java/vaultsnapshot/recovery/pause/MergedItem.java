@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.snapshot.items.StalePasswords;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /**
- * An item whose records come back during the pause.
+ * An item whose records are recovered during the pause.
  *
  * @param path with its namespace
  * @param mount as it is now

@@ -67,10 +67,11 @@ public record PauseCheck(
     ItemReadBack.Result read = readBack.finish(cluster);
     for (ExpectedItem item : plan.expected()) {
       String owner = item.owner();
-      Optional.ofNullable(read.problems().get(item))
-          // An earlier problem, such as a missing plugin, is the more likely cause.
-          .filter(_ -> problems.getOrDefault(owner, List.of()).isEmpty())
-          .ifPresent(problem -> problems.put(owner, List.of(problem)));
+      // An earlier problem, such as a missing plugin, is the more likely cause.
+      if (problems.getOrDefault(owner, List.of()).isEmpty()) {
+        Optional.ofNullable(read.problems().get(item))
+            .ifPresent(problem -> problems.put(owner, List.of(problem)));
+      }
     }
     if (plan.hasReadingStandbys()) {
       expected.addAll(announceIdentities(cluster, plan.items()));

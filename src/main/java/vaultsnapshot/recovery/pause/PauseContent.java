@@ -17,10 +17,10 @@ import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 
 /**
- * What comes back while the clients are paused.
+ * What is recovered while the clients are paused.
  *
- * @param mounts those that come back as a whole
- * @param leftOut the keys of those of their records that don't come back
+ * @param mounts those that are recovered as a whole
+ * @param leftOut the keys of those of their records that aren't recovered
  * @param movedAside the new paths of the current mounts that give way to these, by their UUIDs
  * @param items the single items
  * @param alongside changes of further records. An item's own change of the same record wins

@@ -26,7 +26,7 @@ import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
 /**
  * What {@code recover} will do while the clients are paused. Computing it changes no data.
  *
- * @param mounts those that come back as a whole
+ * @param mounts those that are recovered as a whole
  * @param items the single items
  * @param expected what the API must show afterwards
  * @param seesRequests whether the active node shows its running requests

@@ -52,7 +52,7 @@ public final class PausedRestore {
   /** The upload, the check for late writes and the reader of the counters run at the same time. */
   private static final int CONNECTIONS = 3;
 
-  /** For what the cluster has written since the plan, and for what comes back. */
+  /** For what the cluster has written since the plan, and for what is recovered. */
   private static final long SPARE_BYTES = 32L << 20;
 
   private static final Duration DOWNLOAD_LIMIT = Duration.ofHours(1);
@@ -211,7 +211,7 @@ public final class PausedRestore {
 
   /** Time has passed while the user read the plan. */
   private void checkCluster(VaultSession beforePause) throws IOException, InterruptedException {
-    // Clients needn't be paused to find a request that never ends.
+    // Clients don't need to be paused to find a request that never ends.
     new RunningRequests(beforePause, time).awaitEnd(listener::waitsFor);
     requirePlannedLimits(beforePause);
     ClientPause.checkToken(beforePause, plan.cluster().limits());

@@ -4,7 +4,7 @@ import java.util.List;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
-/** The way by which a typed path comes back. {@link Router} chooses it once for each path. */
+/** The way by which a typed path is recovered. {@link Router} chooses it once for each path. */
 sealed interface Route {
   /**
    * Through Vault's API, while the clients go on working. The pause may take its place if another

@@ -41,7 +41,7 @@ public record Access(
   /**
    * @param token what the cluster says about the command's token; empty if it refuses that
    * @param takenAt the snapshot's time
-   * @param expiring the tokens and leases that come back expired
+   * @param expiring the tokens and leases that are restored expired
    */
   static Access of(
       ClusterComparison comparison,
@@ -51,7 +51,7 @@ public record Access(
       Optional<Instant> takenAt,
       List<Lease> expiring)
       throws IOException {
-    Optional<OpenSnapshot> kept = data.current().filter(_ -> rewritten);
+    Optional<OpenSnapshot> kept = rewritten ? data.current() : Optional.empty();
     boolean ends =
         token.isPresent()
             && !(rewritten && token.get().policies().equals(List.of("root")))

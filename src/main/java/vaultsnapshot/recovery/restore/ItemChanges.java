@@ -5,7 +5,7 @@ import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 
 /**
- * What has happened to items since a snapshot, and what a restore therefore takes back.
+ * What has happened to items since a snapshot, and what a restore therefore reverts.
  *
  * @param added a mount counts with its entries, as it does among the {@code deleted}
  * @param insideMounts how many of the items are such entries, which {@code diff} doesn't count

@@ -58,7 +58,7 @@ public record LeaseChanges(
             expiring.add(old);
           }
         });
-    // The lease of a secret comes back too, but its database or cloud user doesn't.
+    // The lease of a secret is restored too, but its database or cloud user isn't.
     List<Lease> revived =
         unmatched.values().stream().filter(old -> old.isToken() && !ending.contains(old)).toList();
     return new LeaseChanges(expiring, forgotten, revived, rootTokens);

@@ -51,7 +51,9 @@ public record RestoreImpact(
     Optional<Consequences> consequences = Optional.empty();
     if (data.snapshot().isPresent() && oldCluster != OldCluster.RUNS) {
       Optional<OpenSnapshot> current =
-          data.current().filter(_ -> comparison.source() != ClusterComparison.Source.OTHER_CLUSTER);
+          comparison.source() == ClusterComparison.Source.OTHER_CLUSTER
+              ? Optional.empty()
+              : data.current();
       consequences = checks.attempt(() -> Consequences.of(data.snapshot().get(), current, now));
     }
     Optional<TokenStatus> token =

@@ -35,7 +35,7 @@ final class RestoredAccess {
   }
 
   /**
-   * Returns first what comes back, and last what is removed.
+   * Returns first what is restored, and last what is removed.
    *
    * @param diff from the snapshot to the current data
    */

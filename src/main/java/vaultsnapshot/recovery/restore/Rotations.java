@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.restore.SharedSecrets.StoredKey;
  * @param due the static roles whose password Vault changes as soon as it has the snapshot
  */
 public record Rotations(List<LostKey> keys, List<String> passwords, List<String> due) {
-  /** How a key can come back from the backup of the current data. */
+  /** How a key can be recovered from the backup of the current data. */
   public enum Repair {
     /** It takes nothing away that the restore has brought back. */
     SAFE,

@@ -87,7 +87,9 @@ final class ApiRoute {
         && now.filter(bare -> bare.version() == 0).isPresent()) {
       remarks.add(SideEffect.HAS_NO_VERSION.note());
     }
-    limits.deletion().filter(_ -> secret.getsOldValue()).ifPresent(remarks::add);
+    if (secret.getsOldValue()) {
+      limits.deletion().ifPresent(remarks::add);
+    }
     State state =
         now.isEmpty() || (secret.getsOldValue() && readable.isEmpty())
             ? State.MISSING

@@ -40,7 +40,7 @@ final class LimitedVersions {
   private final SnapshotMounts fresh;
   private final UndoSelection selection;
 
-  /** The IDs of the items whose settings don't go back. */
+  /** The IDs of the items whose settings aren't reverted. */
   private final Set<String> conflicts;
 
   /** The settings of an engine or a secret without the incident, and with it. */
@@ -111,7 +111,7 @@ final class LimitedVersions {
     return Merge.join(found.stream());
   }
 
-  /** Returns the limits that go back, by the UUIDs of engines and the names of secrets. */
+  /** Returns the limits that are reverted, by the UUIDs of engines and the names of secrets. */
   private Map<String, Map<String, Limits>> findChangedSecrets() {
     Map<String, Map<String, Limits>> found = new HashMap<>();
     states
@@ -131,9 +131,11 @@ final class LimitedVersions {
   }
 
   private Optional<Limits> findChangeOf(NamespacedMount engine, KvMount mount) {
+    if (states.to.mount(engine.uuid()).isEmpty()) {
+      return Optional.empty();
+    }
     String id = mount.storage() + "config";
     return Optional.of(new Limits(settingsIn(states.from, id), settingsIn(states.to, id)))
-        .filter(_ -> states.to.mount(engine.uuid()).isPresent())
         .filter(limits -> goBack(limits, ItemRef.of(id, engine.path().resolve("config"))));
   }
 

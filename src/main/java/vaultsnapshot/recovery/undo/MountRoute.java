@@ -23,8 +23,8 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.write.MountItem;
 
 /**
- * Plans mounts. A deleted one comes back in the pause, with its records as they were. A moved one
- * goes back through the API, because that also revokes its leases.
+ * Plans mounts. A deleted one is recovered in the pause, with its records as they were. A moved one
+ * is moved back through the API, because that also revokes its leases.
  */
 final class MountRoute {
   /** These can hold new data, and do nothing by themselves at another path. */
@@ -84,7 +84,7 @@ final class MountRoute {
         wanted, difference.plus(State.MISSING, remarks), content, ids.ofMount(original, replaced));
   }
 
-  /** A part of a mount comes back as the whole mount would, only without the other items. */
+  /** A part of a mount is recovered as the whole mount would be, only without the other items. */
   private List<MountItem> findLeftOut(Revert.WholeMount wanted) throws IOException {
     FullPath path = wanted.original().path();
     boolean wantsAll = selection.wants(wanted.item());

@@ -94,9 +94,11 @@ public final class IdentityRecords {
   }
 
   private List<String> totpKeysOf(Revert.EntityOrGroup write) {
+    if (!write.oldMfaSecrets()) {
+      return List.of();
+    }
     String folder = older.folderOf(older.system(write.namespace()));
     return write.wanted().stream()
-        .filter(_ -> write.oldMfaSecrets())
         .flatMap(entity -> entity.mfaMethods().stream())
         .map(method -> "%smfa/totpkeys/%s/%s".formatted(folder, method, write.item().id()))
         .toList();

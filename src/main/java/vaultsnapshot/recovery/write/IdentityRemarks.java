@@ -33,7 +33,7 @@ public final class IdentityRemarks {
     this.currentNames = currentNames;
   }
 
-  /** Describes a write. Of one that comes back, it names the policies and the links. */
+  /** Describes a write. Of one that is recovered, it names the policies and the links. */
   public Difference of(Revert.EntityOrGroup write) {
     if (write.wanted().isEmpty()) {
       Identity removed = write.expected().orElseThrow();

@@ -105,7 +105,7 @@ final class Comparison {
     } else if (side.names.hasUserMount(name.folder())
         && !other.names.hasUserMount(name.folder())
         && (scope.contains(name.mountPath()) || !scope.touches(name.mountPath()))) {
-      // The whole mount is one change, so its records needn't be decrypted or kept.
+      // The whole mount is one change, so its records don't need to be decrypted or kept.
       items.mountEntries.merge(name.folder(), form.isEntry() ? 1L : 0L, Long::sum);
     } else if (inBoth && Arrays.equals(before.content(), after.content())) {
       countNoise(ChangedItems.REWRITES);

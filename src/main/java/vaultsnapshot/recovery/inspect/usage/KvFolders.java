@@ -50,8 +50,8 @@ final class KvFolders {
 
   /** Adds the mount if it is a KV engine. */
   void add(Namespace namespace, Mount mount, String prefix) throws IOException {
-    Optional<KvMount> found = KvMount.of(mount, namespace).filter(_ -> !mount.isAuthMethod());
-    if (found.isPresent()) {
+    Optional<KvMount> found = KvMount.of(mount, namespace);
+    if (found.isPresent() && !mount.isAuthMethod()) {
       KvMount kv = found.get();
       String salt = kv.versioned() ? salt(namespace, kv) : "";
       engines.put(

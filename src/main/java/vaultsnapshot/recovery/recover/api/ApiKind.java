@@ -12,8 +12,8 @@ import vaultsnapshot.recovery.write.api.ApiItem;
 
 /**
  * The mounts whose items the API can write, with the paths of these items below the mount. All
- * other items come back as their records. A new kind gets a line here, and a class that implements
- * {@link ApiItems}.
+ * other items are recovered as their records. A new kind gets a line here, and a class that
+ * implements {@link ApiItems}.
  */
 public enum ApiKind {
   KV(""),

@@ -46,8 +46,8 @@ import vaultsnapshot.recovery.write.api.Policies;
 import vaultsnapshot.recovery.write.api.SecretLimits;
 
 /**
- * Plans the items that come back through the API. For each mount, it finds the live mount that gets
- * them, reads the wanted ones from the snapshot, and compares each with the cluster.
+ * Plans the items that are recovered through the API. For each mount, it finds the live mount that
+ * gets them, reads the wanted ones from the snapshot, and compares each with the cluster.
  */
 public final class ApiPlanner {
 

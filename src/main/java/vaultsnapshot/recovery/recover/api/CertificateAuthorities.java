@@ -54,7 +54,7 @@ final class CertificateAuthorities {
   /** The snapshot's issuers by their IDs. */
   private final Map<String, StoredIssuer> issuers = new TreeMap<>();
 
-  /** Whether the CA that issued by default comes back as such. */
+  /** Whether the CA that issued by default is recovered as such. */
   private final boolean hasNoDefault;
 
   /** The live engine's issuers by their certificates. */

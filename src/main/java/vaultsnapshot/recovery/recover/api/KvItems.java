@@ -101,7 +101,7 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
     return source.wants(name);
   }
 
-  /** People delete secrets on purpose too, so a deleted one comes back only by its name. */
+  /** People delete secrets on purpose too, so a deleted one is recovered only by its name. */
   @Override
   public Optional<Long> version(KvMetadata secret, Instant takenAt) {
     String name = secret.name();

@@ -31,7 +31,7 @@ import vaultsnapshot.recovery.write.api.Workflows;
 /**
  * The items below {@code sys/}: policies, workflows, the settings of mounts, quotas and autopilot.
  * The pause uses the quotas, and a restore can lose nodes with old settings of autopilot, so
- * neither may come back in a pause.
+ * neither may be recovered in a pause.
  */
 public final class SystemItems implements ApiItems {
   private static final String QUOTA_SETTINGS = "quotas/config";
@@ -68,7 +68,7 @@ public final class SystemItems implements ApiItems {
           MountSettings.ofTuning(
               new NamespacedMount(source.mount.namespace(), mount), source.live.api()));
     }
-    // Old settings can remove nodes from the cluster, so they never come back as a part of a
+    // Old settings can remove nodes from the cluster, so they are never recovered as a part of a
     // folder.
     if (source.isNamed(Autopilot.NAME) && source.mount.namespace().isEmpty()) {
       JsonObject stored = source.older.snapshot().json(Autopilot.RECORD).orElse(Json.of());

@@ -213,7 +213,7 @@ final class IdentityDecisions {
     return difference.losing(lost);
   }
 
-  /** Adds the links that don't come back, and the copies that get one. */
+  /** Adds the links that aren't recovered, and the copies that get one. */
   private Difference withNotes(Difference difference, List<Leftover> notes) {
     List<Note> lost = new ArrayList<>();
     List<Note> problems = new ArrayList<>();

@@ -61,7 +61,7 @@ public final class IdentityPlanner {
    *
    * @param paths the complete paths of the wanted entities, groups and local aliases
    * @param pause the snapshot of the cluster, if the run may pause
-   * @param returning the UUIDs of the auth methods that come back in this run
+   * @param returning the UUIDs of the auth methods that are recovered in this run
    */
   public IdentityPlanner(
       RecoveryRequest request,
@@ -191,7 +191,7 @@ public final class IdentityPlanner {
     }
   }
 
-  /** Through the API, one that came back only in part would be a namesake from then on. */
+  /** Through the API, one that was recovered only in part would be a namesake from then on. */
   private Outcome merge(
       IdentityStore current, IdentityScope scope, Set<String> refused, PathsLeftOut withheld) {
     Map<String, Leftover> blocked = new HashMap<>();

@@ -71,7 +71,7 @@ final class LiveIdentities {
     }
     List<String> ends = old.linkedTo(original).stream().map(Identity::idPath).toList();
     if (current.isPresent() && original.isEntity()) {
-      // It gets no memberships, so its token needn't be allowed to read groups.
+      // It gets no memberships, so its token doesn't need to be allowed to read groups.
       Task.unlessRefused(() -> readAll(ends));
       open.clear();
     } else {
@@ -129,7 +129,7 @@ final class LiveIdentities {
     // With all groups above it, the merge notices one that would contain itself.
     current.parents().forEach(id -> open.add("group/id/" + id));
     boolean isNew = old.get(current.id()).isEmpty();
-    Optional<Identity> original = old.namesakeOf(current).filter(_ -> isNew);
+    Optional<Identity> original = isNew ? old.namesakeOf(current) : Optional.empty();
     original.map(Identity::idPath).ifPresent(open::add);
     // Its memberships decide whether it is a true copy, or only the work of a login.
     if (original.isPresent()

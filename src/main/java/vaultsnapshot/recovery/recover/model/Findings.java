@@ -154,7 +154,7 @@ public final class Findings {
     }
   }
 
-  /** Forgets the items of a mount that comes back as a whole. */
+  /** Forgets the items of a mount that is recovered as a whole. */
   public void forgetFolder(String folder) {
     decisions.keySet().removeIf(path -> path.startsWith(folder));
   }

@@ -11,7 +11,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  *
  * @param api reaches the cluster. Its namespace is the one in which the user types paths
  * @param typed the paths on the command line, without those from a file
- * @param oldCredentials the items whose credentials go back too
+ * @param oldCredentials the items whose credentials are reverted too
  * @param version a version of a single secret, instead of the newest
  */
 public record RecoveryRequest(

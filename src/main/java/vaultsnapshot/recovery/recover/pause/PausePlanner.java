@@ -28,7 +28,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.write.MountItem;
 
 /**
- * The steps that plan what comes back in the pause: whole mounts, and items as their records
+ * The steps that plan what is recovered in the pause: whole mounts, and items as their records
  * ({@link RecordPlanner}). A snapshot of the cluster is taken only when one of them needs it.
  */
 public final class PausePlanner {

@@ -291,7 +291,7 @@ final class RecordPlanner {
   }
 
   /**
-   * @param alongside changes of other items' records, unless those come back themselves
+   * @param alongside changes of other items' records, unless those are recovered themselves
    */
   private void decide(
       StoredItem item,

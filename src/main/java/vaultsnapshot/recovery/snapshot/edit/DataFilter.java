@@ -151,9 +151,11 @@ record DataFilter(
   /** Returns the plugin in the version that the target will start. */
   private Plugin pinned(Plugin plugin) throws IOException {
     String pin = Plugin.PINS + plugin.name();
+    if (changes.isRemoved(pin)) {
+      return plugin;
+    }
     return snapshot
         .json(pin)
-        .filter(_ -> !changes.isRemoved(pin))
         .flatMap(entry -> Json.text(entry, "version"))
         .map(version -> new Plugin(plugin.name(), version))
         .orElse(plugin);

@@ -154,7 +154,7 @@ final class ProductConversion {
 
   /**
    * OpenBao has no schedules, and changes the password of a role without a period many times a
-   * second. Vault crashes if such a role comes back.
+   * second. Vault crashes if such a role is restored.
    */
   private void replaceSchedule(MountEntry entry) throws IOException {
     JsonObject role = entry.json();

@@ -69,8 +69,8 @@ public final class SnapshotMerge {
   /**
    * What the merged snapshot gets.
    *
-   * @param mounts those of the older snapshot that come back as a whole
-   * @param leftOut the keys of those of their records that don't come back
+   * @param mounts those of the older snapshot that are recovered as a whole
+   * @param leftOut the keys of those of their records that aren't recovered
    * @param movedAside the new paths of the current mounts that give way to these, by their UUIDs
    * @param records if two have the same key, the later one counts
    */

@@ -164,7 +164,7 @@ public final class Fields {
 
   /**
    * Returns the passwords with which Vault logs in elsewhere, and that a later state has lost. They
-   * can go back without replacing anything, but only to the same name and address.
+   * can be reverted without replacing anything, but only to the same name and address.
    */
   public List<String> erasedPasswords(JsonObject old, JsonObject later) {
     Set<String> erased = new LinkedHashSet<>();

@@ -245,7 +245,7 @@ public final class RecordType {
     return this;
   }
 
-  /** Says that the item never comes back as a part of a folder. */
+  /** Says that the item is never recovered as a part of a folder. */
   RecordType onlyByName() {
     onlyByName = true;
     return this;

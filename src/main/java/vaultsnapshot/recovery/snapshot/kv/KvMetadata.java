@@ -59,7 +59,7 @@ public final class KvMetadata {
               "delete_version_after",
               duration(deleteAfterSeconds),
               "metadata_cas_required",
-              Optional.of(true).filter(_ -> metadataCasRequired));
+              metadataCasRequired ? Optional.of(true) : Optional.empty());
       // No server shows these, so a recovery names them as lost.
       unknown.forEach(field -> json.addProperty("unknown_field_" + field, true));
       return json;

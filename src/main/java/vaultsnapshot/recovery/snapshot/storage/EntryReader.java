@@ -42,7 +42,8 @@ public final class EntryReader implements Closeable {
 
   /**
    * Moves to the next entry whose key begins with {@code prefix}. Returns false if there is none.
-   * Entries are sorted by the bytes of their keys, so it needn't read the rest of the archive.
+   * Entries are sorted by the bytes of their keys, so it doesn't need to read the rest of the
+   * archive.
    */
   public boolean next(String prefix) throws IOException {
     byte[] wanted = prefix.getBytes(StandardCharsets.UTF_8);

@@ -164,7 +164,9 @@ public final class MountSettings {
     return withOtherSettings(settings, description);
   }
 
-  /** Adds what the mount table has beside its settings. A mount's version of KV can't go back. */
+  /**
+   * Adds what the mount table has beside its settings. A mount's version of KV can't be reverted.
+   */
   private static JsonObject withOtherSettings(JsonObject settings, JsonObject description) {
     JsonObject options = Json.objectOrEmpty(description, "options").deepCopy();
     options.remove("version");

@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
-/** Answers two questions about the CAs in a snapshot, whichever way they come back. */
+/** Answers two questions about the CAs in a snapshot, whichever way they are recovered. */
 public final class StoredIssuers {
   private static final Pattern ISSUERS = Pattern.compile("config/issuer/.+");
   private static final Pattern KEYS = Pattern.compile("config/key/.+");

@@ -78,7 +78,7 @@ public final class RoleWrites {
       Phase phase = role.phase(path -> planned.apply(path).isPresent());
       // A late role finds its mount moved and tuned.
       Optional<NamespacedMount> old =
-          older.byUuid(role.mount().uuid()).filter(_ -> phase == Phase.ROLES);
+          phase == Phase.ROLES ? older.byUuid(role.mount().uuid()) : Optional.empty();
       NamespacedMount mount =
           old.filter(each ->
                   planned
