@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,10 +16,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.recover.OperatedCluster;
@@ -36,6 +40,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvNames;
 import vaultsnapshot.recovery.snapshot.kv.KvVersions;
 import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.Product;
 
 /** Records that don't decrypt, in snapshots with correct checksums and in the running cluster. */
@@ -347,7 +352,73 @@ final class DamagedRecordsIT {
     }
   }
 
-  /** A server with a damaged lease never starts, so this uses a record that it reads on demand. */
+  @Test
+  void pauseRefusesADamagedLeaseAndItsWayOutWorks() throws IOException {
+    String lease =
+        vault
+            .admin()
+            .post("ssh/creds/otp", Json.of("ip", "127.0.0.1"))
+            .body()
+            .get("lease_id")
+            .getAsString();
+    vault.delete("auth/approle/role/good");
+    flipBitOnDisk("sys/expire/id/" + lease);
+
+    assertThat(output(vault.recover(healthy, "auth/approle/role/good", "--exact"), 3))
+        .contains(lease, "A restart", "take a new snapshot", "--skip-damaged-leases");
+    restore(0, vault.snapshot(), "--skip-damaged-leases");
+
+    output(vault.recover(healthy, "auth/approle/role/good", "--exact"), 0);
+  }
+
+  /** A server never starts with a damaged lease. In Bolt's file, a value follows its key. */
+  private static void flipBitOnDisk(String key) throws IOException {
+    Path database = vault.cluster().leader().dataFolder().resolve("vault.db");
+    String content = Files.readString(database, StandardCharsets.ISO_8859_1);
+    // The value starts with the term of the keyring and the format's version.
+    Matcher record = Pattern.compile(Pattern.quote(key + "\0\0\0\1\2")).matcher(content);
+    try (RandomAccessFile file = new RandomAccessFile(database.toFile(), "rw")) {
+      while (record.find()) {
+        file.seek(record.end());
+        file.write(content.charAt(record.end()) ^ 1);
+      }
+    }
+  }
+
+  @Test
+  void checkThatCannotRunRefusesNothing() throws Exception {
+    Path file = Files.copy(Path.of(withBadLeases), vault.file("vanishing.snap"));
+    try (OpenSnapshot source = open(file.toString());
+        OpenSnapshot target = open(healthy)) {
+      Files.delete(file);
+
+      RestoreDamage damage = RestoreDamage.find(Decrypted.both(source, target), false);
+
+      damage.requireSafe(_ -> true);
+      assertThat(damage.snapshot()).isEmpty();
+      assertThat(damage.whySkipped()).isPresent();
+    }
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void historyNamesUnreadableItemsAndKeepsItsExitCode() {
+    String bucket = "damaged-" + UUID.randomUUID();
+    LocalAws.shared().createBucket(bucket);
+    Map.of("main/20251224T130000Z.snap", healthy, "main/20251224T140000Z.snap", withBadItems)
+        .forEach((key, file) ->
+            LocalAws.shared()
+                .s3()
+                .putObject(object -> object.bucket(bucket).key(key), Path.of(file)));
+    CommandRunner cli =
+        new CommandRunner(Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "main"));
+
+    String output = output(cli.answer(vault.keys(), "diff", "--since", "2025-12-24"), 0);
+
+    assertThat(output).contains(ITEMS).contains("Not compared").containsPattern("Z +0 +0 +0");
+  }
+
+  /** The server reads a token role only on demand, so it starts with a damaged one. */
   @Test
   void pauseRefusesOtherDamageInTheCluster() throws IOException {
     vault.restore(damage(List.of("sys/token/roles/ci")));
