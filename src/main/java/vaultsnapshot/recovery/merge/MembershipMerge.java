@@ -99,8 +99,10 @@ final class MembershipMerge {
     if (!isChosenAndExists(own)) {
       return;
     }
+    // The subgroup stores the link, but the API shows and edits it on the parent.
+    boolean isPartOfOwn = isOfHolder || link.isNested();
     boolean isAsked =
-        (isOfHolder && draft.scope.overwrites()) || impliesLinks(own) || impliesLinks(end);
+        (isPartOfOwn && draft.scope.overwrites()) || impliesLinks(own) || impliesLinks(end);
     // The conflict of an original explains why it is missing.
     Optional<Identity> namesake =
         draft.get(end).isPresent() || forbids(end) || draft.hasFailure(end)
@@ -109,7 +111,7 @@ final class MembershipMerge {
     if (namesake.isPresent()) {
       leaveToNamesake(own, link.withIds(Map.of(end, namesake.get().id())));
     } else if (draft.get(end).isEmpty() || forbids(end)) {
-      if (isOfHolder || impliesLinks(own)) {
+      if (isPartOfOwn || impliesLinks(own)) {
         leaveOut(own, end);
       }
     } else if (isAsked && link.isNested() && isInside(link.group(), link.member())) {

@@ -48,6 +48,21 @@ final class WorksAfterRecoveryIT {
     assertThat(vault.read(mount + "/data/db").toString()).contains("right");
   }
 
+  /** Vault stores this link in the subgroup, but users edit it on the parent. */
+  @Test
+  void groupRegainsItsSubgroup() {
+    String parent = "identity/group/name/parent";
+    String child = vault.identity("group", "child", "{}");
+    vault.write(parent, "{'member_group_ids':'%s'}", child);
+    String before = vault.snapshot();
+    vault.write(parent, "{'member_group_ids':[]}");
+
+    String output = output(vault.recover(before, parent, "--overwrite"), 0);
+
+    assertThat(output).contains("Access changes", "child");
+    assertThat(Json.texts(vault.read(parent), "member_group_ids")).containsExactly(child);
+  }
+
   /** CAs are imported in the order of their IDs, so the default is the one that comes first. */
   @ParameterizedTest
   @ValueSource(strings = {"disabled", "emptied", "halved"})
