@@ -171,6 +171,7 @@ public record ResultRenderer(
       return lines;
     }
     lines.addAll(blockedAdvice());
+    lines.addAll(ownAccessAdvice(failures));
     if (!result.written().isEmpty()) {
       counts.addFirst(result.written().size() + " written");
     }
@@ -198,6 +199,7 @@ public record ResultRenderer(
     }
     List<Line> lines = failureRows(reached);
     lines.addAll(blockedAdvice());
+    lines.addAll(ownAccessAdvice(failures));
     List<String> counts = new ArrayList<>(countFailures(failures));
     counts.addFirst(result.written().size() + " written");
     lines.addAll(
@@ -220,6 +222,18 @@ public record ResultRenderer(
                     || skip.has(Problem.DELETE_AND_RETRY)
                     || skip.has(Problem.UNDELETE_MANUALLY));
     return new ArrayList<>(hasCommands ? Section.unfolded(sections, layout) : fit(sections));
+  }
+
+  /** A request's own error can't know that this run has changed what the token may do. */
+  private List<Line> ownAccessAdvice(List<Skip> failures) {
+    boolean mayHaveChanged =
+        hasSentWrites
+            && report.plan().notices().stream().anyMatch(note -> note.is(Notice.AFFECTS_OWN_TOKEN));
+    return mayHaveChanged && failures.stream().anyMatch(skip -> skip.category() == Category.FAILED)
+        ? text(
+            "This run may have changed your own token's rights. After a 403, run the command again. If it is still denied, use a token that the plan doesn't affect.",
+            Colour.NONE)
+        : List.of();
   }
 
   private List<Line> blockedAdvice() {

@@ -14,7 +14,8 @@ final class PauseOptions {
   @Option(
       names = "--confirm",
       paramLabel = "HOST",
-      description = "Confirm without a prompt. HOST must be the cluster's host name.")
+      description =
+          "Skip the prompt for the cluster's host name, which must be HOST. To skip a yes/no prompt, add --yes.")
   private Optional<String> confirmed = Optional.empty();
 
   @Option(

@@ -23,11 +23,6 @@ public record AccessGain(Set<String> attached, Set<String> widened) {
     return new AccessGain(policies, Set.of());
   }
 
-  public static AccessGain joining(String group, Set<String> policies) {
-    return attaching(
-        Stream.concat(Stream.of(group), policies.stream()).collect(Collectors.toSet()));
-  }
-
   public AccessGain widening(Collection<String> more) {
     return new AccessGain(
         attached, Stream.concat(widened.stream(), more.stream()).collect(Collectors.toSet()));

@@ -21,7 +21,9 @@ public enum Phase {
   /** Quotas, which need their mounts at the old paths, and the rest of {@code sys/}. */
   SYSTEM,
   POLICIES,
-  /** The final policies of the operator's entity and groups, each list in one request. */
+  /**
+   * Gives the operator's entity and groups the policies that they gain, usually as a final list.
+   */
   OWN_GROUPS,
   /** The policies that {@link #OWN_GROUPS} detaches. */
   DETACHED_POLICIES,
@@ -29,6 +31,8 @@ public enum Phase {
   DEFERRED_ACCESS,
   /** Policies that need such rights, or must follow {@link #DEFERRED_ACCESS}. */
   DEFERRED_POLICIES,
+  /** Adds the operator to groups that the next phase neither creates nor narrows. */
+  OWN_MEMBERS,
   /** Creates entities and groups, and writes their names, metadata and final policies. */
   IDENTITIES,
   MEMBERS,
@@ -50,6 +54,7 @@ public enum Phase {
           OWN_GROUPS,
           DETACHED_POLICIES,
           DEFERRED_POLICIES,
+          OWN_MEMBERS,
           IDENTITIES,
           MEMBERS,
           ROLES,

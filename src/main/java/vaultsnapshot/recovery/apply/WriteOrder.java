@@ -67,6 +67,7 @@ final class WriteOrder {
     return switch (step.phase()) {
       case CHECK -> step.changesAccess() ? Phase.DEFERRED_ACCESS : Phase.CHECK;
       case DATA, SYSTEM -> defersAccess ? Phase.DEFERRED_ACCESS : Phase.DEFERRED_DATA;
+      case OWN_MEMBERS -> Phase.MEMBERS;
       default -> step.phase();
     };
   }

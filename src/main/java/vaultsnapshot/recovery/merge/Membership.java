@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.merge;
 
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -28,6 +29,14 @@ public record Membership(String group, String member, boolean isNested) {
         .flatMap(Membership::storedIn)
         .filter(link -> store.get(link.other()).isPresent())
         .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  /** Returns the IDs of the members that are groups. */
+  public static Set<String> subgroupsIn(List<Membership> links) {
+    return links.stream()
+        .filter(Membership::isNested)
+        .map(Membership::member)
+        .collect(Collectors.toSet());
   }
 
   /** Returns the end that stores it. */

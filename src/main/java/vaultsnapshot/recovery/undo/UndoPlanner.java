@@ -221,7 +221,9 @@ public final class UndoPlanner {
     if (!inPause.isEmpty()) {
       steps.add(WriteStep.pause(inPause.stream().map(ListedWrite::change).toList()));
     }
-    steps.addAll(new UndoSteps(throughApi, older, cluster, activeNode).build(api.engineSettings()));
+    steps.addAll(
+        new UndoSteps(throughApi, older, states.now, cluster, activeNode)
+            .build(api.engineSettings()));
     steps.addAll(
         new MountMoves(activeNode, cluster, pause)
             .steps(Stream.concat(throughApi.stream(), inPause.stream()).toList()));

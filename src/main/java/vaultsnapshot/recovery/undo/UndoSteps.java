@@ -16,6 +16,8 @@ import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.StepWriter;
 import vaultsnapshot.recovery.apply.WriteStep;
+import vaultsnapshot.recovery.merge.ClusterState;
+import vaultsnapshot.recovery.merge.MountState;
 import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.plan.Note;
@@ -34,6 +36,7 @@ import vaultsnapshot.recovery.write.identity.IdentitySteps;
 public final class UndoSteps {
   private final List<ListedWrite<Revert>> writes;
   private final SnapshotMounts older;
+  private final ClusterState now;
   private final Task<DataApi> api;
   private final Task<OwnAccess> own;
   private final ItemProbes probes;
@@ -50,10 +53,12 @@ public final class UndoSteps {
   public UndoSteps(
       List<ListedWrite<Revert>> writes,
       SnapshotMounts older,
+      ClusterState now,
       CurrentCluster cluster,
       Task<DataApi> api) {
     this.writes = writes;
     this.older = older;
+    this.now = now;
     this.api = api;
     this.own = Task.once(() -> OwnAccess.read(cluster.session().data("")));
     this.probes = new ItemProbes(api, older, cluster.target().openBao());
@@ -167,9 +172,11 @@ public final class UndoSteps {
         all(Revert.Item.class).stream()
             .map(item -> item.change().path())
             .collect(Collectors.toSet());
+    MountState mount = identities.getFirst().wanted().mount();
     steps.addAll(
         new IdentitySteps(
-                identities.getFirst().wanted().mount().mount(),
+                mount.mount(),
+                now.identitiesIn(mount.folder()),
                 identities.stream().map(ListedWrite::wanted).toList(),
                 identities.stream()
                     .collect(

@@ -35,7 +35,12 @@ public final class FaultyConnection implements AutoCloseable {
   }
 
   public TestCommandLine cli() {
+    return withToken(vault.variables().get("VAULT_TOKEN"));
+  }
+
+  public TestCommandLine withToken(String token) {
     Map<String, String> variables = new HashMap<>(vault.variables());
+    variables.put("VAULT_TOKEN", token);
     variables.put("VAULT_ADDR", "https://127.0.0.1:" + proxy.address().getPort());
     return new TestCommandLine(variables);
   }

@@ -163,6 +163,7 @@ public final class IdentityPlanner {
     PlannedIdentities planned =
         new PlannedIdentities(
             mount.mount(),
+            now,
             outcome.merged().writes(),
             new IdentityDecisions(request, remarks, findings, outcome, kept).decide(wanted),
             fresh);

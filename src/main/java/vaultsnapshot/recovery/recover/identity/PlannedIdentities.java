@@ -15,6 +15,7 @@ import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.recover.model.Findings;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.write.IdentityRecords;
 import vaultsnapshot.recovery.write.api.OwnAccess;
 import vaultsnapshot.recovery.write.identity.IdentitySteps;
@@ -27,6 +28,7 @@ import vaultsnapshot.recovery.write.identity.IdentitySteps;
  */
 public record PlannedIdentities(
     NamespacedMount mount,
+    IdentityStore current,
     List<Revert.EntityOrGroup> writes,
     Map<String, Set<String>> lines,
     Optional<SnapshotMounts> fresh) {
@@ -67,7 +69,7 @@ public record PlannedIdentities(
       }
     });
     return new IdentitySteps(
-            mount, writes, byId, path -> changes.containsKey(path.text()), own, () -> api)
+            mount, current, writes, byId, path -> changes.containsKey(path.text()), own, () -> api)
         .build();
   }
 }

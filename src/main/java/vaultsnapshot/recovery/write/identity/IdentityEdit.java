@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import vaultsnapshot.recovery.merge.Membership;
 import vaultsnapshot.recovery.merge.Revert;
@@ -59,6 +60,15 @@ record IdentityEdit(Optional<Identity> expected, Identity wanted) {
 
   Set<String> lostPolicies() {
     return Policies.onlyIn(currentPolicies(), wanted.policies());
+  }
+
+  boolean losesPolicies() {
+    return !lostPolicies().isEmpty();
+  }
+
+  /** Returns the lost policies that must be detached before their text changes. */
+  Set<String> detached(Predicate<String> isRewritten) {
+    return lostPolicies().stream().filter(isRewritten).collect(Collectors.toSet());
   }
 
   List<Alias> currentAliases() {

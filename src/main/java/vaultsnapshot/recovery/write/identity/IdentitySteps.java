@@ -3,7 +3,6 @@ package vaultsnapshot.recovery.write.identity;
 import com.google.gson.JsonObject;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,6 +30,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.OwnAccess;
 import vaultsnapshot.recovery.write.api.Policies;
@@ -40,30 +40,34 @@ import vaultsnapshot.recovery.write.api.Policies;
  */
 public final class IdentitySteps {
   private final NamespacedMount mount;
+  private final IdentityStore current;
   private final Map<String, IdentityEdit> edits = new LinkedHashMap<>();
   private final Map<String, List<PlannedChange>> changes;
-  private final Predicate<FullPath> isWritten;
-  private final OwnAccess own;
+  private final Predicate<String> isRewritten;
+  private final OwnIdentities own;
   private final IdentityRequests requests;
   private final List<WriteStep> steps = new ArrayList<>();
 
   /**
+   * @param current includes the groups whose members change, and all groups above them
    * @param changes by the IDs of the identities that they describe. In {@code recover}, a group
    *     that only gains a member has none, because the member's change shows that
    * @param isWritten whether the run writes the policy at a path
    */
   public IdentitySteps(
       NamespacedMount mount,
+      IdentityStore current,
       List<Revert.EntityOrGroup> writes,
       Map<String, List<PlannedChange>> changes,
       Predicate<FullPath> isWritten,
       OwnAccess own,
       Task<DataApi> api) {
     this.mount = mount;
+    this.current = current;
     writes.stream().map(IdentityEdit::of).forEach(edit -> edits.put(edit.id(), edit));
     this.changes = changes;
-    this.isWritten = isWritten;
-    this.own = own;
+    this.isRewritten = policy -> isWritten.test(Policies.pathOf(mount.namespace(), policy));
+    this.own = new OwnIdentities(own, edits.values(), isRewritten);
     this.requests = new IdentityRequests(() -> LiveMount.of(api.run(), mount));
   }
 
@@ -142,13 +146,11 @@ public final class IdentitySteps {
               ? settings(Phase.REVOKE, edit, both)
               : settings(Phase.LOGINS, edit, both).granting(AccessGain.ANY_POLICY));
     }
-    Set<String> detached = detachedFrom(edit);
-    // Detaching first could leave the operator without the right to attach anything.
-    boolean swapsAtOnce =
-        isOwn(edit)
-            && !yieldsToOwnGroup(edit)
-            && (!detached.isEmpty() || (!edit.gainedPolicies().isEmpty() && !settings.has("name")));
-    if (swapsAtOnce) {
+    Set<String> detached = edit.detached(isRewritten);
+    Set<String> attachedFirst = own.attachedFirst(edit);
+    if (!attachedFirst.isEmpty()) {
+      addAttachment(edit, attachedFirst);
+    } else if (own.swapsAtOnce(edit, settings.has("name"))) {
       // Another identity may still have the name.
       JsonObject name = Json.of("name", Optional.ofNullable(settings.remove("name")));
       addFinalSettings(Phase.OWN_GROUPS, edit, settings, detached);
@@ -164,36 +166,12 @@ public final class IdentitySteps {
     addFinalSettings(Phase.IDENTITIES, edit, settings, Set.of());
   }
 
-  private boolean isOwn(IdentityEdit edit) {
-    return edit.expected().filter(own::mayInclude).isPresent();
-  }
-
-  /** Returns the policies that the identity loses, and whose text the run changes. */
-  private Set<String> detachedFrom(IdentityEdit edit) {
-    return edit.lostPolicies().stream()
-        .filter(policy -> isWritten.test(Policies.pathOf(mount.namespace(), policy)))
-        .collect(Collectors.toSet());
-  }
-
-  /**
-   * A policy that moves between two of the operator's groups must be rewritten between their
-   * writes, so only one of them can be in {@link Phase#OWN_GROUPS}.
-   */
-  private boolean yieldsToOwnGroup(IdentityEdit edit) {
-    return edits.values().stream()
-        .filter(this::isOwn)
-        .anyMatch(other ->
-            (movesPolicy(edit, other) && !onlySourceSwaps(edit, other))
-                || (movesPolicy(other, edit) && onlySourceSwaps(other, edit)));
-  }
-
-  private boolean movesPolicy(IdentityEdit source, IdentityEdit target) {
-    return !Collections.disjoint(detachedFrom(source), target.gainedPolicies());
-  }
-
-  /** Such a source needs the single request more, because the target has nothing to detach. */
-  private boolean onlySourceSwaps(IdentityEdit source, IdentityEdit target) {
-    return !source.gainedPolicies().isEmpty() && detachedFrom(target).isEmpty();
+  private void addAttachment(IdentityEdit edit, Set<String> attached) {
+    List<String> both = Stream.concat(edit.currentPolicies().stream(), attached.stream()).toList();
+    steps.add(
+        settings(Phase.OWN_GROUPS, edit, Json.of("policies", both))
+            .granting(AccessGain.attaching(attached).widening(Set.of(edit.id())))
+            .withOwnChanges(own.changes(edit, attached, Set.of())));
   }
 
   private void addDetachment(IdentityEdit edit, Set<String> detached) {
@@ -203,8 +181,8 @@ public final class IdentitySteps {
             .toList();
     steps.add(
         settings(Phase.REVOKE, edit, Json.of("policies", kept))
-            .lockingOutIf(isOwn(edit), new AccessGain(detached, detached))
-            .withOwnChanges(ownChanges(edit, Set.of(), detached)));
+            .lockingOutIf(own.includes(edit), new AccessGain(detached, detached))
+            .withOwnChanges(own.changes(edit, Set.of(), detached)));
   }
 
   /**
@@ -226,26 +204,8 @@ public final class IdentitySteps {
             .granting(
                 AccessGain.attaching(gained)
                     .widening(gained.isEmpty() ? Set.of() : Set.of(edit.id())))
-            .lockingOutIf(isOwn(edit) && takesAway, mustWait)
-            .withOwnChanges(ownChanges(edit, gained, lost)));
-  }
-
-  private List<OwnChange> ownChanges(IdentityEdit edit, Set<String> gained, Set<String> lost) {
-    if (!isOwn(edit)) {
-      return List.of();
-    }
-    return Stream.concat(
-            gained.stream()
-                .map(name -> new OwnChange(edit.id(), OwnChange.Kind.GAINS_POLICY, name)),
-            lost.stream().map(name -> new OwnChange(edit.id(), OwnChange.Kind.LOSES_POLICY, name)))
-        .toList();
-  }
-
-  private List<OwnChange> ownChanges(List<Membership> links, OwnChange.Kind kind) {
-    return links.stream()
-        .filter(link -> own.includes(link.member()))
-        .map(link -> new OwnChange(link.member(), kind, link.group()))
-        .toList();
+            .lockingOutIf(own.includes(edit) && takesAway, mustWait)
+            .withOwnChanges(own.changes(edit, gained, lost)));
   }
 
   private void addAliases() {
@@ -293,42 +253,56 @@ public final class IdentitySteps {
 
   /** The command's own membership gets a separate request, so that only this one is delayed. */
   private void addRemovals(List<Membership> ofGroup) {
-    String group = ofGroup.getFirst().group();
-    AccessGain toGroup =
-        AccessGain.NONE
-            .widening(policiesOf(group).orElse(own.policies()))
-            .widening(own.groups().orElse(List.of()))
-            .widening(Set.of(group));
-    ofGroup.stream()
-        .collect(Collectors.groupingBy(link -> own.includes(link.member())))
-        .forEach((isOwn, links) ->
-            steps.add(
-                step(Phase.REVOKE, changesOf(links), () -> requests.members(links, false))
-                    .lockingOutIf(isOwn, toGroup)
-                    .withOwnChanges(ownChanges(links, OwnChange.Kind.LEAVES_GROUP))));
+    GroupAncestry left =
+        GroupAncestry.of(ofGroup.getFirst().group(), id -> current.get(id).stream());
+    for (List<Membership> links : split(ofGroup, own::isMember)) {
+      // Until then, the group must grant nothing more, and a leaving subgroup must gain no member.
+      AccessGain mustWait =
+          AccessGain.attaching(Membership.subgroupsIn(links)).widening(left.groupsAndPolicies());
+      steps.add(
+          step(Phase.REVOKE, changesOf(links), () -> requests.members(links, false))
+              .lockingOutIf(own.isMember(links.getFirst()), mustWait)
+              .withOwnChanges(own.changes(links, OwnChange.Kind.LEAVES_GROUP)));
+    }
   }
 
-  private void addMembers(List<Membership> links) {
-    String group = links.getFirst().group();
-    AccessGain grants =
-        policiesOf(group)
-            .map(policies -> AccessGain.joining(group, policies))
-            .orElse(AccessGain.ANY_POLICY)
-            .widening(links.stream().filter(Membership::isNested).map(Membership::member).toList());
-    steps.add(
-        step(Phase.MEMBERS, changesOf(links), () -> requests.members(links, true))
-            .granting(grants)
-            .withOwnChanges(ownChanges(links, OwnChange.Kind.JOINS_GROUP)));
+  /** If the run can cost the operator rights, the operator joins first, in a separate request. */
+  private void addMembers(List<Membership> ofGroup) {
+    GroupAncestry joined = GroupAncestry.of(ofGroup.getFirst().group(), this::statesDuringRun);
+    Predicate<Membership> joinsFirst = link -> own.isMember(link) && own.mayLoseRights();
+    for (List<Membership> links : split(ofGroup, joinsFirst)) {
+      boolean isFirst = joinsFirst.test(links.getFirst());
+      Set<String> subgroups = Membership.subgroupsIn(links);
+      // Only writes to the operator's own policies and groups are delayed, and those give the
+      // operator nothing new.
+      boolean isOperatorAlone = isFirst && subgroups.isEmpty();
+      AccessGain grants =
+          isOperatorAlone
+              ? AccessGain.NONE
+              : AccessGain.attaching(joined.groupsAndPolicies()).widening(subgroups);
+      Phase phase = isFirst && canBeJoinedEarly(joined) ? Phase.OWN_MEMBERS : Phase.MEMBERS;
+      steps.add(
+          step(phase, changesOf(links), () -> requests.members(links, true))
+              .granting(grants)
+              .withOwnChanges(own.changes(links, OwnChange.Kind.JOINS_GROUP)));
+    }
   }
 
-  /** Returns all policies that a group gives to its members during the run, if they are known. */
-  private Optional<Set<String>> policiesOf(String group) {
-    return editOf(group)
-        .map(edit -> List.of(edit.expected().orElse(edit.wanted()), edit.wanted()))
-        .filter(states -> states.stream().allMatch(state -> state.parents().isEmpty()))
-        .map(states ->
-            Policies.onlyIn(
-                states.stream().flatMap(state -> state.policies().stream()).toList(), List.of()));
+  private static Collection<List<Membership>> split(
+      List<Membership> links, Predicate<Membership> isSeparate) {
+    return links.stream().collect(Collectors.groupingBy(isSeparate::test)).values();
+  }
+
+  /** {@link Phase#IDENTITIES} must neither create one of the groups, nor take a policy from it. */
+  private boolean canBeJoinedEarly(GroupAncestry joined) {
+    return joined.groups().stream()
+        .flatMap(id -> editOf(id).stream())
+        .filter(edit -> !own.includes(edit))
+        .noneMatch(edit -> edit.expected().isEmpty() || edit.losesPolicies());
+  }
+
+  private Stream<Identity> statesDuringRun(String id) {
+    return Stream.concat(current.get(id).stream(), editOf(id).map(IdentityEdit::wanted).stream());
   }
 
   private Optional<IdentityEdit> editOf(String id) {

@@ -216,6 +216,21 @@ final class AdministratorIT {
   }
 
   @Test
+  void secretThatCouldNotBeComparedNeedsASecondRun() {
+    String snapshot = vault.snapshot();
+    put(policy, ADMIN + rule("kv/*", "deny"));
+    vault.delete("kv/metadata/" + name);
+
+    assertThat(
+            output(
+                vault.recover(vault.withToken(token), snapshot, policy, secret, "--overwrite"), 3))
+        .contains("After a 403, run the command again");
+    output(run("recover", snapshot, policy, secret), 0);
+
+    assertThat(vault.has("kv/data/" + name)).isTrue();
+  }
+
+  @Test
   void planWarnsIfAGroupWouldGetADeletedPolicy() {
     String snapshot = vault.snapshot();
     put(other, ADMIN);

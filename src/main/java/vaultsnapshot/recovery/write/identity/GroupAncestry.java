@@ -1,0 +1,46 @@
+package vaultsnapshot.recovery.write.identity;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.write.api.Policies;
+
+/**
+ * All that a member gets from a group.
+ *
+ * @param groups the IDs of the group and of every group above it
+ * @param policies those of all these groups
+ */
+record GroupAncestry(Set<String> groups, Set<String> policies) {
+  /**
+   * Follows the group's parents.
+   *
+   * @param states returns each state to consider of the group with an ID
+   */
+  static GroupAncestry of(String group, Function<String, Stream<Identity>> states) {
+    Set<String> groups = new HashSet<>();
+    List<String> policies = new ArrayList<>();
+    Deque<String> open = new ArrayDeque<>(List.of(group));
+    while (!open.isEmpty()) {
+      String id = open.remove();
+      if (groups.add(id)) {
+        for (Identity state : states.apply(id).toList()) {
+          policies.addAll(state.policies());
+          open.addAll(state.parents());
+        }
+      }
+    }
+    return new GroupAncestry(groups, Policies.onlyIn(policies, List.of()));
+  }
+
+  Set<String> groupsAndPolicies() {
+    return Stream.concat(groups.stream(), policies.stream()).collect(Collectors.toSet());
+  }
+}
