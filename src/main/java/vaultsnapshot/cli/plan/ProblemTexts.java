@@ -151,7 +151,7 @@ final class ProblemTexts {
       case TOKEN_PARENT_UNKNOWN ->
           "Moving this auth method revokes its tokens and their children, and your token may be one of them. Log in through another auth method, or use an orphan token:\n  vault token create -orphan -policy=POLICY -ttl=1h";
       case NEEDS_OTHER_TOKEN ->
-          "Your token could lose access before the command finishes. Use a root token or the orphan token below, or use --exclude for every item that affects your token. POLICY must allow the plan's writes, and the plan must change neither POLICY nor 'default':\n  vault token create -orphan -policy=POLICY -ttl=1h";
+          "Your token could lose access before the command finishes. Use a root token, create an orphan token with the command below, or use --exclude for every item that affects your token. POLICY must allow the plan's writes, and the plan must change neither POLICY nor 'default':\n  vault token create -orphan -policy=POLICY -ttl=1h";
       case STILL_DIFFERS ->
           "This item still differs from the snapshot after the write. Run the command again.";
       case BLOCKED ->

@@ -224,14 +224,14 @@ public record ResultRenderer(
     return new ArrayList<>(hasCommands ? Section.unfolded(sections, layout) : fit(sections));
   }
 
-  /** A request's own error can't know that this run has changed what the token may do. */
+  /** A 403 doesn't show that this run has changed the token's permissions. */
   private List<Line> ownAccessAdvice(List<Skip> failures) {
     boolean mayHaveChanged =
         hasSentWrites
             && report.plan().notices().stream().anyMatch(note -> note.is(Notice.AFFECTS_OWN_TOKEN));
     return mayHaveChanged && failures.stream().anyMatch(skip -> skip.category() == Category.FAILED)
         ? text(
-            "This run may have changed your own token's rights. After a 403, run the command again. If it is still denied, use a token that the plan doesn't affect.",
+            "This run may have changed your token's permissions. If an item failed with 403, run the command again. If it is still denied, use a token that the plan doesn't affect.",
             Colour.NONE)
         : List.of();
   }

@@ -143,7 +143,7 @@ final class ItemMerge {
               revertEdit(item, mount, TransitVersions.usableFrom(oldest, old), to))
           .noting(item, MergeSkipReason.TRIMMED, List.of(Long.toString(oldest)));
     }
-    // Switching versions off also takes them out of the key's record, but they are recovered.
+    // Disabling versions takes them out of the key's record, but enabling them puts them back.
     Merge merge = revertEdit(item, mount, old, to);
     return TransitVersions.wasRotatedByHand(old, to) ? merge : withoutKeptCredentials(merge);
   }

@@ -91,7 +91,10 @@ final class MembershipMerge {
     }
   }
 
-  /** Puts back a membership that the incident has removed. What is recovered implies its own. */
+  /**
+   * Puts back a membership that the incident has removed. A recovered entity or group also regains
+   * its memberships.
+   */
   private void revertRemoval(Membership link) {
     boolean isOfHolder = isChosenAndExists(link.holder());
     String own = isOfHolder ? link.holder() : link.other();

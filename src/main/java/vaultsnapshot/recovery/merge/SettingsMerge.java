@@ -62,7 +62,7 @@ final class SettingsMerge {
       return Merge.leaving(item, MergeSkipReason.ENGINE_DISABLED, old.path().text());
     }
     JsonObject now = tuningOf(current.get());
-    // No version of KV is reverted, and an upgrade mustn't keep the other settings from doing so.
+    // A KV mount can't be downgraded, and an upgrade mustn't block reverting its other settings.
     Fields.copy(List.of(KV_VERSION), now, from);
     Fields.copy(List.of(KV_VERSION), now, to);
     Merge merge = mergeFields(item, ItemTable.TUNING, current.get(), from, to, now);

@@ -37,7 +37,7 @@ public final class Expiries {
     try {
       Leases.forEach(snapshot, expiries::add);
     } catch (ExplainedException unreadable) {
-      // The pause copies leases as they are, so this doesn't need to stop it.
+      // The pause copies leases as they are, so an unreadable one is no reason to stop.
       expiries.isComplete = false;
     }
     return expiries;

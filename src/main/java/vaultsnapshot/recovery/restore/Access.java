@@ -41,7 +41,7 @@ public record Access(
   /**
    * @param token what the cluster says about the command's token; empty if it refuses that
    * @param takenAt the snapshot's time
-   * @param expiring the tokens and leases that are restored expired
+   * @param expiring the tokens and leases that have already expired when they are restored
    */
   static Access of(
       ClusterComparison comparison,

@@ -148,10 +148,14 @@ public final class Restore {
       try (InputStream archive = snapshot.run()) {
         send(archive, sizeBytes, force, beforeEnd);
       } catch (VaultException notRestored) {
-        if (!mayReachStandby()
-            || !StandbyRejection.explains(notRestored, since(start))
-            || attempt == HttpTransport.TRIES_THROUGH_BALANCER) {
+        if (!mayReachStandby() || !StandbyRejection.explains(notRestored, since(start))) {
           throw notRestored;
+        }
+        if (attempt == HttpTransport.TRIES_THROUGH_BALANCER) {
+          throw new VaultException(
+              "%s uploads failed, possibly because the load balancer routed them to standbys. Set VAULT_ADDR to the active node, and run the command again. The last error: %s"
+                  .formatted(attempt, notRestored.getMessage()),
+              notRestored);
         }
       }
     }
@@ -203,7 +207,7 @@ public final class Restore {
     IoRunnable awaitDelivery = () -> polling.sleeper().sleep(link.backlogAfter(since(start)));
     InputStream archive =
         mayReachStandby()
-            ? StandbyRejection.revealBeforeEnd(
+            ? StandbyRejection.probeConnectionBeforeEnd(
                 snapshot, sizeBytes, awaitDelivery, polling.sleeper())
             : snapshot;
     IoRunnable onceDelivered =

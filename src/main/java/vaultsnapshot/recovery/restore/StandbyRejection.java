@@ -16,14 +16,14 @@ final class StandbyRejection {
   private static final Duration CLOSING_TIME = Duration.ofSeconds(1);
 
   /** Below the default http_read_timeout, which would cut off each further attempt too. */
-  private static final Duration LATEST = Duration.ofSeconds(20);
+  private static final Duration MAX_REJECTION_DELAY = Duration.ofSeconds(20);
 
   private StandbyRejection() {}
 
-  /** Returns whether a standby can have caused this failure, so long after the upload began. */
+  /** Returns whether a standby could have caused this failure, given the elapsed time. */
   static boolean explains(VaultException failure, Duration elapsed) {
     return failure instanceof VaultException.Redirected
-        || (failure instanceof VaultException.CutOff && elapsed.compareTo(LATEST) < 0);
+        || (failure instanceof VaultException.CutOff && elapsed.compareTo(MAX_REJECTION_DELAY) < 0);
   }
 
   /**
@@ -31,7 +31,7 @@ final class StandbyRejection {
    * closed connection fails for certain. If writing the end failed instead, it would be unclear
    * whether a node has restored the snapshot.
    */
-  static InputStream revealBeforeEnd(
+  static InputStream probeConnectionBeforeEnd(
       InputStream archive, long sizeBytes, IoRunnable awaitDelivery, Sleeper sleeper) {
     InputStream first =
         new HeldBackEnd(

@@ -7,14 +7,13 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.vault.http.VaultException;
 
 final class StandbyRejectionTest {
-  private static final VaultException REFUSED = new VaultException("permission denied");
-  private static final VaultException CUT_OFF =
-      new VaultException.CutOff("stopped reading", REFUSED);
+  private final VaultException refused = new VaultException("permission denied");
+  private final VaultException cutOff = new VaultException.CutOff("stopped reading", refused);
 
   @Test
   void onlyAnEarlyCutOffIsWorthAnotherUpload() {
-    assertThat(StandbyRejection.explains(CUT_OFF, Duration.ofSeconds(2))).isTrue();
-    assertThat(StandbyRejection.explains(CUT_OFF, Duration.ofSeconds(30))).isFalse();
-    assertThat(StandbyRejection.explains(REFUSED, Duration.ofSeconds(2))).isFalse();
+    assertThat(StandbyRejection.explains(cutOff, Duration.ofSeconds(2))).isTrue();
+    assertThat(StandbyRejection.explains(cutOff, Duration.ofSeconds(30))).isFalse();
+    assertThat(StandbyRejection.explains(refused, Duration.ofSeconds(2))).isFalse();
   }
 }

@@ -11,8 +11,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.archive.Sha256;
-import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.compare.ApiLimits;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
@@ -112,9 +112,12 @@ public final class TransitComparer {
   private static boolean hasOtherHmacKey(LiveMount engine, String target, JsonObject policy)
       throws IOException, InterruptedException {
     byte[] key = newestKey(policy, "hmac_key");
-    // Vault refuses if the token may not verify, or if that version is disabled.
-    return key.length > 0
-        && !Task.unlessRefused(() -> acceptsHmac(engine, target, policy, key)).orElse(true);
+    try {
+      return key.length > 0 && !acceptsHmac(engine, target, policy, key);
+    } catch (VaultException unknown) {
+      // The token can lack the permission, or that version can be disabled.
+      return false;
+    }
   }
 
   private static boolean hasSameExternalKeys(JsonObject live, JsonObject policy) {

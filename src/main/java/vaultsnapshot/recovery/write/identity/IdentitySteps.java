@@ -256,7 +256,8 @@ public final class IdentitySteps {
     GroupAncestry left =
         GroupAncestry.of(ofGroup.getFirst().group(), id -> current.get(id).stream());
     for (List<Membership> links : split(ofGroup, own::isMember)) {
-      // Until then, the group must grant nothing more, and a leaving subgroup must gain no member.
+      // Until this removal is written, the group must grant nothing more, and a leaving
+      // subgroup must gain no member.
       AccessGain mustWait =
           AccessGain.attaching(Membership.subgroupsIn(links)).widening(left.groupsAndPolicies());
       steps.add(
@@ -266,21 +267,25 @@ public final class IdentitySteps {
     }
   }
 
-  /** If the run can cost the operator rights, the operator joins first, in a separate request. */
+  /**
+   * If the run can cost the operator rights, the operator joins in a separate request, as early as
+   * is safe.
+   */
   private void addMembers(List<Membership> ofGroup) {
     GroupAncestry joined = GroupAncestry.of(ofGroup.getFirst().group(), this::statesDuringRun);
-    Predicate<Membership> joinsFirst = link -> own.isMember(link) && own.mayLoseRights();
-    for (List<Membership> links : split(ofGroup, joinsFirst)) {
-      boolean isFirst = joinsFirst.test(links.getFirst());
+    Predicate<Membership> isUrgent = link -> own.isMember(link) && own.mayLoseRights();
+    for (List<Membership> links : split(ofGroup, isUrgent)) {
+      boolean isOwn = isUrgent.test(links.getFirst());
       Set<String> subgroups = Membership.subgroupsIn(links);
       // Only writes to the operator's own policies and groups are delayed, and those give the
       // operator nothing new.
-      boolean isOperatorAlone = isFirst && subgroups.isEmpty();
+      boolean isOperatorAlone = isOwn && subgroups.isEmpty();
       AccessGain grants =
           isOperatorAlone
               ? AccessGain.NONE
               : AccessGain.attaching(joined.groupsAndPolicies()).widening(subgroups);
-      Phase phase = isFirst && canBeJoinedEarly(joined) ? Phase.OWN_MEMBERS : Phase.MEMBERS;
+      Phase phase =
+          isOwn && canBeJoinedEarly(joined, isOperatorAlone) ? Phase.OWN_MEMBERS : Phase.MEMBERS;
       steps.add(
           step(phase, changesOf(links), () -> requests.members(links, true))
               .granting(grants)
@@ -293,11 +298,14 @@ public final class IdentitySteps {
     return links.stream().collect(Collectors.groupingBy(isSeparate::test)).values();
   }
 
-  /** {@link Phase#IDENTITIES} must neither create one of the groups, nor take a policy from it. */
-  private boolean canBeJoinedEarly(GroupAncestry joined) {
+  /**
+   * {@link Phase#IDENTITIES} must neither create one of the groups, nor remove a policy that would
+   * be new to the joining members.
+   */
+  private boolean canBeJoinedEarly(GroupAncestry joined, boolean isOperatorAlone) {
     return joined.groups().stream()
         .flatMap(id -> editOf(id).stream())
-        .filter(edit -> !own.includes(edit))
+        .filter(edit -> !(isOperatorAlone && own.includes(edit)))
         .noneMatch(edit -> edit.expected().isEmpty() || edit.losesPolicies());
   }
 

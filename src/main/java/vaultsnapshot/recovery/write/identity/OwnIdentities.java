@@ -21,7 +21,7 @@ final class OwnIdentities {
   private final OwnAccess access;
   private final List<IdentityEdit> ownEdits;
   private final Predicate<String> isRewritten;
-  private final boolean losesTextOrGroup;
+  private final boolean rewritesPolicyOrLeavesGroup;
 
   /**
    * @param isRewritten whether the run writes the policy with this name
@@ -30,7 +30,7 @@ final class OwnIdentities {
     this.access = access;
     this.isRewritten = isRewritten;
     this.ownEdits = edits.stream().filter(this::includes).toList();
-    this.losesTextOrGroup =
+    this.rewritesPolicyOrLeavesGroup =
         access.policies().stream().anyMatch(isRewritten)
             || edits.stream().flatMap(edit -> edit.links(false).stream()).anyMatch(this::isMember);
   }
@@ -44,7 +44,7 @@ final class OwnIdentities {
   }
 
   boolean mayLoseRights() {
-    return losesTextOrGroup || ownEdits.stream().anyMatch(IdentityEdit::losesPolicies);
+    return rewritesPolicyOrLeavesGroup || ownEdits.stream().anyMatch(IdentityEdit::losesPolicies);
   }
 
   /** Returns the policies to attach in an extra request, because the final list must wait. */
@@ -56,7 +56,7 @@ final class OwnIdentities {
     boolean waitsForOwnPolicy = safe.removeIf(isRewritten.and(access.policies()::contains));
     boolean isOneOfSeveralLosses =
         edit.losesPolicies()
-            && (losesTextOrGroup
+            && (rewritesPolicyOrLeavesGroup
                 || ownEdits.stream().filter(IdentityEdit::losesPolicies).count() > 1);
     return waitsForOwnPolicy || isOneOfSeveralLosses ? safe : Set.of();
   }

@@ -224,7 +224,7 @@ final class AdministratorIT {
     assertThat(
             output(
                 vault.recover(vault.withToken(token), snapshot, policy, secret, "--overwrite"), 3))
-        .contains("After a 403, run the command again");
+        .contains("failed with 403, run the command again");
     output(run("recover", snapshot, policy, secret), 0);
 
     assertThat(vault.has("kv/data/" + name)).isTrue();

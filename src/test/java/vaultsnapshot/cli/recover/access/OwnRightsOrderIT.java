@@ -157,6 +157,18 @@ final class OwnRightsOrderIT {
   }
 
   @Test
+  void returningSubgroupNeverInheritsTheWrongPolicy() {
+    group("ops", "", operator, bob);
+    group("admins", "admin", operator);
+    subgroup("admins", vault.id("group", "ops"));
+
+    assertReverted(() -> {
+      subgroup("admins", "");
+      group("admins", "admin,wide", operator);
+    });
+  }
+
+  @Test
   void returningMemberNeverInheritsFromTheWrongParent() {
     group("ops", "admin", operator, bob);
     group("devs", "wide");
