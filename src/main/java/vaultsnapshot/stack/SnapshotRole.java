@@ -3,6 +3,7 @@ package vaultsnapshot.stack;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -15,6 +16,7 @@ import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultSession;
@@ -31,6 +33,8 @@ record SnapshotRole(VaultSession admin, String name) {
       """;
 
   private static final String MOUNT = "approle";
+  private static final int RETRIES = 10;
+  private static final Duration STANDBY_DELAY = Duration.ofMillis(200);
 
   /** With one of these, the login ends some day, or works only from some places. */
   private static final List<String> LIMITS =
@@ -167,16 +171,34 @@ record SnapshotRole(VaultSession admin, String name) {
       data().write(path(Part.LOGIN_METHOD), Json.of("type", MOUNT));
     }
     if (missing.contains(Part.ROLE)) {
-      data().write(rolePath(), settings());
+      onceReplicated(() -> data().write(rolePath(), settings()));
     }
   }
 
   Login.AppRole newLogin() throws IOException, InterruptedException {
-    String roleId = roleId();
-    return new Login.AppRole(
-        MOUNT,
-        roleId,
-        Optional.of(new Secret(field(data().write(path(Part.SECRET), Json.of()), "secret_id"))));
+    String roleId = onceReplicated(this::roleId);
+    JsonObject issued = onceReplicated(() -> data().write(path(Part.SECRET), Json.of()));
+    return new Login.AppRole(MOUNT, roleId, Optional.of(new Secret(field(issued, "secret_id"))));
+  }
+
+  /**
+   * A load balancer can choose an OpenBao standby that doesn't have the new mount or role yet. Only
+   * a refused request is repeated, because it can't have changed anything.
+   */
+  private static <T> T onceReplicated(Task<T> request) throws IOException, InterruptedException {
+    for (int attempt = 0; attempt < RETRIES; attempt++) {
+      try {
+        return request.run();
+      } catch (ExplainedException failure) {
+        boolean isRefused =
+            !failure.canRetry() && !(failure instanceof VaultException.AwaitsApproval);
+        if (!isRefused) {
+          throw failure;
+        }
+      }
+      Thread.sleep(STANDBY_DELAY);
+    }
+    return request.run();
   }
 
   void destroy(Login.AppRole login) throws IOException, InterruptedException {
