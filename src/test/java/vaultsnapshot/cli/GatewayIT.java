@@ -144,18 +144,24 @@ final class GatewayIT {
 
   /** The proxy stands for a standby that lags behind. */
   @ParameterizedTest
-  @ValueSource(strings = {"diff %s", "restore %s --confirm 127.0.0.1"})
+  @CsvSource({
+    "diff %s,true",
+    "restore %s --confirm 127.0.0.1,true",
+    "diff %s,false",
+    "undo %s --dry-run,false"
+  })
   @Tag("openbao-only")
-  void oldDataIsNotTakenForTheCurrent(String command) throws IOException {
+  void oldDataIsNotTakenForTheCurrent(String command, boolean staysBehind) throws IOException {
     String snapshot = snapshot();
     Buffer old = new Buffer().write(Files.readAllBytes(Path.of(snapshot)));
-    admin.post("secret/fresh", Json.of("a", "b"));
+    String fresh = "secret/" + UUID.randomUUID();
+    admin.post(fresh, Json.of("a", "b"));
     LocalCa ca = cluster.ca();
     try (FaultProxy proxy =
         new FaultProxy(
             cluster.leader().address(), ca.sslContext(), ca.sslContext(ca.serverCertificate()))) {
       proxy.fault(
-          Integer.MAX_VALUE,
+          staysBehind ? Integer.MAX_VALUE : 1,
           request -> request.getTarget().equals(FakeVault.SNAPSHOT),
           _ ->
               new MockResponse.Builder()
@@ -165,8 +171,8 @@ final class GatewayIT {
       variables.put("VAULT_ADDR", proxy.address().toString());
       Result result =
           new CommandRunner(variables).answer(keys(), command.formatted(snapshot).split(" "));
-      assertThat(result.err()).contains("is stale");
-      assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
+      assertThat(result.out() + result.err()).contains(staysBehind ? "is stale" : fresh);
+      assertThat(result.exitCode()).isEqualTo(staysBehind ? ExitCode.FAILED : ExitCode.SUCCESS);
     }
   }
 

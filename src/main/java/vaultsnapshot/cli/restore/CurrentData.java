@@ -6,9 +6,11 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.LongConsumer;
+import java.util.function.ToLongFunction;
 import vaultsnapshot.cli.backups.ManualBackup;
 import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -41,6 +43,9 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
  * @param folder the cluster's own folder; empty for a local file
  */
 public record CurrentData(CommandContext context, Optional<StorageSettings> folder) {
+  private static final int DOWNLOADS = 3;
+  private static final Duration STANDBY_DELAY = Duration.ofMillis(500);
+
   /** Prepares the backup at the {@link BackupPlace}. Returns nothing if there is to be none. */
   static Optional<CurrentData> of(
       CommandContext context, ClusterComparison comparison, boolean wanted)
@@ -96,8 +101,8 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
       }
     }
     Path file = createFile(context);
-    try (OutputStream out = Files.newOutputStream(file)) {
-      download(context, cluster, out);
+    try {
+      download(context, cluster, file);
     } catch (IOException | InterruptedException | RuntimeException failure) {
       file.toFile().delete();
       throw failure;
@@ -172,25 +177,72 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
     return unsealer.unseal(new SealedSnapshot(file::open), KeyRequest.Owner.RUNNING_CLUSTER);
   }
 
-  private static void download(CommandContext context, VaultSession cluster, OutputStream out)
+  private static void download(CommandContext context, VaultSession cluster, Path file)
       throws IOException, InterruptedException {
-    try (ProgressLine progress = new ProgressLine(context)) {
-      VaultSession session = cluster.until(Deadlines.transfer());
-      ActiveNode node = withNewestIndex(session);
-      node.requireFresh(session.downloadTo(out, shownIn(progress)).meta().index());
-    }
+    untilFresh(
+        context,
+        cluster,
+        (session, onBytes) -> {
+          try (OutputStream out = Files.newOutputStream(file)) {
+            return session.downloadTo(out, onBytes);
+          }
+        },
+        snapshot -> snapshot.meta().index());
+  }
+
+  private static void download(CommandContext context, VaultSession cluster, StagedFile file)
+      throws IOException, InterruptedException {
+    untilFresh(
+        context,
+        cluster,
+        (session, onBytes) -> {
+          file.clear();
+          return session.downloadTo(file, onBytes);
+        },
+        snapshot -> snapshot.meta().index());
   }
 
   /** Takes a snapshot of the cluster, and unpacks it into {@code file}. */
   public static UnpackedArchive unpack(
       CommandContext context, VaultSession cluster, StagedFile file)
       throws IOException, InterruptedException {
+    return untilFresh(
+        context,
+        cluster,
+        (session, onBytes) -> {
+          file.clear();
+          return session.unpackTo(file, onBytes);
+        },
+        UnpackedArchive::raftIndex);
+  }
+
+  @FunctionalInterface
+  private interface Download<T> {
+    T run(VaultSession session, LongConsumer onBytes) throws IOException, InterruptedException;
+  }
+
+  /** A load balancer can choose an OpenBao standby, which lags slightly while clients write. */
+  private static <T> T untilFresh(
+      CommandContext context,
+      VaultSession cluster,
+      Download<T> download,
+      ToLongFunction<T> raftIndex)
+      throws IOException, InterruptedException {
     try (ProgressLine progress = new ProgressLine(context)) {
       VaultSession session = cluster.until(Deadlines.transfer());
       ActiveNode node = withNewestIndex(session);
-      UnpackedArchive archive = session.unpackTo(file, shownIn(progress));
-      node.requireFresh(archive.raftIndex());
-      return archive;
+      for (int attempt = 1; true; attempt++) {
+        T snapshot = download.run(session, shownIn(progress));
+        try {
+          node.requireFresh(raftIndex.applyAsLong(snapshot));
+          return snapshot;
+        } catch (VaultException stale) {
+          if (attempt == DOWNLOADS) {
+            throw stale;
+          }
+        }
+        Thread.sleep(STANDBY_DELAY);
+      }
     }
   }
 
