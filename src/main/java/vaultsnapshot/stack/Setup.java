@@ -265,11 +265,13 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
   }
 
   private void tryLogin(Login login) throws IOException, InterruptedException {
-    VaultSession session = admin.vault().login(admin.node(), login);
+    VaultSession session =
+        SnapshotRole.onceReplicated(() -> admin.vault().login(admin.node(), login));
     List<String> capabilities;
     RevocationResult revocation;
     try {
-      capabilities = session.capabilities("sys/storage/raft/snapshot");
+      capabilities =
+          SnapshotRole.onceReplicated(() -> session.capabilities("sys/storage/raft/snapshot"));
     } finally {
       revocation = session.end();
     }

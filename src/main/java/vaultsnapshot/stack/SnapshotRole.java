@@ -33,8 +33,11 @@ record SnapshotRole(VaultSession admin, String name) {
       """;
 
   private static final String MOUNT = "approle";
-  private static final int RETRIES = 10;
-  private static final Duration STANDBY_DELAY = Duration.ofMillis(200);
+
+  /** Five refused logins would lock the role. */
+  private static final int RETRIES = 2;
+
+  private static final Duration STANDBY_DELAY = Duration.ofSeconds(1);
 
   /** With one of these, the login ends some day, or works only from some places. */
   private static final List<String> LIMITS =
@@ -182,10 +185,10 @@ record SnapshotRole(VaultSession admin, String name) {
   }
 
   /**
-   * A load balancer can choose an OpenBao standby that doesn't have the new mount or role yet. Only
-   * a refused request is repeated, because it can't have changed anything.
+   * A load balancer can choose an OpenBao standby that doesn't have the new mount, role or
+   * credentials yet. Only a refused request is repeated, because it can't have changed anything.
    */
-  private static <T> T onceReplicated(Task<T> request) throws IOException, InterruptedException {
+  static <T> T onceReplicated(Task<T> request) throws IOException, InterruptedException {
     for (int attempt = 0; attempt < RETRIES; attempt++) {
       try {
         return request.run();
