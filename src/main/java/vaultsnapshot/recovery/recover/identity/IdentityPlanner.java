@@ -192,7 +192,9 @@ public final class IdentityPlanner {
     }
   }
 
-  /** Through the API, one that was recovered only in part would be a namesake from then on. */
+  /**
+   * Through the API, a partly recovered identity would count as a different one with the same name.
+   */
   private Outcome merge(
       IdentityStore current, IdentityScope scope, Set<String> refused, PathsLeftOut withheld) {
     Map<String, Leftover> blocked = new HashMap<>();

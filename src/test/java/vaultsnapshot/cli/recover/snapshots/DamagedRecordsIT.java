@@ -89,13 +89,7 @@ final class DamagedRecordsIT {
     }
     vault.write("auth/approle/role/ids/secret-id", "{}");
     vault.write("ssh/roles/otp", "{'key_type':'otp','default_user':'a','cidr_list':'127.0.0.0/8'}");
-    credential =
-        vault
-            .admin()
-            .post("ssh/creds/otp", Json.of("ip", "127.0.0.1"))
-            .body()
-            .get("lease_id")
-            .getAsString();
+    credential = newLease();
     expiringRoot = token(vault.admin(), "create-orphan", "expiring");
     child = token(vault.admin().withToken(expiringRoot), "create", "child");
     bystander = token(vault.admin(), "create", "bystander");
@@ -109,6 +103,15 @@ final class DamagedRecordsIT {
           (key, _) -> leases.add(key));
       withBadLeases = damage(leases);
     }
+  }
+
+  private static String newLease() {
+    return vault
+        .admin()
+        .post("ssh/creds/otp", Json.of("ip", "127.0.0.1"))
+        .body()
+        .get("lease_id")
+        .getAsString();
   }
 
   private static List<String> itemKeys(OpenSnapshot snapshot) throws IOException {
@@ -354,13 +357,7 @@ final class DamagedRecordsIT {
 
   @Test
   void pauseRefusesADamagedLeaseAndItsWayOutWorks() throws IOException {
-    String lease =
-        vault
-            .admin()
-            .post("ssh/creds/otp", Json.of("ip", "127.0.0.1"))
-            .body()
-            .get("lease_id")
-            .getAsString();
+    String lease = newLease();
     vault.delete("auth/approle/role/good");
     flipBitOnDisk("sys/expire/id/" + lease);
 
