@@ -266,12 +266,12 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
 
   private void tryLogin(Login login) throws IOException, InterruptedException {
     VaultSession session =
-        SnapshotRole.onceReplicated(() -> admin.vault().login(admin.node(), login));
+        SnapshotRole.retryIfRefused(() -> admin.vault().login(admin.node(), login));
     List<String> capabilities;
     RevocationResult revocation;
     try {
       capabilities =
-          SnapshotRole.onceReplicated(() -> session.capabilities("sys/storage/raft/snapshot"));
+          SnapshotRole.retryIfRefused(() -> session.capabilities("sys/storage/raft/snapshot"));
     } finally {
       revocation = session.end();
     }

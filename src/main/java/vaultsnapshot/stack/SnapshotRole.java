@@ -174,13 +174,13 @@ record SnapshotRole(VaultSession admin, String name) {
       data().write(path(Part.LOGIN_METHOD), Json.of("type", MOUNT));
     }
     if (missing.contains(Part.ROLE)) {
-      onceReplicated(() -> data().write(rolePath(), settings()));
+      retryIfRefused(() -> data().write(rolePath(), settings()));
     }
   }
 
   Login.AppRole newLogin() throws IOException, InterruptedException {
-    String roleId = onceReplicated(this::roleId);
-    JsonObject issued = onceReplicated(() -> data().write(path(Part.SECRET), Json.of()));
+    String roleId = retryIfRefused(this::roleId);
+    JsonObject issued = retryIfRefused(() -> data().write(path(Part.SECRET), Json.of()));
     return new Login.AppRole(MOUNT, roleId, Optional.of(new Secret(field(issued, "secret_id"))));
   }
 
@@ -188,11 +188,12 @@ record SnapshotRole(VaultSession admin, String name) {
    * A load balancer can choose an OpenBao standby that doesn't have the new mount, role or
    * credentials yet. Only a refused request is repeated, because it can't have changed anything.
    */
-  static <T> T onceReplicated(Task<T> request) throws IOException, InterruptedException {
+  static <T> T retryIfRefused(Task<T> request) throws IOException, InterruptedException {
     for (int attempt = 0; attempt < RETRIES; attempt++) {
       try {
         return request.run();
       } catch (ExplainedException failure) {
+        // canRetry() marks an outage, in which Vault may have processed the request.
         boolean isRefused =
             !failure.canRetry() && !(failure instanceof VaultException.AwaitsApproval);
         if (!isRefused) {

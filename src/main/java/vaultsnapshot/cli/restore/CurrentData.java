@@ -43,7 +43,7 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
  * @param folder the cluster's own folder; empty for a local file
  */
 public record CurrentData(CommandContext context, Optional<StorageSettings> folder) {
-  private static final int DOWNLOADS = 3;
+  private static final int MAX_DOWNLOAD_ATTEMPTS = 3;
   private static final Duration STANDBY_DELAY = Duration.ofMillis(500);
 
   /** Prepares the backup at the {@link BackupPlace}. Returns nothing if there is to be none. */
@@ -237,7 +237,7 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
           node.requireFresh(raftIndex.applyAsLong(snapshot));
           return snapshot;
         } catch (VaultException stale) {
-          if (attempt == DOWNLOADS) {
+          if (attempt == MAX_DOWNLOAD_ATTEMPTS) {
             throw stale;
           }
         }
