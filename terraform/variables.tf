@@ -23,7 +23,7 @@ variable "create_login" {
 }
 
 variable "secret_settings" {
-  description = "Connection settings for the created secret: ca_cert, tls_server_name and allowed_hosts. See docs/setup/login.md."
+  description = "Connection settings for the created secret: ca_cert, tls_server_name and allowed_hosts. See docs/reference/secret.md."
   type        = map(string)
   default     = {}
   nullable    = false

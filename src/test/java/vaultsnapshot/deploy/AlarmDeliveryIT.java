@@ -179,10 +179,10 @@ final class AlarmDeliveryIT {
   @Test
   void checkNeedsOnlyThePagesPermissions() throws IOException {
     Policies added =
-        StatusIT.policyOfPage("docs/setup/install.md", "Permissions of `check`", STACK);
+        StatusIT.policyOfPage("docs/reference/iam.md", "`check`", STACK);
     List<JsonObject> statements = new ArrayList<>(added.identity());
     statements.addAll(
-        StatusIT.policyOfPage("docs/operate/status.md", "Permissions", STACK).identity());
+        StatusIT.policyOfPage("docs/reference/iam.md", "`status`", STACK).identity());
     try (GuardedCommands user = StatusIT.commands(new Policies(statements, List.of()))) {
       confirm(user, true);
       assertThat(StatusIT.output(user.run("check --cluster " + STACK.name), 0))

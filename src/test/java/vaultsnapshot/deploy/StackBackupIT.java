@@ -73,7 +73,7 @@ final class StackBackupIT {
 
   @Test
   void backupNeedsExactlyThePagesPermissions() throws IOException {
-    Policies policies = StatusIT.policyOfPage("docs/operate/backup.md", "Permissions", STACK);
+    Policies policies = StatusIT.policyOfPage("docs/reference/iam.md", "`backup`", STACK);
     try (GuardedCommands user = new GuardedCommands(policies)) {
       user.answerInvocations(FakeVault.json(200, TestReceipts.full().toJson()));
 

@@ -134,7 +134,7 @@ final class StatusIT {
         healthy(
             Map.of("ReplicaBucketArn", "arn:aws:s3:::replica", "AlarmEmail", "a@example.com"))) {
       audit(stack);
-      Policies policies = policyOfPage("docs/operate/status.md", "Permissions", stack);
+      Policies policies = policyOfPage("docs/reference/iam.md", "`status`", stack);
       try (GuardedCommands reader = new GuardedCommands(policies)) {
         Result status = reader.run("status");
         assertThat(output(status, 1))

@@ -178,7 +178,7 @@ final class BackupHistory {
         .isBeforeOrEqualTo(now);
   }
 
-  /** Follows the rules in docs/operate/retention.md, with all snapshots that ever existed. */
+  /** Follows the documented retention rules, with all snapshots that ever existed. */
   private Instant promisedUntil(String key, String retentionDays) {
     RetentionDays days = RetentionDays.parse(retentionDays).orElseThrow();
     Stored snapshot = all.get(key);

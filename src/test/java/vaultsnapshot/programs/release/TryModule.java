@@ -67,6 +67,7 @@ public final class TryModule {
   private final TerraformProject project;
   private final CloudFormationClient stacks;
   private final Page page = Page.read("docs/setup/terraform.md");
+  private final Page reference = Page.read("docs/reference/terraform.md");
 
   private TryModule(LambdaHost host, LocalAws aws, LocalCluster vault, TerraformProject project)
       throws IOException {
@@ -207,7 +208,7 @@ public final class TryModule {
 
     project.type(
         "terraform init\n%s -target=aws_cloudformation_stack.vault_snapshot"
-            .formatted(page.section("Apply while Vault is sealed").command("terraform apply")));
+            .formatted(reference.section("Apply while Vault is sealed").command("terraform apply")));
 
     node.unseal(vault.keys());
     Waiting.until("the node is active", Duration.ofMinutes(1), node::isLeader);
@@ -240,7 +241,7 @@ public final class TryModule {
             .replace("\"" + STACK + "\"", "\"" + OLD_STACK + "\"")
             .replace("production", "staging")
             .replaceFirst("arn:aws:secretsmanager:[^\"]+", ownSecretArn());
-    project.write("staging.tf", (module + hcl("Migrate")).replace("backup", "staging"));
+    project.write("staging.tf", (module + reference.section("Migrate").blocks("hcl")).replace("backup", "staging"));
 
     assertThat(project.type("terraform init; terraform apply")).contains(", 0 destroyed.");
 
