@@ -69,11 +69,6 @@ public record Difference(
         state, 0, List.of(), List.copyOf(remarks), List.of(), List.of(), Set.of());
   }
 
-  /** Returns the difference of an item that exists. Without changes, it is the same. */
-  public static Difference ofChanges(State whenDifferent, List<Note> changes) {
-    return changes.isEmpty() ? SAME : of(whenDifferent, changes);
-  }
-
   public static Difference ofFields(State whenDifferent, List<FieldDiff> fields) {
     return SAME.changing(whenDifferent, fields);
   }
