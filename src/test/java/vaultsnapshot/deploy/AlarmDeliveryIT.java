@@ -178,11 +178,9 @@ final class AlarmDeliveryIT {
 
   @Test
   void checkNeedsOnlyThePagesPermissions() throws IOException {
-    Policies added =
-        StatusIT.policyOfPage("docs/reference/iam.md", "`check`", STACK);
+    Policies added = StatusIT.policyOfPage("docs/reference/iam.md", "`check`", STACK);
     List<JsonObject> statements = new ArrayList<>(added.identity());
-    statements.addAll(
-        StatusIT.policyOfPage("docs/reference/iam.md", "`status`", STACK).identity());
+    statements.addAll(StatusIT.policyOfPage("docs/reference/iam.md", "`status`", STACK).identity());
     try (GuardedCommands user = StatusIT.commands(new Policies(statements, List.of()))) {
       confirm(user, true);
       assertThat(StatusIT.output(user.run("check --cluster " + STACK.name), 0))

@@ -65,7 +65,10 @@ final class EarlyDeletionsIT {
 
   private Policies policyOfPage() throws IOException {
     return Policies.ofDocument(
-        Page.read("docs/reference/iam.md").section("`list`").blocks("json").replace("my-snapshots-replica", bucket));
+        Page.read("docs/reference/iam.md")
+            .section("`list`")
+            .blocks("json")
+            .replace("my-snapshots-replica", bucket));
   }
 
   private List<String> deletedEarly(Policies policies, Map<String, String> variables) {

@@ -16,6 +16,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.core.config.TextDecoder;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.plan.Note;
@@ -97,6 +98,7 @@ public record PlanFile(
                 snapshots.getFirst(),
                 snapshots.stream().skip(1).findFirst(),
                 "",
+                ParallelCalls.DEFAULT_THREADS,
                 plan.paths().sorted().toList(),
                 List.of(),
                 Suggestions.Request.unknown(header.command())));

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.core.vault.UrlPaths;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -20,6 +21,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * @param from an argument that selects the first snapshot
  * @param to one that selects the second, if there is one
  * @param sharedOptions those with which another command finds the same bucket
+ * @param parallelism that of the running command, which the user may have lowered for a quota
  * @param differing sorted: the paths that an undo up to now would write. Only conflicts need them
  * @param typed the arguments of the running command; empty in {@code show}
  */
@@ -29,6 +31,7 @@ public record Suggestions(
     String from,
     Optional<String> to,
     String sharedOptions,
+    int parallelism,
     List<FullPath> differing,
     List<String> typed,
     Request request) {
@@ -61,6 +64,7 @@ public record Suggestions(
         from,
         to,
         context.sharedOptions(),
+        ParallelCalls.DEFAULT_THREADS,
         List.of(),
         List.of(),
         new Request(PlanReport.Operation.RECOVER, Optional.empty(), spareKey, List.of()));
@@ -81,6 +85,12 @@ public record Suggestions(
     return line(
         Stream.of(parts).filter(part -> !part.isEmpty()).collect(Collectors.joining(" "))
             + sharedOptions);
+  }
+
+  /** Returns a command of {@code recover} or {@code undo}. */
+  private String recovery(String... parts) {
+    return command(parts)
+        + (parallelism == ParallelCalls.DEFAULT_THREADS ? "" : " --parallelism " + parallelism);
   }
 
   private String spareKey() {
@@ -148,7 +158,7 @@ public record Suggestions(
   }
 
   public String recover(Collection<FullPath> paths, String options) {
-    return command("recover", each("", paths), options, snapshotOption(), spareKey());
+    return recovery("recover", each("", paths), options, snapshotOption(), spareKey());
   }
 
   /** Returns the command that reverts the passwords and keys at these paths, and nothing else. */
@@ -166,7 +176,7 @@ public record Suggestions(
         .map(own ->
             isUndo()
                 ? undo((own + " " + more).strip())
-                : command("recover", own, more, snapshotOption(), spareKey()));
+                : recovery("recover", own, more, snapshotOption(), spareKey()));
   }
 
   /**
@@ -197,7 +207,7 @@ public record Suggestions(
   Optional<String> pickOverwritten() {
     return Optional.of(request.folders())
         .filter(folders -> !folders.isEmpty())
-        .map(folders -> command("undo", each("--path", folders)));
+        .map(folders -> recovery("undo", each("--path", folders)));
   }
 
   /** Returns the command that shows when something has changed at these paths. */
@@ -217,7 +227,7 @@ public record Suggestions(
   }
 
   public String apply(PlanReport.Operation operation, Path savedPlan) {
-    return command(RecordJson.label(operation) + " --plan " + SafeText.word(savedPlan.toString()));
+    return recovery(RecordJson.label(operation) + " --plan " + SafeText.word(savedPlan.toString()));
   }
 
   /**
@@ -244,11 +254,11 @@ public record Suggestions(
   }
 
   String undoFrom(String start, String options) {
-    return command("undo", SafeText.word(start), end(), options);
+    return recovery("undo", SafeText.word(start), end(), options);
   }
 
   String undoUpToNow(String options) {
-    return command("undo", SafeText.word(from), options);
+    return recovery("undo", SafeText.word(from), options);
   }
 
   /**

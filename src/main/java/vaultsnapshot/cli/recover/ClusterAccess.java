@@ -67,6 +67,7 @@ record ClusterAccess(
         from,
         to,
         context.sharedOptions(),
+        vault.parallelism(),
         differing,
         arguments,
         request);

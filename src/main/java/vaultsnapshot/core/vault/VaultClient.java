@@ -102,6 +102,11 @@ public final class VaultClient implements AutoCloseable {
     return sender.settings().addresses();
   }
 
+  /** Returns how many calls of {@link #data} may be in flight at once. */
+  public int parallelism() {
+    return sender.transport().parallelism();
+  }
+
   RequestSender sender() {
     return sender;
   }

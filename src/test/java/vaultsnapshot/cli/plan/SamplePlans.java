@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
+import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
@@ -73,6 +74,7 @@ final class SamplePlans {
             "before.snap",
             Optional.of("after.snap"),
             "",
+            ParallelCalls.DEFAULT_THREADS,
             List.of(),
             List.of("undo", "before.snap", "after.snap"),
             new Suggestions.Request(

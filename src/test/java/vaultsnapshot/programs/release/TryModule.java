@@ -208,7 +208,8 @@ public final class TryModule {
 
     project.type(
         "terraform init\n%s -target=aws_cloudformation_stack.vault_snapshot"
-            .formatted(reference.section("Apply while Vault is sealed").command("terraform apply")));
+            .formatted(
+                reference.section("Apply while Vault is sealed").command("terraform apply")));
 
     node.unseal(vault.keys());
     Waiting.until("the node is active", Duration.ofMinutes(1), node::isLeader);
@@ -241,7 +242,9 @@ public final class TryModule {
             .replace("\"" + STACK + "\"", "\"" + OLD_STACK + "\"")
             .replace("production", "staging")
             .replaceFirst("arn:aws:secretsmanager:[^\"]+", ownSecretArn());
-    project.write("staging.tf", (module + reference.section("Migrate").blocks("hcl")).replace("backup", "staging"));
+    project.write(
+        "staging.tf",
+        (module + reference.section("Migrate").blocks("hcl")).replace("backup", "staging"));
 
     assertThat(project.type("terraform init; terraform apply")).contains(", 0 destroyed.");
 

@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,6 +56,18 @@ final class ParallelismIT {
       assertThat(most).hasValueBetween(atLeast, atMost);
     }
     assertThat(SECRETS).allMatch(vault::has);
+  }
+
+  @Test
+  void suggestedCommandsKeepTheLimit() {
+    vault.write("kv/0", "{'a':'later'}");
+    String plan = vault.file("limited.json").toString();
+
+    assertThat(output(vault.undo(snapshot, "--out", plan, "--parallelism=2"), 0))
+        .containsPattern("undo --plan \\S+ --parallelism 2\n")
+        .containsPattern("show \\S+\n");
+    assertThat(output(vault.recover(snapshot, "kv/", "--parallelism=2"), 0))
+        .containsPattern("recover kv/ --overwrite .* --parallelism 2\n");
   }
 
   @ParameterizedTest
