@@ -78,7 +78,8 @@ final class SnapshotUploadTest {
   void sliceOfAnArrayCanSpanParts() throws Exception {
     byte[] slice = Arrays.copyOfRange(LARGE, 5, MIB + 100);
     try (SnapshotUpload upload = start()) {
-      upload.write(LARGE, 5, slice.length);
+      upload.write(LARGE, 5, 10);
+      upload.write(LARGE, 15, slice.length - 10);
       upload.sendRemainingParts();
       commit(upload, slice);
     }
