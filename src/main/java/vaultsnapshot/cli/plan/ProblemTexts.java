@@ -17,7 +17,10 @@ final class ProblemTexts {
       case ERROR -> note.note().text(0);
       case NOT_IN_SNAPSHOT -> "%s isn't in this snapshot.".formatted(note.ownPath());
       case PATH_SYNTAX ->
-          "Type the path as 'vault-snapshot diff' prints it. End it with a slash to select everything below it.";
+          "Type the path as 'vault-snapshot diff' prints it."
+              + (note.item().isFolder()
+                  ? ""
+                  : " End it with a slash to select everything below it.");
       case SIMILAR_PATHS ->
           "The snapshot has: %s%s"
               .formatted(

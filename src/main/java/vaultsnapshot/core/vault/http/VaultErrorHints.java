@@ -98,7 +98,7 @@ public final class VaultErrorHints {
       case 413 ->
           "Increase the maximum size of a request in Vault's listener (max_request_size) or in the load balancer";
       case 429 ->
-          "A Vault rate limit quota rejected the request. If an earlier 'vault-snapshot recover' or 'undo' didn't finish, run 'vault-snapshot end-pause' to remove any rate limit that it left behind. Otherwise, raise the quota, or exempt the path in sys/quotas/config";
+          "A Vault rate limit quota rejected the request. If an earlier 'vault-snapshot recover' or 'undo' didn't finish, run 'vault-snapshot end-pause' to remove any rate limit that it left behind. Otherwise, raise the quota, or exempt the path in sys/quotas/config. With 'recover' and 'undo', a lower --parallelism may be enough";
       case 500 -> "Check the node's log";
       case 502, 504 -> "The load balancer found no healthy node. Check its targets";
       case 503 ->

@@ -53,6 +53,15 @@ final class TypedPathsIT {
   }
 
   @Test
+  void slashIsOnlyAdvisedForAPathWithoutOne() {
+    assertThat(OperatedCluster.output(vault.recover(snapshot, "auth/token/roles/a"), 3))
+        .contains("End it with a slash");
+    assertThat(OperatedCluster.output(vault.recover(snapshot, "auth/token/roles/a/"), 3))
+        .contains("as 'vault-snapshot diff' prints it")
+        .doesNotContain("End it with a slash");
+  }
+
+  @Test
   void tokenMountIsNeverCalledAbsent() {
     JsonPlan withoutRoles = plan(3, "auth/token/");
     assertThat(withoutRoles.codes("auth/token/")).isEmpty();
