@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.URI;
 import java.nio.file.Path;
@@ -53,14 +54,30 @@ final class RateLimitIT {
         () -> admin.call("DELETE", QUOTA, Optional.empty()).isSuccess());
   }
 
+  private VaultClient connect() {
+    return new VaultClient(
+        VaultVariables.settings(new Environment(operator.variables(), new Problems())),
+        Instant.now().plus(Duration.ofMinutes(5)));
+  }
+
+  @Test
+  void quotaIsNotMistakenForAnOutage() {
+    admin.post(QUOTA, Json.of("rate", 1, "interval", "2s"));
+    try (VaultClient client = connect()) {
+      assertThatThrownBy(
+              () -> {
+                client.findActiveNode();
+                client.findActiveNode();
+              })
+          .hasMessageStartingWith("A rate limit blocked the search for the active node.");
+    }
+  }
+
   @Test
   void checkOfTheEnginesWaits() throws Exception {
     admin.post("sys/mounts/checked", Json.of("type", "kv"));
     admin.post(QUOTA, Json.of("path", "checked/", "rate", 1, "interval", "2s"));
-    try (VaultClient client =
-        new VaultClient(
-            VaultVariables.settings(new Environment(operator.variables(), new Problems())),
-            Instant.now().plus(Duration.ofMinutes(5)))) {
+    try (VaultClient client = connect()) {
       VaultSession session =
           new VaultSession(
               client,

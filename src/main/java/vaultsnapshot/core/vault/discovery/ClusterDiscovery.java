@@ -180,8 +180,13 @@ public final class ClusterDiscovery {
             .findFirst()
             .map(node ->
                 node.isStandbyBehindTunnel() ? VaultErrorHints.TUNNEL : VaultErrorHints.BALANCER);
+    // A node that rejects the question can be the active one, and the cluster healthy.
+    boolean isLimited =
+        failures.values().stream().anyMatch(VaultException.RateLimited.class::isInstance);
     String message =
-        "No active node was found. "
+        (isLimited
+                ? "A rate limit blocked the search for the active node. "
+                : "No active node was found. ")
             + Problems.firstOf(reasons, ". ")
             + hint.map(text -> ". " + text).orElse("");
     boolean permanent =

@@ -68,6 +68,13 @@ public sealed class VaultException extends ExplainedException {
     }
   }
 
+  /** A rate limit has rejected the request, so no node has processed it. */
+  public static final class RateLimited extends VaultException {
+    RateLimited(String message, Duration retryAfter) {
+      super(message, true, false, retryAfter, null);
+    }
+  }
+
   /** An upload broke off before its end, so the node has ignored it. */
   public static final class CutOff extends VaultException {
     public CutOff(String message, VaultException cause) {

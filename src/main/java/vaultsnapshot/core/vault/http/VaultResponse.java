@@ -17,7 +17,7 @@ import vaultsnapshot.core.text.Json;
 public record VaultResponse(
     VaultRequest request, URI address, int status, Duration retryAfter, String body) {
   private static final int MAX_ERROR_LENGTH = 1_000;
-  private static final Set<Integer> TEMPORARY = Set.of(429, 500, 502, 503, 504);
+  private static final Set<Integer> TEMPORARY = Set.of(500, 502, 503, 504);
 
   /** With these, a gateway asks for a login, or doesn't know the path. */
   private static final Set<Integer> REFUSALS = Set.of(401, 403, 404, 405, 407);
@@ -76,6 +76,9 @@ public record VaultResponse(
     String message = hint.isEmpty() ? answer : answer + ". " + hint;
     if (status == 403) {
       return new VaultException.PermissionDenied(message);
+    }
+    if (status == 429) {
+      return new VaultException.RateLimited(message, retryAfter);
     }
     return TEMPORARY.contains(status) && !VaultErrorHints.isUnsupported(errors())
         ? VaultException.temporary(message, retryAfter)
