@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.selection.DamageWarning;
 import vaultsnapshot.cli.selection.OpenedSnapshot;
@@ -185,9 +184,9 @@ record UndoDialog(
   }
 
   private InvalidInputException refusalOfLaterEnd(Instant start) {
-    context().note(times.offer(start) + "\n" + times.commands());
-    return HostConfirmation.refused(
-        "No snapshot matches your end time. To use the nearest one, run a command suggested above");
+    return new InvalidInputException(
+        "No snapshot matches your end time, so the cluster was not changed.\n%s\n%s"
+            .formatted(times.offer(start), times.commands()));
   }
 
   /** If nothing has changed around the end time, both ends give the same result. */

@@ -90,7 +90,8 @@ final class UndoTimesIT {
 
     JsonPlan plan = JsonPlan.of(run("undo 13:40 13:45 --dry-run --json"), 2);
     assertThat(plan.changes()).containsEntry("kv/db", "create");
-    assertThat(plan.json().get("error").toString()).contains("No snapshot matches your end time");
+    assertThat(plan.json().get("error").toString())
+        .contains("No snapshot matches your end time", "vault-snapshot undo " + DAY + "13:40Z");
     assertThat(Json.text(plan.result(), "status")).hasValue("not-started");
   }
 
