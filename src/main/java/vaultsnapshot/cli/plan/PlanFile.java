@@ -53,14 +53,13 @@ public record PlanFile(
    */
   public static PlanFile read(Path file, String subject) throws InvalidInputException {
     JsonObject json = parse(file, subject);
-    if (Json.wholeNumber(json, "formatVersion")
-        .filter(version -> version > PlanJson.FORMAT_VERSION)
-        .isPresent()) {
+    Optional<Long> version = Json.wholeNumber(json, "formatVersion");
+    if (version.isPresent() && version.get() > PlanJson.FORMAT_VERSION) {
       throw invalid(
           subject,
           "%s was saved by a newer version of vault-snapshot. Use that version".formatted(file));
     }
-    if (!json.has("formatVersion") || !json.has("changes")) {
+    if (version.isEmpty() || !json.has("changes")) {
       throw invalid(
           subject,
           "%s is not a saved plan. Create one with 'recover' or 'undo' and --out FILE"

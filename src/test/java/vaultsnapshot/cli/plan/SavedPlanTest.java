@@ -96,6 +96,16 @@ final class SavedPlanTest {
     assertThat(outdated(file, plan)).isNotEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"2, newer version", "'\"2\"', is not a saved plan", "null, is not a saved plan"})
+  void unknownFormatIsRejected(String version, String problem) throws IOException {
+    Path file = save(plan());
+    Files.writeString(
+        file, Files.readString(file).replace("formatVersion\": 1", "formatVersion\": " + version));
+
+    assertThatThrownBy(() -> PlanFile.read(file, "show")).hasMessageContaining(problem);
+  }
+
   @Test
   void otherFilesAreNotOverwritten() throws IOException {
     Path keys = Files.writeString(directory.resolve("plan.json"), "{\"keys\":[]}");
