@@ -99,6 +99,8 @@ final class CommandsTest {
         "open --record pom.xml -- true|works only with this tool's backups in S3",
         "list --since yesterday|a UTC date or time",
         "list --limit many|--limit must be a whole number.",
+        "undo a --parallelism=|--parallelism must be a whole number.",
+        "undo a --parallelism 99999999999|--parallelism is too large.",
         "--region EU/1 list|--region must be a Region name",
         "verify --decrypt hvs.CAESIx7Qk9LmNp2RsT4uVwx7Qk9|remove it from your shell history",
         "kv get a --format x|--format must be one of: table, json.",

@@ -175,7 +175,7 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
             .replaceFirst("positional parameter at index \\S+ \\((\\w+)\\)", "$1");
     String value = Optional.ofNullable(failure.getValue()).orElse("");
     ArgSpec place = failure.getArgSpec();
-    if (place != null && !value.isEmpty()) {
+    if (place != null && failure.getValue() != null) {
       String name = place instanceof OptionSpec option ? option.longestName() : place.paramLabel();
       Class<?> type = place.auxiliaryTypes()[0];
       if (type.isEnum()) {
@@ -183,7 +183,7 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
             .formatted(name, String.join(", ", place.completionCandidates()));
       }
       if (type == int.class || type == Long.class) {
-        return name + " must be a whole number.";
+        return name + (value.matches("\\d+") ? " is too large." : " must be a whole number.");
       }
       if (type == boolean.class) {
         return name + " doesn't take a value.";

@@ -15,7 +15,7 @@ final class PauseOptions {
       names = "--confirm",
       paramLabel = "HOST",
       description =
-          "Skip the host name prompt. HOST must match the cluster's host name. To skip a yes/no prompt, add --yes.")
+          "Skip the host name prompt, but no other. HOST must match the cluster's host name.")
   private Optional<String> confirmed = Optional.empty();
 
   @Option(
