@@ -2,36 +2,18 @@
 
 from __future__ import annotations
 
-import contextlib
-import fcntl
 import os
 import pathlib
 import shutil
 import subprocess
 import tempfile
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 
 from . import without_credentials
-from .console import ScriptError, say
+from .console import ScriptError
 
 REQUIREMENTS = pathlib.Path(__file__).resolve().parent.parent / "requirements"
 PIP_INSTALL = ("--disable-pip-version-check", "install", "--quiet", "--no-input", "--no-compile", "--no-deps", "--require-hashes")
-
-
-@contextlib.contextmanager
-def locked(path: pathlib.Path) -> Iterator[None]:
-    try:
-        path.parent.mkdir(parents=True, exist_ok=True)
-        lock = open(path, "w")
-    except OSError as error:
-        raise ScriptError(f"Can't install into {path.parent}: {error.strerror}.") from error
-    with lock:
-        try:
-            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            say("Waiting for another installation ...")
-            fcntl.flock(lock, fcntl.LOCK_EX)
-        yield
 
 
 def find_conda() -> str | None:

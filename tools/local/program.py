@@ -4,7 +4,7 @@ import os
 import pathlib
 import time
 
-from . import console, jdk, without_credentials
+from . import console, jdk, locks, without_credentials
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 TARGET = ROOT / "target"
@@ -30,12 +30,18 @@ def prepare(tools=SERVERS):
 def build_programs(environment, maven_options=()):
     """Builds only after a change, so that a program can start while tests use the packages."""
     built = TARGET / "programs-built"
-    if is_outdated(built, *(ROOT / "src" / "test" / "java").rglob("*"), *(ROOT / "src" / "test" / "resources").rglob("*")):
-        started = time.time()
-        build("integration,cli", environment, maven_options=maven_options)
-        built.touch()
-        # A file can have changed during the build.
-        os.utime(built, (started, started))
+    with build_lock():
+        if is_outdated(built, *(ROOT / "src" / "test" / "java").rglob("*"), *(ROOT / "src" / "test" / "resources").rglob("*")):
+            started = time.time()
+            build("integration,cli", environment, maven_options=maven_options)
+            built.touch()
+            # A file can have changed during the build.
+            os.utime(built, (started, started))
+
+
+def build_lock():
+    """Two builds would overwrite each other's files. Check for changes under this lock, so that only the first one runs."""
+    return locks.locked(TARGET / "build.lock", "build")
 
 
 def options():

@@ -11,7 +11,7 @@ import sys
 import tempfile
 from collections.abc import Callable
 
-from . import INSTALL_FOLDER, installers, prerequisites
+from . import INSTALL_FOLDER, installers, locks, prerequisites
 from .console import ScriptError, say
 
 PYTHON_VERSION = "3.13"
@@ -42,7 +42,7 @@ def _install(title: str, link: pathlib.Path, works: Callable[[pathlib.Path], boo
     """Uses the first source that works. The link is created last, so that nobody uses an incomplete installation."""
     folder = link.parent
     failures = []
-    with installers.locked(INSTALL_FOLDER / f".{folder.name}.lock"):
+    with locks.locked(INSTALL_FOLDER / f".{folder.name}.lock", "installation"):
         # Another script may have installed it while this one waited.
         if works(link):
             return link

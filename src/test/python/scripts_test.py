@@ -45,6 +45,21 @@ class ScriptsTest(unittest.TestCase):
         (project / "target" / "build.log").mkdir()
         self.assert_runs_old_jar(project, os.environ, "Can't write")
 
+    def test_simultaneous_commands_share_one_build(self):
+        project = self.copy_project()
+        jar = max((ROOT / "target").glob("*-cli.jar"), key=os.path.getmtime)
+        write_script(self.folder / "bin/mvn", f"""case "$*" in
+            *package) sleep 3; cp '{jar}' target/ ;;
+            *) echo Apache Maven 3.9.99 ;;
+            esac""")
+        environment = {**os.environ, "PATH": f"{self.folder / 'bin'}{os.pathsep}{os.environ['PATH']}"}
+
+        results = console.run_together(*[lambda: run(project / "vault-snapshot", "--version", env=environment)] * 2)
+
+        self.assertEqual(1, sum("Building ..." in result.stderr for result in results))
+        for result in results:
+            self.assertRegex(result.stdout, r"^\S+ \d+\.\d+\.\d+\n$")
+
     def assert_runs_old_jar(self, project, environment, warning):
         result = run(sys.executable, project / "vault-snapshot", "--version", env=environment)
         self.assertRegex(result.stdout, r"^\S+ \d+\.\d+\.\d+\n$")
