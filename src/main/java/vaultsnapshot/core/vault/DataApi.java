@@ -203,11 +203,13 @@ public record DataApi(
   }
 
   private VaultResponse send(VaultRequest request) throws VaultException, InterruptedException {
-    RequestSender limited = sender.until(Instant.now().plus(timeout));
+    Instant start = Instant.now();
+    RequestSender limited = sender.until(start.plus(timeout));
     VaultResponse response = limited.send(node, request);
     // A load balancer can still route to a standby that was restarted.
     for (int i = 0; i < RETRIES_IF_SEALED && response.isFromSealedNode(); i++) {
-      sender.transport().connectToOtherNodes();
+      sender.transport().connectToOtherNodes(start);
+      start = Instant.now();
       response = limited.send(node, request);
     }
     return response;

@@ -61,6 +61,7 @@ public record NodeStatusReader(RequestSender sender) {
     for (int i = 1;
         i < HttpTransport.TRIES_THROUGH_BALANCER && Instant.now().isBefore(limit);
         i++) {
+      Instant start = Instant.now();
       try {
         LeaderStatus status = leadership(address);
         if (status.isLeader()) {
@@ -69,7 +70,7 @@ public record NodeStatusReader(RequestSender sender) {
       } catch (VaultException unusable) {
         // The next node may be the leader.
       }
-      sender.transport().connectToOtherNodes();
+      sender.transport().connectToOtherNodes(start);
     }
     return leadership(address);
   }

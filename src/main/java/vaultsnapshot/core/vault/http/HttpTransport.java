@@ -7,12 +7,14 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.hc.client5.http.ClientProtocolException;
 import org.apache.hc.client5.http.DnsResolver;
@@ -57,6 +59,8 @@ public final class HttpTransport implements Closeable {
 
   /** Through a load balancer that chooses at random, this finds one of three nodes in 99.9 %. */
   public static final int TRIES_THROUGH_BALANCER = 20;
+
+  private static final Duration MAX_JITTER = Duration.ofMillis(500);
 
   private final VaultSettings settings;
   private final PoolingHttpClientConnectionManager connections;
@@ -144,8 +148,9 @@ public final class HttpTransport implements Closeable {
 
   private OpenResponse sendNow(
       URI address, VaultRequest request, HttpUriRequestBase http, Optional<ActiveNodePin> pin)
-      throws IOException {
+      throws IOException, InterruptedException {
     for (int i = 0; i < TRIES_THROUGH_BALANCER; i++) {
+      Instant start = Instant.now();
       HttpClientContext context = HttpClientContext.create();
       pin.ifPresent(node ->
           context.setAttribute(
@@ -157,7 +162,7 @@ public final class HttpTransport implements Closeable {
         return new OpenResponse(
             request.hiding(settings.headers().secrets()), address, http, response);
       } catch (RequestExecutor.UnprovenConnectionException otherNode) {
-        firstIpAddress.incrementAndGet();
+        turnToOtherNodes(start);
       } catch (IllegalArgumentException invalidStatus) {
         // The HTTP client throws this for status 000.
         throw new ClientProtocolException(invalidStatus);
@@ -185,10 +190,25 @@ public final class HttpTransport implements Closeable {
     connections.closeIdle(TimeValue.ZERO_MILLISECONDS);
   }
 
-  /** Like {@link #closeIdleConnections}, but also uses the next IP address of a DNS name. */
-  public void connectToOtherNodes() {
-    firstIpAddress.incrementAndGet();
+  /**
+   * Like {@link #closeIdleConnections}, but also uses the next IP address of a DNS name.
+   *
+   * @param lastTry when the request that reached the wrong node began
+   */
+  public void connectToOtherNodes(Instant lastTry) throws InterruptedException {
+    turnToOtherNodes(lastTry);
     closeIdleConnections();
+  }
+
+  /**
+   * With steady traffic through a round-robin load balancer, evenly spaced tries can all reach the
+   * same standby. A random delay of up to one try's duration breaks that rhythm.
+   */
+  private void turnToOtherNodes(Instant lastTry) throws InterruptedException {
+    firstIpAddress.incrementAndGet();
+    long millis = Duration.between(lastTry, Instant.now()).toMillis();
+    Thread.sleep(
+        ThreadLocalRandom.current().nextLong(Math.clamp(millis, 1, MAX_JITTER.toMillis())));
   }
 
   @Override

@@ -138,13 +138,14 @@ public record RequestSender(
   private <T> T reachActiveNode(URI first, VaultRequest request, Reader<T> reader)
       throws VaultException, InterruptedException {
     for (int attempt = 1; attempt < HttpTransport.TRIES_THROUGH_BALANCER; attempt++) {
+      Instant start = Instant.now();
       try {
         return followRedirects(first, request, reader, transport::isOutOfReach);
       } catch (VaultException.Redirected unusable) {
         if (!Instant.now().isBefore(deadline)) {
           throw unusable;
         }
-        transport.connectToOtherNodes();
+        transport.connectToOtherNodes(start);
       }
     }
     return followRedirects(first, request, reader, _ -> false);
