@@ -90,7 +90,8 @@ final class ReasonTexts {
           "recovers the group membership for %s, which has a new ID but the original's name, settings and aliases; if that is really a different user or group, pass its path to --exclude"
               .formatted(note.paths());
       case ALREADY_DELETED ->
-          "was already soft-deleted in the snapshot. To get it anyway, run:" + note.recover("");
+          "was already soft-deleted in the snapshot. To recover the deleted value anyway, which replaces any current one, run:"
+              + note.recover("");
       case EXPIRED ->
           "not recovered, because it expired as scheduled (for example, through delete_version_after)";
       case DESTROYED_VERSIONS ->

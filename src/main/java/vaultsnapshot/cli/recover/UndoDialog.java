@@ -184,9 +184,13 @@ record UndoDialog(
   }
 
   private InvalidInputException refusalOfLaterEnd(Instant start) {
+    String review =
+        dialog.options().dryRun()
+            ? ""
+            : " To review these changes first, repeat your command with --dry-run. To keep one, add --exclude PATH.";
     return new InvalidInputException(
-        "No snapshot matches your end time, so the cluster was not changed.\n%s\n%s"
-            .formatted(times.offer(start), times.commands()));
+        "No snapshot matches your end time, so the cluster was not changed.\n%s%s\n%s"
+            .formatted(times.offer(start), review, times.commands(start)));
   }
 
   /** If nothing has changed around the end time, both ends give the same result. */

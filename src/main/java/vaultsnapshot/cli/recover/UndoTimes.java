@@ -83,17 +83,18 @@ record UndoTimes(
   }
 
   /** Returns the commands between which the user must choose. */
-  String commands() {
+  String commands(Instant firstTime) {
     UncoveredTime end = uncovered.orElseThrow();
     String later =
         "To revert all of those changes, run:\n  "
             + commandEndingAt(end.next().map(UncoveredTime.Next::key));
     return selectsOneSnapshot()
         ? later
-        : "%s\nIf the incident was over by %s, run:\n  %s"
+        : "%s\nIf the incident was over by %s, this command reverts every change from %s until then:\n  %s"
             .formatted(
                 later,
                 end.snapshotTime(),
+                firstTime,
                 commandEndingAt(Optional.of(end.snapshotTime().toString())));
   }
 

@@ -98,7 +98,9 @@ final class UndoTimesIT {
   @Test
   void fullHoursDoNotTakeBackTheGoodWorkBefore() {
     assertThat(output(run("undo 13:00 14:00 --confirm 127.0.0.1"), 2))
-        .contains("If the incident was over by 2025-12-24T13:23:00Z");
+        .contains(
+            "repeat your command with --dry-run",
+            "over by 2025-12-24T13:23:00Z, this command reverts every change from 2025-12-24T12:23:00Z");
 
     assertThat(vault.read("kv/good", "a")).isEqualTo("new");
   }
