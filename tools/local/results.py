@@ -77,4 +77,8 @@ def _argument(case):
 
 def _message(failure):
     message = (failure.get("message") or failure.text or "no message").strip()
-    return textwrap.indent(message[:MAX_MESSAGE_CHARACTERS], "    ")
+    if len(message) > MAX_MESSAGE_CHARACTERS:
+        # After a command's long output, the error and the failed assertion are at the end.
+        half = MAX_MESSAGE_CHARACTERS // 2
+        message = f"{message[:half]}\n...\n{message[-half:]}"
+    return textwrap.indent(message, "    ")
