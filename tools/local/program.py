@@ -41,7 +41,7 @@ def build_programs(environment, maven_options=()):
 
 def build_lock():
     """Two builds would overwrite each other's files. Check for changes under this lock, so that only the first one runs."""
-    return locks.locked(TARGET / "build.lock", "build")
+    return locks.locked(TARGET / "build.lock", "Maven build in this clone")
 
 
 def options():

@@ -90,7 +90,7 @@ final class ReasonTexts {
           "recovers the group membership for %s, which has a new ID but the original's name, settings and aliases; if that is really a different user or group, pass its path to --exclude"
               .formatted(note.paths());
       case ALREADY_DELETED ->
-          "was already soft-deleted in the snapshot. To recover the deleted value anyway, which replaces any current one, run:"
+          "was already soft-deleted in the snapshot. To make the deleted value its current version anyway, run:"
               + note.recover("");
       case EXPIRED ->
           "not recovered, because it expired as scheduled (for example, through delete_version_after)";

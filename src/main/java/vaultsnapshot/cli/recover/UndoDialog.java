@@ -187,7 +187,7 @@ record UndoDialog(
     String review =
         dialog.options().dryRun()
             ? ""
-            : " To review these changes first, repeat your command with --dry-run. To keep one, add --exclude PATH.";
+            : " To review these changes first, repeat your command with --dry-run. To keep a change, add --exclude PATH.";
     return new InvalidInputException(
         "No snapshot matches your end time, so the cluster was not changed.\n%s%s\n%s"
             .formatted(times.offer(start), review, times.commands(start)));

@@ -162,7 +162,7 @@ public final class HttpTransport implements Closeable {
         return new OpenResponse(
             request.hiding(settings.headers().secrets()), address, http, response);
       } catch (RequestExecutor.UnprovenConnectionException otherNode) {
-        turnToOtherNodes(start);
+        rotateAddressAndJitter(start);
       } catch (IllegalArgumentException invalidStatus) {
         // The HTTP client throws this for status 000.
         throw new ClientProtocolException(invalidStatus);
@@ -193,10 +193,10 @@ public final class HttpTransport implements Closeable {
   /**
    * Like {@link #closeIdleConnections}, but also uses the next IP address of a DNS name.
    *
-   * @param lastTry when the request that reached the wrong node began
+   * @param lastTryStart when the request that reached the wrong node began
    */
-  public void connectToOtherNodes(Instant lastTry) throws InterruptedException {
-    turnToOtherNodes(lastTry);
+  public void connectToOtherNodes(Instant lastTryStart) throws InterruptedException {
+    rotateAddressAndJitter(lastTryStart);
     closeIdleConnections();
   }
 
@@ -204,9 +204,9 @@ public final class HttpTransport implements Closeable {
    * With steady traffic through a round-robin load balancer, evenly spaced tries can all reach the
    * same standby. A random delay of up to one try's duration breaks that rhythm.
    */
-  private void turnToOtherNodes(Instant lastTry) throws InterruptedException {
+  private void rotateAddressAndJitter(Instant lastTryStart) throws InterruptedException {
     firstIpAddress.incrementAndGet();
-    long millis = Duration.between(lastTry, Instant.now()).toMillis();
+    long millis = Duration.between(lastTryStart, Instant.now()).toMillis();
     Thread.sleep(
         ThreadLocalRandom.current().nextLong(Math.clamp(millis, 1, MAX_JITTER.toMillis())));
   }
