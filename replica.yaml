@@ -55,11 +55,7 @@ Conditions:
 Resources:
   Bucket:
     Type: AWS::S3::Bucket
-    Metadata:
-      checkov:
-        skip:
-          - id: CKV_AWS_18
-            comment: Access logs need a second bucket, which costs extra. To record who reads snapshots, use CloudTrail data events.
+    # checkov:skip=CKV_AWS_18:Access logs need a second bucket, which costs extra. To record who reads snapshots, use CloudTrail data events.
     DeletionPolicy: RetainExceptOnCreate
     UpdateReplacePolicy: Retain
     Properties:
@@ -166,11 +162,7 @@ Resources:
 
   Key:
     Type: AWS::KMS::Key
-    Metadata:
-      checkov:
-        skip:
-          - id: CKV_AWS_7
-            comment: Each of the first two rotations adds $1 a month, and doesn't encrypt stored snapshots again.
+    # checkov:skip=CKV_AWS_7:Each of the first two rotations adds $1 a month, and doesn't encrypt stored snapshots again.
     DeletionPolicy: RetainExceptOnCreate
     UpdateReplacePolicy: Retain
     Properties:

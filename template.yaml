@@ -28,6 +28,7 @@ Metadata:
           - RetentionDays
           - Staging
           - MemoryMegabytes
+          - TimeoutMinutes
           - ExistingBucketName
           - EncryptionKey
           - ObjectLockMode
@@ -113,6 +114,11 @@ Parameters:
     Default: 1769
     MinValue: 512
     MaxValue: 10240
+  TimeoutMinutes:
+    Type: String
+    Description: How long each function may run. Use 30 for large snapshots. Lambda allows 30 only in commercial Regions.
+    Default: "15"
+    AllowedValues: ["15", "30"]
   ExistingBucketName:
     Type: String
     Description: An existing bucket to use instead of a new one. Add the rules from the LifecycleRules output to it.
@@ -188,8 +194,12 @@ Rules:
       - Assert: !And [!Equals [!Ref ReplicaBucketArn, ""], !Equals [!Ref ObjectLockMode, none]]
         AssertDescription: The stack can't configure replication or Object Lock on an existing bucket. Configure them yourself.
 
-# CloudFormation can't multiply. No alarm uses the row for 0, but each allowed value needs a valid one.
+# CloudFormation can't multiply.
 Mappings:
+  Timeouts:
+    "15": {Seconds: 900, Hours: "0.25", AlarmMinutes: "12", AlarmMilliseconds: 720000, AlarmPeriods: 6}
+    "30": {Seconds: 1800, Hours: "0.5", AlarmMinutes: "24", AlarmMilliseconds: 1440000, AlarmPeriods: 9}
+  # No alarm uses the row for 0, but each allowed value needs a valid one.
   Days:
     "0": {Hours: 1}
     "1": {Hours: 24}
@@ -223,7 +233,7 @@ Globals:
     Runtime: java25
     Architectures: [x86_64]
     MemorySize: !Ref MemoryMegabytes
-    Timeout: 900
+    Timeout: !FindInMap [Timeouts, !Ref TimeoutMinutes, Seconds]
     EphemeralStorage: {Size: 10240}
     LoggingConfig: {LogFormat: JSON, LogGroup: !Ref Logs}
     VpcConfig: !If
@@ -255,11 +265,7 @@ Resources:
   # The bucket and its key stay when you delete the stack. To use them again, set ExistingBucketName.
   Bucket:
     Type: AWS::S3::Bucket
-    Metadata:
-      checkov:
-        skip:
-          - id: CKV_AWS_18
-            comment: Access logs need a second bucket, which costs extra. To record who reads snapshots, use CloudTrail data events.
+    # checkov:skip=CKV_AWS_18:Access logs need a second bucket, which costs extra. To record who reads snapshots, use CloudTrail data events.
     Condition: CreatesBucket
     DeletionPolicy: RetainExceptOnCreate
     UpdateReplacePolicy: Retain
@@ -414,11 +420,7 @@ Resources:
 
   Key:
     Type: AWS::KMS::Key
-    Metadata:
-      checkov:
-        skip:
-          - id: CKV_AWS_7
-            comment: Each of the first two rotations adds $1 a month, and doesn't encrypt stored snapshots again.
+    # checkov:skip=CKV_AWS_7:Each of the first two rotations adds $1 a month, and doesn't encrypt stored snapshots again.
     Condition: CreatesKey
     DeletionPolicy: RetainExceptOnCreate
     UpdateReplacePolicy: Retain
@@ -544,6 +546,13 @@ Resources:
                 Resource: !Sub
                   - "arn:${AWS::Partition}:s3:::${Name}/${ClusterName}/spare-keys/*"
                   - Name: !If [CreatesBucket, !Ref Bucket, !Ref ExistingBucketName]
+              # S3 doesn't support this condition key for s3:PutObject. The bucket policy denies overwriting.
+              - Sid: LeaveKeptSnapshotsAlone
+                Effect: Deny
+                Action: s3:PutObjectTagging
+                Resource: "*"
+                Condition:
+                  StringEquals: {"s3:ExistingObjectTag/retention": kept}
               - Sid: LetOldSnapshotsExpire
                 Effect: Allow
                 Action: s3:PutObjectTagging
@@ -579,11 +588,7 @@ Resources:
   # The permissions of both functions.
   FunctionPolicy:
     Type: AWS::IAM::Policy
-    Metadata:
-      checkov:
-        skip:
-          - id: CKV_AWS_111
-            comment: Lambda demands the actions of AttachToSubnets for all resources. DenyTheFunctionsCode denies them to the code.
+    # checkov:skip=CKV_AWS_111:Lambda demands the actions of AttachToSubnets for all resources. DenyTheFunctionsCode denies them to the code.
     Properties:
       PolicyName: read-snapshots
       Roles: [!Ref SnapshotRole, !Ref AuditRole]
@@ -663,15 +668,9 @@ Resources:
 
   SnapshotFunction:
     Type: AWS::Serverless::Function
-    Metadata:
-      checkov:
-        skip:
-          - id: CKV_AWS_115
-            comment: Lambda refuses to reserve concurrency in an account with a low quota, as new accounts have.
-          - id: CKV_AWS_116
-            comment: EventInvokeConfig in Globals sends failed events to the queue FailedEvents.
-          - id: CKV_AWS_173
-            comment: The variables contain no secrets, and Lambda encrypts them with its own key.
+    # checkov:skip=CKV_AWS_115:Lambda refuses to reserve concurrency in an account with a low quota, as new accounts have.
+    # checkov:skip=CKV_AWS_116:EventInvokeConfig in Globals sends failed events to the queue FailedEvents.
+    # checkov:skip=CKV_AWS_173:The variables contain no secrets, and Lambda encrypts them with its own key.
     DependsOn: FunctionPolicy
     Properties:
       Description: !Sub "Backs up the Vault cluster ${ClusterName}."
@@ -692,15 +691,9 @@ Resources:
 
   AuditFunction:
     Type: AWS::Serverless::Function
-    Metadata:
-      checkov:
-        skip:
-          - id: CKV_AWS_115
-            comment: Lambda refuses to reserve concurrency in an account with a low quota, as new accounts have.
-          - id: CKV_AWS_116
-            comment: EventInvokeConfig in Globals sends failed events to the queue FailedEvents.
-          - id: CKV_AWS_173
-            comment: The variables contain no secrets, and Lambda encrypts them with its own key.
+    # checkov:skip=CKV_AWS_115:Lambda refuses to reserve concurrency in an account with a low quota, as new accounts have.
+    # checkov:skip=CKV_AWS_116:EventInvokeConfig in Globals sends failed events to the queue FailedEvents.
+    # checkov:skip=CKV_AWS_173:The variables contain no secrets, and Lambda encrypts them with its own key.
     DependsOn: FunctionPolicy
     Properties:
       Description: !Sub "Checks the stored snapshots of the Vault cluster ${ClusterName}."
@@ -720,11 +713,7 @@ Resources:
 
   Logs:
     Type: AWS::Logs::LogGroup
-    Metadata:
-      checkov:
-        skip:
-          - id: CKV_AWS_158
-            comment: The log contains no secrets, and CloudWatch Logs encrypts it with its own key.
+    # checkov:skip=CKV_AWS_158:The log contains no secrets, and CloudWatch Logs encrypts it with its own key.
     DeletionPolicy: RetainExceptOnCreate
     UpdateReplacePolicy: Retain
     Properties:
@@ -733,22 +722,14 @@ Resources:
   # Events that still failed after Lambda's retries.
   FailedEvents:
     Type: AWS::SQS::Queue
-    Metadata:
-      checkov:
-        skip:
-          - id: CKV_AWS_27
-            comment: SqsManagedSseEnabled encrypts the queue. The check accepts only KMS keys.
+    # checkov:skip=CKV_AWS_27:SqsManagedSseEnabled encrypts the queue. The check accepts only KMS keys.
     Properties:
       SqsManagedSseEnabled: true
       MessageRetentionPeriod: 1209600
 
   AlarmTopic:
     Type: AWS::SNS::Topic
-    Metadata:
-      checkov:
-        skip:
-          - id: CKV_AWS_26
-            comment: Alarms contain no secrets. CloudWatch can't use the free key alias/aws/sns, and another key costs $1 a month.
+    # checkov:skip=CKV_AWS_26:Alarms contain no secrets. CloudWatch can't use the free key alias/aws/sns, and another key costs $1 a month.
     Condition: CreatesTopic
     Properties:
       DisplayName: !Sub "Vault backups of ${ClusterName}"
@@ -778,10 +759,12 @@ Resources:
       AlarmActions: [!If [CreatesTopic, !Ref AlarmTopic, !Ref AlarmTopicArn]]
       OKActions: [!If [CreatesTopic, !Ref AlarmTopic, !Ref AlarmTopicArn]]
       Metrics:
-        # Before an hourly backup ends, the newest snapshot is more than an hour old. So a quarter of an hour is allowed.
+        # Before an hourly backup ends, the newest snapshot is more than an hour old. So the timeout is subtracted.
         - Id: hours
-          Label: age in hours, less a quarter
-          Expression: FILL(age, 315360000) / 3600 - 0.25
+          Label: age in hours, less the timeout
+          Expression: !Sub
+            - FILL(age, 315360000) / 3600 - ${Hours}
+            - Hours: !FindInMap [Timeouts, !Ref TimeoutMinutes, Hours]
         - Id: age
           ReturnData: false
           MetricStat:
@@ -819,20 +802,23 @@ Resources:
   DurationAlarm:
     Type: AWS::CloudWatch::Alarm
     Properties:
-      AlarmDescription: !Sub >-
-        A backup of ${ClusterName} took more than 12 minutes, and the timeout is 15 minutes. To find the slow stage, see
-        "durations" in the receipt (the .json object next to the snapshot).
+      AlarmDescription: !Sub
+        - >-
+          A backup of ${ClusterName} took more than ${Minutes} minutes, and the timeout is ${TimeoutMinutes} minutes. In
+          commercial Regions, the stack parameter TimeoutMinutes allows up to 30. To find the slow stage, see "durations"
+          in the receipt (the .json object next to the snapshot).
+        - Minutes: !FindInMap [Timeouts, !Ref TimeoutMinutes, AlarmMinutes]
       AlarmActions: [!If [CreatesTopic, !Ref AlarmTopic, !Ref AlarmTopicArn]]
       Namespace: AWS/Lambda
       MetricName: Duration
       Dimensions: [{Name: FunctionName, Value: !Ref SnapshotFunction}]
       Statistic: Maximum
-      # Lambda reports the duration for the start time of the run, which can be 15 minutes ago.
+      # Lambda reports the duration for the start time of the run, so the periods cover the timeout and 15 more minutes.
       Period: 300
-      EvaluationPeriods: 6
+      EvaluationPeriods: !FindInMap [Timeouts, !Ref TimeoutMinutes, AlarmPeriods]
       DatapointsToAlarm: 1
       ComparisonOperator: GreaterThanThreshold
-      Threshold: 720000
+      Threshold: !FindInMap [Timeouts, !Ref TimeoutMinutes, AlarmMilliseconds]
       TreatMissingData: notBreaching
 
   ShrunkAlarm:

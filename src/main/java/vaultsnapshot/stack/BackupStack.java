@@ -30,9 +30,6 @@ public record BackupStack(
     Instant deployedAt,
     Map<String, String> parameters,
     Map<String, String> outputs) {
-  /** As in TooOldAlarm: the next backup needs this time before its snapshot appears. */
-  private static final Duration BACKUP_TIME = Duration.ofMinutes(15);
-
   /** Returns the stack with this name, or nothing if there is none. */
   public static Optional<BackupStack> find(AwsAccount account, String name)
       throws ExplainedException {
@@ -166,10 +163,18 @@ public record BackupStack(
     return !parameter("Schedule").equals("none");
   }
 
-  /** Returns the age of the newest scheduled snapshot above which TooOldAlarm fires. */
+  /** Returns how long Lambda lets each function run. */
+  Duration timeout() {
+    return Duration.ofMinutes(Long.parseLong(parameter("TimeoutMinutes")));
+  }
+
+  /**
+   * Returns the age of the newest scheduled snapshot above which TooOldAlarm fires. The next backup
+   * can take until its timeout before its snapshot appears.
+   */
   public Duration maxAge() {
     double hours = Double.parseDouble(parameter("MaxAgeHours"));
-    return Duration.ofMinutes(Math.round(hours * 60)).plus(BACKUP_TIME);
+    return Duration.ofMinutes(Math.round(hours * 60)).plus(timeout());
   }
 
   /** Returns how old the last restore test may be, or nothing if the stack expects no tests. */

@@ -19,9 +19,9 @@ import vaultsnapshot.core.text.Json;
  *
  * @param notes learns that the function must wake up first
  */
-record DeployedFunction(AwsAccount account, String name, Consumer<String> notes) {
-  /** Lambda ends a function after 15 minutes, and sends nothing until then. */
-  private static final Duration TIMEOUT = Duration.ofMinutes(16);
+record DeployedFunction(BackupStack stack, String name, Consumer<String> notes) {
+  /** Lambda sends nothing until the function ends, so the wait must outlast its timeout. */
+  private static final Duration RESPONSE_MARGIN = Duration.ofMinutes(1);
 
   private static final Duration MAX_WAKE_UP = Duration.ofMinutes(5);
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
@@ -95,13 +95,15 @@ record DeployedFunction(AwsAccount account, String name, Consumer<String> notes)
   private Answer invokeOnce(JsonObject detail) throws ExplainedException {
     SdkBytes event = SdkBytes.fromUtf8String(Json.of("detail", detail).toString());
     InvokeResponse response =
-        account.call(
-            LambdaClient.builder()
-                .overrideConfiguration(
-                    settings -> settings.retryStrategy(AwsRetryStrategy.doNotRetry())),
-            TIMEOUT,
-            "lambda:InvokeFunction",
-            lambda -> lambda.invoke(request -> request.functionName(name).payload(event)));
+        stack
+            .account()
+            .call(
+                LambdaClient.builder()
+                    .overrideConfiguration(
+                        settings -> settings.retryStrategy(AwsRetryStrategy.doNotRetry())),
+                stack.timeout().plus(RESPONSE_MARGIN),
+                "lambda:InvokeFunction",
+                lambda -> lambda.invoke(request -> request.functionName(name).payload(event)));
     return new Answer(response.functionError() != null, response.payload().asUtf8String());
   }
 }

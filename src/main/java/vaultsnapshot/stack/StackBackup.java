@@ -21,9 +21,7 @@ public record StackBackup(BackupStack stack, Consumer<String> notes) {
   public Receipt take(String label) throws ExplainedException, InterruptedException {
     Answer answer;
     try {
-      answer =
-          new DeployedFunction(stack.account(), stack.function(), notes)
-              .invoke(Json.of("label", label));
+      answer = new DeployedFunction(stack, stack.function(), notes).invoke(Json.of("label", label));
     } catch (ExplainedException failure) {
       if (failure instanceof InvalidInputException) {
         throw failure;
@@ -36,7 +34,9 @@ public record StackBackup(BackupStack stack, Consumer<String> notes) {
       }
       throw new ExplainedException(
           failure.getMessage()
-              + " The backup may still be running, for up to 15 minutes. Before you start another, look for it with: vault-snapshot list --cluster "
+              + " The backup may still be running, for up to "
+              + stack.timeout().toMinutes()
+              + " minutes. Before you start another, look for it with: vault-snapshot list --cluster "
               + stack.cluster()
               + stack.account().aws().typedOptions(),
           failure);
@@ -61,7 +61,7 @@ public record StackBackup(BackupStack stack, Consumer<String> notes) {
 
   /** Runs the age check and the audit, which report the alarms' metrics. Returns the problems. */
   public List<String> audit() throws ExplainedException, InterruptedException {
-    DeployedFunction function = new DeployedFunction(stack.account(), stack.auditFunction(), notes);
+    DeployedFunction function = new DeployedFunction(stack, stack.auditFunction(), notes);
     run(function, "age");
     List<String> problems = new ArrayList<>();
     for (JsonObject problem : Json.objects(run(function, "audit"), "problems")) {

@@ -73,7 +73,7 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
    * @param notes learns why it takes longer
    */
   public Report run(Consumer<String> notes) throws ExplainedException, InterruptedException {
-    DeployedFunction function = new DeployedFunction(stack.account(), stack.function(), notes);
+    DeployedFunction function = new DeployedFunction(stack, stack.function(), notes);
     JsonObject answer = function.invoke(Json.of("action", "check")).json();
     List<Finding> findings = new ArrayList<>(findings(answer));
     AlarmTopicCheck topic = new AlarmTopicCheck(stack);

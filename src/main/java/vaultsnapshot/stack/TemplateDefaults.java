@@ -21,6 +21,8 @@ final class TemplateDefaults {
           "stream",
           "MemoryMegabytes",
           "1769",
+          "TimeoutMinutes",
+          "15",
           "EncryptionKey",
           "create",
           "ObjectLockMode",

@@ -1,10 +1,12 @@
 package vaultsnapshot.stack;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.support.fakes.NoAws;
@@ -22,10 +24,20 @@ final class BackupStackTest {
     "CREATE_FAILED, Deploy the stack again"
   })
   void stackWithoutFunctionGetsAdviceThatCloudFormationAccepts(String state, String advice) {
+    assertThatThrownBy(stack(state, Map.of())::requireFunction)
+        .hasMessageContainingAll(state, advice);
+  }
+
+  @Test
+  void backupIsOverdueAfterMaxAgeAndTheTimeout() {
+    assertThat(stack("CREATE_COMPLETE", Map.of()).maxAge()).hasMinutes(3 * 60 + 15);
+    assertThat(stack("CREATE_COMPLETE", Map.of("TimeoutMinutes", "30")).maxAge())
+        .hasMinutes(3 * 60 + 30);
+  }
+
+  private static BackupStack stack(String state, Map<String, String> parameters) {
     AwsAccount account = new AwsAccount(NoAws.choice(), "eu-west-1", Optional.empty());
-    BackupStack stack =
-        new BackupStack(
-            account, "backups", "id", state, Instant.EPOCH, Instant.EPOCH, Map.of(), Map.of());
-    assertThatThrownBy(stack::requireFunction).hasMessageContainingAll(state, advice);
+    return new BackupStack(
+        account, "backups", "id", state, Instant.EPOCH, Instant.EPOCH, parameters, Map.of());
   }
 }

@@ -245,10 +245,27 @@ final class TemplateTest {
         .getAsJsonObject("Properties");
   }
 
-  /** Before an hourly backup ends, the newest snapshot can be 75 minutes old. */
-  @Test
-  void ageAlarmWaitsForARunningBackup() {
-    Stack stack = ExampleStack.with(Map.of("MaxAgeHours", "1"));
+  @ParameterizedTest
+  @ValueSource(ints = {15, 30})
+  void functionsAndDurationAlarmFollowTheTimeout(int minutes) {
+    Stack stack = ExampleStack.with(Map.of("TimeoutMinutes", Integer.toString(minutes)));
+    for (String function : List.of("SnapshotFunction", "AuditFunction")) {
+      assertThat(stack.properties(function).get("Timeout").getAsInt()).isEqualTo(minutes * 60);
+    }
+    JsonObject alarm = stack.properties("DurationAlarm");
+    int alarmMinutes = minutes * 4 / 5;
+    assertThat(alarm.get("Threshold").getAsInt()).isEqualTo(alarmMinutes * 60_000);
+    assertThat(alarm.get("EvaluationPeriods").getAsInt() * alarm.get("Period").getAsInt())
+        .isEqualTo((minutes + 15) * 60);
+    assertThat(alarm.get("AlarmDescription").getAsString())
+        .contains("more than " + alarmMinutes, "timeout is " + minutes, "TimeoutMinutes");
+  }
+
+  /** Before an hourly backup ends, the newest snapshot is older than an hour. */
+  @ParameterizedTest
+  @CsvSource({"15, 1.25", "30, 1.5"})
+  void ageAlarmWaitsForARunningBackup(String timeout, double hours) {
+    Stack stack = ExampleStack.with(Map.of("MaxAgeHours", "1", "TimeoutMinutes", timeout));
     JsonObject alarm = stack.properties("ClusterTooOldAlarm");
     Matcher expression =
         Pattern.compile("FILL\\(age, (\\d+)\\) / 3600 - ([0-9.]+)")
@@ -262,7 +279,7 @@ final class TemplateTest {
     assertThat(expression.matches()).isTrue();
     double allowedHours =
         alarm.get("Threshold").getAsDouble() + Double.parseDouble(expression.group(2));
-    assertThat(allowedHours).isEqualTo(1.25);
+    assertThat(allowedHours).isEqualTo(hours);
     assertThat(Double.parseDouble(expression.group(1)) / 3600)
         .as("without the age check, any limit is exceeded")
         .isGreaterThan(8760);

@@ -28,7 +28,7 @@ public final class PartBuffers {
    * Returns buffers whose size suits the heap.
    *
    * <p>S3 accepts up to 10,000 parts of at least 5 MiB. A function with 512 MB uses parts of 13
-   * MiB. These are enough for 126 GiB, more than Lambda can transfer in 15 minutes.
+   * MiB. These are enough for 126 GiB, twice the estimate for a backup of 30 minutes.
    */
   public static PartBuffers forHeap() {
     return new PartBuffers(sizeMib(Runtime.getRuntime().maxMemory()) * MIB);

@@ -106,6 +106,16 @@ final class BucketPolicyTest {
   }
 
   @Test
+  void functionCantRetagAKeptSnapshot() {
+    Policies role = Policies.of(STACK, "SnapshotRole");
+    AccessRequest tag =
+        request(STACK.arn("SnapshotRole"), "s3:PutObjectTagging", SNAPSHOT)
+            .with("s3:RequestObjectTag/retention", "hourly");
+    assertThat(role.allow(tag.with("s3:ExistingObjectTag/retention", "kept"))).isFalse();
+    assertThat(role.allow(tag.with("s3:ExistingObjectTag/retention", "until-2026-01-01"))).isTrue();
+  }
+
+  @Test
   void stringEqualsIsCaseSensitive() {
     Policies role = Policies.of(STACK, "SnapshotRole");
     AccessRequest tag = request(STACK.arn("SnapshotRole"), "s3:PutObjectTagging", SNAPSHOT);
