@@ -25,6 +25,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.ProgressLine;
 import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.NoAws;
 
 final class CommandsTest {
 
@@ -298,7 +299,7 @@ final class CommandsTest {
 
   private CommandContext context(boolean terminal, InstantSource clock) {
     return new CommandContext(
-        Map.of(),
+        NoAws.VARIABLES,
         InputStream.nullInputStream(),
         new PrintStream(out, true, StandardCharsets.UTF_8),
         new PrintStream(err, true, StandardCharsets.UTF_8),

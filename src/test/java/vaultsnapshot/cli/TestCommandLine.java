@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -15,10 +16,11 @@ import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.support.fakes.NoAws;
 
 /** Runs commands in the test's JVM and keeps the output of the last one. */
 public final class TestCommandLine {
-  private final Map<String, String> variables;
+  private final Map<String, String> variables = new HashMap<>(NoAws.VARIABLES);
   private boolean terminal;
   private Consumer<String> listener = _ -> {};
   private final Output out = new Output();
@@ -38,7 +40,7 @@ public final class TestCommandLine {
   }
 
   public TestCommandLine(Map<String, String> variables) {
-    this.variables = Map.copyOf(variables);
+    this.variables.putAll(variables);
   }
 
   /** Returns a command line that prompts as it does for a person, but prints plain text. */

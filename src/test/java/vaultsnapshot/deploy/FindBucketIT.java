@@ -30,6 +30,7 @@ import vaultsnapshot.support.SampleSamConfig;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
 import vaultsnapshot.support.iam.Policies;
+import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.SampleData;
@@ -99,7 +100,7 @@ final class FindBucketIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"check", "backup"})
+  @ValueSource(strings = {"check", "backup", "list"})
   void withoutSamConfigSeveralStacksNeedTheOption(String command) {
     cli.samConfig = Optional.of(folder.resolve("samconfig.toml"));
 
@@ -107,6 +108,65 @@ final class FindBucketIT {
 
     assertThat(unclear.exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(unclear.err()).contains(FIRST.name, SECOND.name, "--cluster NAME");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "list",
+        "verify",
+        "--region eu-central-1 verify",
+        "kv list",
+        "kv get secret/app",
+        "diff --since 2025-12-31",
+        "usage",
+        "open newest"
+      })
+  void commandThatOnlyReadsSearchesTheRegion(String command) {
+    cli.variables.put("CLUSTER_NAME", SECOND.name);
+    cli.variables.put("PATH", InstalledTools.openBao().getParent().toString());
+
+    assertThat(cli.run(command).err())
+        .contains("Reading the snapshots of %1$s, from the stack %1$s.".formatted(SECOND.name));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "recover secret/app",
+        "undo 2026-01-02",
+        "restore newest",
+        "snapshot",
+        "spare-key",
+        "open newest --record -- true"
+      })
+  void commandThatWritesNeverSearchesTheRegion(String command) throws IOException {
+    logIn();
+    cli.samConfig = Optional.empty();
+    cli.variables.put("CLUSTER_NAME", SECOND.name);
+
+    Result refused = cli.run(command);
+
+    assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(refused.err()).contains("SNAPSHOT_BUCKET isn't set", "--cluster NAME");
+    assertNoStackWasRead();
+  }
+
+  @Test
+  void suggestedCommandNamesTheClusterThatWasSearchedFor() {
+    cli.variables.put("CLUSTER_NAME", SECOND.name);
+
+    assertThat(cli.run("diff --since 2026-02-01").err()).contains("--cluster " + SECOND.name);
+  }
+
+  @Test
+  void deniedSearchKeepsTheErrorAboutTheBucket() {
+    try (GuardedCommands denied = new GuardedCommands(Policies.allBut("cloudformation:*"))) {
+      Result refused = denied.run("list");
+
+      assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE);
+      assertThat(refused.err()).contains("SNAPSHOT_BUCKET isn't set", "cloudformation:ListStacks");
+    }
   }
 
   @Test

@@ -188,11 +188,16 @@ To see how it has changed, run:
     Environment environment = new Environment(variables, new Problems());
     StorageSettings settings = StorageSettings.readWithOptionalCluster(environment);
     if (settings.bucket().isEmpty()) {
-      environment
-          .problems()
-          .add(
-              "Or add --cluster NAME,",
-              "which looks up the bucket in the cluster's CloudFormation stack.");
+      List<String> search = context.cluster().searchProblems();
+      Problems problems = environment.problems();
+      if (search.isEmpty()) {
+        problems.add(
+            "Or add --cluster NAME,",
+            "which looks up the bucket in the cluster's CloudFormation stack.");
+      } else {
+        problems.add(
+            "The bucket couldn't be taken from a stack either:", String.join(". ", search));
+      }
     }
     environment.problems().throwIfAny("Configuration error");
     return new CatalogConnection(settings, connect(context, settings));

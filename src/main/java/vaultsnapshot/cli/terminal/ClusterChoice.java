@@ -6,7 +6,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -25,9 +30,17 @@ public final class ClusterChoice {
   private static final String BUCKET = "SNAPSHOT_BUCKET";
   private static final String CLUSTER = "CLUSTER_NAME";
 
+  /** Only commands that write nothing may guess their stack from the Region. */
+  private static final Set<String> READING_COMMANDS =
+      Set.of("list", "verify", "kv", "diff", "usage", "open");
+
   private final Optional<Path> samConfig;
   private Optional<BackupStack> stack = Optional.empty();
   private boolean isDecided;
+  private boolean isGuessed;
+  private List<String> searchProblems = List.of();
+
+  @Spec private CommandSpec specification = CommandSpec.create();
 
   @Option(
       names = "--cluster",
@@ -45,6 +58,16 @@ public final class ClusterChoice {
   /** Returns the value of {@code --cluster}. */
   public Optional<String> option() {
     return option;
+  }
+
+  /** Returns the {@code --cluster} that a suggested command needs, even one that never guesses. */
+  Optional<String> optionToSuggest() {
+    return isGuessed ? stack.map(BackupStack::cluster) : option;
+  }
+
+  /** Returns why a search of the Region chose no stack. Empty if there was no such search. */
+  public List<String> searchProblems() {
+    return searchProblems;
   }
 
   /** Returns the default samconfig.toml, if this context uses one. */
@@ -89,10 +112,11 @@ public final class ClusterChoice {
       return;
     }
     try {
-      stack =
-          option.isPresent()
-              ? Optional.of(finder(context).find(option))
-              : finder(context).inSamConfig(variable);
+      StackFinder finder = finder(context);
+      stack = option.isPresent() ? Optional.of(finder.find(option)) : finder.inSamConfig(variable);
+      if (stack.isEmpty() && commandOnlyReads()) {
+        searchRegion(finder, variable);
+      }
     } catch (InvalidInputException wrong) {
       throw wrong;
     } catch (ExplainedException failure) {
@@ -106,6 +130,31 @@ public final class ClusterChoice {
       context.note(
           "Reading the snapshots of %s, from the stack %s."
               .formatted(stack.get().cluster(), stack.get().name()));
+    }
+  }
+
+  private boolean commandOnlyReads() {
+    // Picocli only injects this mixin's own model. Its option leads to the parser that uses it.
+    return Optional.ofNullable(specification.findOption("--cluster"))
+        .map(cluster -> cluster.command().root().commandLine())
+        .map(CommandLine::getParseResult)
+        .map(ParseResult::subcommand)
+        .filter(command -> READING_COMMANDS.contains(command.commandSpec().name()))
+        .filter(command -> !command.hasMatchedOption("--record"))
+        .isPresent();
+  }
+
+  /**
+   * A failed search only adds to the error about SNAPSHOT_BUCKET, because there may be no stack.
+   */
+  private void searchRegion(StackFinder finder, Optional<String> cluster) {
+    try {
+      stack = Optional.of(finder.find(cluster));
+      isGuessed = true;
+    } catch (InvalidInputException unclear) {
+      searchProblems = unclear.problems();
+    } catch (ExplainedException failure) {
+      searchProblems = List.of(failure.getMessage());
     }
   }
 

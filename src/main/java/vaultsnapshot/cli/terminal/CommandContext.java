@@ -233,7 +233,7 @@ public record CommandContext(
 
   /** Returns the options, each after a blank, with which another command finds the same bucket. */
   public String sharedOptions() {
-    return cluster.option().map(" --cluster "::concat).orElse("") + aws.typedOptions();
+    return cluster.optionToSuggest().map(" --cluster "::concat).orElse("") + aws.typedOptions();
   }
 
   public SealAccess sealAccess() {

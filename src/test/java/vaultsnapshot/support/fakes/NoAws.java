@@ -7,11 +7,13 @@ import vaultsnapshot.recovery.snapshot.seal.SealAccess;
 
 /** AWS settings for tests that must not find the profiles or the role of this machine. */
 public final class NoAws {
+  public static final Map<String, String> VARIABLES =
+      Map.of("HOME", "/nonexistent", "AWS_EC2_METADATA_DISABLED", "true");
+
   private NoAws() {}
 
   public static AwsProfileChoice choice() {
-    return new AwsProfileChoice(
-        Map.of("HOME", "/nonexistent", "AWS_EC2_METADATA_DISABLED", "true"));
+    return new AwsProfileChoice(VARIABLES);
   }
 
   public static SealAccess sealAccess() {
