@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.recover.PauseProgress;
+import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.SafeOutput;

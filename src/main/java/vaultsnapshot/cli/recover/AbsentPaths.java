@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import vaultsnapshot.cli.approval.PlanDialog;
 import vaultsnapshot.cli.plan.NoteText;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.terminal.Folding;

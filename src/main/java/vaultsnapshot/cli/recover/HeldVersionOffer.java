@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.cli.approval.OlderOption;
 import vaultsnapshot.cli.plan.Line;
 import vaultsnapshot.cli.plan.NoteText;
 import vaultsnapshot.cli.plan.PlanRenderer;

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import vaultsnapshot.cli.approval.OlderOption;
 import vaultsnapshot.cli.recover.RecoverDialog.Outcome;
 import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.OpenedSnapshot;

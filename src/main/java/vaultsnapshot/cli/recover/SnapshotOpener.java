@@ -2,6 +2,7 @@ package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
 import java.util.Optional;
+import vaultsnapshot.cli.approval.PlanDialog;
 import vaultsnapshot.cli.selection.SealKeyChange;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;

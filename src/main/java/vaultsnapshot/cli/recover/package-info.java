@@ -1,4 +1,7 @@
-/** The commands that bring single items and mounts back into a running cluster. */
+/**
+ * The command {@code recover}, and its search through older snapshots. Start reading at {@link
+ * vaultsnapshot.cli.recover.RecoverCommand}.
+ */
 @NullMarked
 package vaultsnapshot.cli.recover;
 

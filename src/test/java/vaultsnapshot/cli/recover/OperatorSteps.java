@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.recovery.restore.Stage;
 
 /** What an operator does in reaction to a command's output. */

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import vaultsnapshot.cli.recover.PauseProgress;
+import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.restore.Stage;
 import vaultsnapshot.support.servers.BaoApi;

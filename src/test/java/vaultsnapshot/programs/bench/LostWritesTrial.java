@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
-import vaultsnapshot.cli.recover.PauseProgress;
+import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.MetricsInterval;

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.regex.Pattern;
-import vaultsnapshot.cli.recover.PauseProgress;
+import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.recovery.restore.Stage;
 import vaultsnapshot.support.production.ProductionCluster;

@@ -7,9 +7,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.cli.recover.OperatorSteps;
-import vaultsnapshot.cli.recover.PauseProgress;
 import vaultsnapshot.recovery.restore.Stage;
 
 /** A recovered CA gets its CRL, and becomes the default again. */

@@ -1,0 +1,38 @@
+package vaultsnapshot.cli.approval;
+
+import java.io.IOException;
+import java.util.List;
+import vaultsnapshot.cli.plan.Line;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Layout;
+
+/** Prints long text one screen at a time. */
+final class Pager {
+  private Pager() {}
+
+  /**
+   * Stops at the first answer other than Enter.
+   *
+   * @param choices the end of the question after each page
+   * @param menu follows the last page, so each page leaves room for it
+   */
+  static void show(CommandContext context, List<Line> lines, String choices, String menu)
+      throws IOException, InterruptedException {
+    Layout layout = context.layouts().out();
+    String room = menu + "\n" + question(lines.size(), lines.size(), choices);
+    int start = 0;
+    while (start < lines.size()) {
+      if (start > 0
+          && !context.ask(question(start, lines.size(), choices), "an answer").isEmpty()) {
+        return;
+      }
+      List<Line> page = Line.page(lines.subList(start, lines.size()), room, layout);
+      Line.print(page, context.out(), layout);
+      start += page.size();
+    }
+  }
+
+  private static String question(int shown, int total, String choices) {
+    return "Line %d of %d. Enter for more, %s: ".formatted(shown, total, choices);
+  }
+}

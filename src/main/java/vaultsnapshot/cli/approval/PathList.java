@@ -1,0 +1,154 @@
+package vaultsnapshot.cli.approval;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.options.SecretPath;
+import vaultsnapshot.core.config.TextDecoder;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+
+/** Reads the file of {@code --paths}: the lines of {@code diff}, or plain paths. */
+public final class PathList {
+  private static final int MAX_BYTES = 16 << 20;
+
+  /** Word processors and chat programs turn a hyphen into a dash. */
+  private static final Pattern SIGN = Pattern.compile("([-~+\\u2013\\u2014\\u2212])\\h+");
+
+  /** A path as {@link Printable#shellWord} writes it, or in double quotes, or as it is. */
+  private static final Pattern PATH =
+      Pattern.compile(
+          "(?:'(?<single>[^']+)'|\\$'(?<escaped>[^']+)'|\"(?<double>[^\"]+)\"|(?<plain>[^\\h'\"\\u2018\\u201c$][^\\h]*))(?<rest>\\h.*)?");
+
+  private static final Pattern ESCAPE = Pattern.compile("\\\\(?:x(\\p{XDigit}{2})|\\\\)");
+
+  private PathList() {}
+
+  public static List<WantedPath> read(Path file) throws InvalidInputException {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+      if (bytes.length > MAX_BYTES) {
+        throw new InvalidInputException(
+            "--paths",
+            "%s is larger than %d MiB. Split it, or list parent paths instead of single items"
+                .formatted(file, MAX_BYTES >> 20));
+      }
+      return asTyped(parse(TextDecoder.decode(bytes)));
+    } catch (InvalidInputException invalid) {
+      throw invalid;
+    } catch (IOException unreadable) {
+      throw new InvalidInputException(
+          "--paths", "the file %s doesn't exist or can't be read".formatted(file));
+    }
+  }
+
+  /** Reads each path as it would be read from the command line. */
+  private static List<WantedPath> asTyped(List<WantedPath> lines) {
+    List<WantedPath> paths = new ArrayList<>();
+    for (WantedPath line : lines) {
+      if (!SecretPath.strip(line.path()).isEmpty()) {
+        String path = new SecretPath().convert(line.path());
+        paths.add(new WantedPath(path, path, line.onlyPlace()));
+      }
+    }
+    return paths;
+  }
+
+  /** Skips empty lines, comments, and what was added: {@code recover} never deletes an item. */
+  public static List<WantedPath> parse(String text) throws InvalidInputException {
+    Set<WantedPath> paths = new LinkedHashSet<>();
+    // grep can add colors.
+    List<String> lines = text.replaceAll("\\e\\[[\\d;]*[mK]", "").lines().toList();
+    for (int i = 0; i < lines.size(); i++) {
+      String line = lines.get(i).replaceAll("^[\\h\\uFEFF\\u200B]+|[\\h\\u001A\\u200B]+$", "");
+      Matcher sign = SIGN.matcher(line);
+      boolean hasSign = sign.lookingAt();
+      if (line.isEmpty() || line.startsWith("#") || (hasSign && sign.group(1).equals("+"))) {
+        continue;
+      }
+      if (line.contains("\uFFFD") || line.contains("\0")) {
+        throw invalid(i, "isn't UTF-8. Save the file as UTF-8");
+      }
+      Matcher path = PATH.matcher(line.substring(hasSign ? sign.end() : 0));
+      // Without a sign, one blank more probably belongs to the path.
+      if (!path.matches()
+          || (!hasSign
+              && path.group("rest") != null
+              && !path.group("rest").matches("(\\h\\h|\\t).*"))) {
+        throw invalid(
+            i,
+            "is neither a single path nor a line copied from the output of 'vault-snapshot diff'. Correct or remove the line. If a path contains spaces, put it in straight quotes, as in 'secret/my app'");
+      }
+      String name = nameIn(path);
+      // Such a line says that a mount was moved, and nothing about its items.
+      boolean isMove =
+          hasSign
+              && sign.group(1).equals("~")
+              && name.endsWith("/")
+              && !SecretPath.namesIdentity(name);
+      paths.add(new WantedPath(name, name, isMove));
+    }
+    if (paths.isEmpty()) {
+      throw new InvalidInputException(
+          "--paths",
+          "the file lists no paths to recover. List one path per line. If the file is 'diff' output, note that added items (+) are ignored");
+    }
+    return List.copyOf(paths);
+  }
+
+  /** Splits an answer at the prompt into paths, which may be quoted as a plan prints them. */
+  static List<String> words(String answer) {
+    List<String> words = new ArrayList<>();
+    String rest = answer.strip();
+    while (!rest.isEmpty()) {
+      Matcher path = PATH.matcher(rest);
+      boolean matches = path.matches();
+      words.add(matches ? nameIn(path) : rest);
+      rest =
+          matches
+              ? Objects.requireNonNullElse(path.group("rest"), "").replaceFirst("^\\h+", "")
+              : "";
+    }
+    return words;
+  }
+
+  private static String nameIn(Matcher path) {
+    return path.group("escaped") != null
+        ? unescape(path.group("escaped"))
+        : Stream.of("single", "double", "plain")
+            .map(path::group)
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElseThrow();
+  }
+
+  /** The line can contain a secret, so the message doesn't repeat it. */
+  private static InvalidInputException invalid(int index, String problem) {
+    return new InvalidInputException("--paths", "line %d %s".formatted(index + 1, problem));
+  }
+
+  /** The escapes stand for bytes of UTF-8. */
+  private static String unescape(String text) {
+    String bytes = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+    String plain =
+        ESCAPE
+            .matcher(bytes)
+            .replaceAll(escape ->
+                Matcher.quoteReplacement(
+                    escape.group(1) == null
+                        ? "\\"
+                        : Character.toString(Integer.parseInt(escape.group(1), 16))));
+    return new String(plain.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+  }
+}

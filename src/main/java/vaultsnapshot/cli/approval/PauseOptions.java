@@ -1,0 +1,55 @@
+package vaultsnapshot.cli.approval;
+
+import java.io.IOException;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+import vaultsnapshot.cli.options.HostConfirmation;
+import vaultsnapshot.cli.pause.ScheduleTexts;
+import vaultsnapshot.core.config.VaultAddressParser;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.pause.PausePlan;
+
+/** The options with which a user accepts a pause. */
+public final class PauseOptions {
+  @Option(
+      names = "--confirm",
+      paramLabel = "HOST",
+      description =
+          "Skip the host name prompt, but no other. HOST must match the cluster's host name.")
+  private Optional<String> confirmed = Optional.empty();
+
+  @Option(
+      names = "--allow-lost-writes",
+      description =
+          "If the recovery needs downtime, go ahead even if it would overwrite concurrent writes (default: retry, then stop).")
+  private boolean mayLoseWrites;
+
+  public Optional<String> confirmed() {
+    return confirmed;
+  }
+
+  PausePlan applyTo(PausePlan plan) {
+    return mayLoseWrites ? plan.allowingLostWrites() : plan;
+  }
+
+  void requireFeasible(PausePlan plan) throws ExplainedException {
+    if (!mayLoseWrites && plan.schedule().isHopeless()) {
+      throw new ExplainedException(ScheduleTexts.refusal(plan.schedule()));
+    }
+  }
+
+  /** A wrong {@code --confirm} stops every run, before any key is entered. */
+  void checkConfirmation(ClusterAccess access) throws IOException, InterruptedException {
+    if (confirmed.isEmpty()) {
+      return;
+    }
+    // A run without a pause must work even if the active node can't be reached directly.
+    boolean matchesAddress =
+        !VaultAddressParser.isLoopback(access.address())
+            && VaultAddressParser.host(access.address()).equalsIgnoreCase(confirmed.get());
+    if (!matchesAddress) {
+      HostConfirmation.requireOneOf(TargetCluster.readHostNames(access.logIn()), confirmed.get());
+    }
+  }
+}

@@ -1,0 +1,209 @@
+package vaultsnapshot.cli.approval;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.cli.pause.PauseReport;
+import vaultsnapshot.cli.pause.RunRecord;
+import vaultsnapshot.cli.plan.Line;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.ResultRenderer;
+import vaultsnapshot.cli.plan.SavedPlan;
+import vaultsnapshot.cli.restore.StageTexts;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.recovery.apply.PlanRunner;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.pause.PausePlan;
+import vaultsnapshot.recovery.pause.PauseRunner;
+import vaultsnapshot.recovery.pause.PauseWriter;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.RunResult.Status;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.restore.Effect;
+import vaultsnapshot.recovery.saved.ApprovedPlan;
+import vaultsnapshot.recovery.saved.LimitedRun;
+import vaultsnapshot.recovery.saved.SavedPlanCheck;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Takes a plan of {@code recover} or {@code undo} to its result: limits it to a saved plan, shows
+ * it, asks, and writes.
+ *
+ * @param hasYes whether {@code --yes} was given
+ */
+public record PlanDialog(
+    ClusterAccess access,
+    PlanOptions options,
+    PauseOptions pauseOptions,
+    boolean hasYes,
+    Optional<SavedPlan> saved,
+    RunRecord runRecord) {
+
+  public CommandContext context() {
+    return access.context();
+  }
+
+  /** Returns whether somebody can review another plan, and so save entering the keys again. */
+  public boolean isInteractive() {
+    return context().terminal() && !options.dryRun() && !hasYes && saved.isEmpty();
+  }
+
+  /**
+   * Fails early, before the user enters any key, if this is the wrong cluster or it is still
+   * paused.
+   */
+  public PlanReport.Cluster checkCluster() throws IOException, InterruptedException {
+    PlanReport.Cluster cluster = access.describe();
+    if (saved.isPresent()) {
+      saved.get().requireCluster(cluster);
+    }
+    ClientPause.requireNone(access.api().in(""));
+    pauseOptions.checkConfirmation(access);
+    return cluster;
+  }
+
+  /** For a dry run, the result says whether the real run would be complete. */
+  public RunResult run(PreparedRun planned) throws IOException, InterruptedException {
+    if (saved.isEmpty()) {
+      return run(new PlanReview(this, planned, List.of()));
+    }
+    PlanReport fresh = planned.report(Optional.empty());
+    saved.get().requireSnapshots(fresh.snapshots());
+    ApprovedPlan approved = saved.get().approved();
+    SavedPlanCheck check =
+        new SavedPlanCheck(
+            approved,
+            planned.macs(fresh, approved.isLegacy()),
+            fresh.operation() == PlanReport.Operation.UNDO);
+    LimitedRun<PreparedRun> limited = LimitedRun.of(planned, check);
+    if (!limited.outdated().isEmpty()) {
+      PlanReport report = limited.run().report(Optional.empty());
+      runRecord.planned(report);
+      return finish(
+          report, new RunResult(Status.OUT_OF_DATE, List.of(), limited.outdated(), List.of()));
+    }
+    if (!limited.unlisted().isEmpty()) {
+      context()
+          .note(
+              "Some items differ from the snapshot but aren't in the saved plan. They won't be changed, and are listed as excluded.");
+    }
+    Set<FullPath> excluded = new HashSet<>(limited.unlisted());
+    excluded.addAll(approved.excluded());
+    return askAndWrite(new PlanReview(this, limited.run(), excluded), limited.unresolved());
+  }
+
+  /** Like {@link #run(PreparedRun)}, without a saved plan. */
+  public RunResult run(PlanReview review) throws IOException, InterruptedException {
+    return askAndWrite(review, List.of());
+  }
+
+  /** Shows a plan that the command then refuses. The run's record stays as not started. */
+  public void showOnly(PreparedRun planned) throws IOException, InterruptedException {
+    new PlanReview(this, planned, List.of()).show();
+  }
+
+  /**
+   * @param unresolved problems of a saved plan that the limited plan no longer shows
+   */
+  private RunResult askAndWrite(PlanReview review, List<Skip> unresolved)
+      throws IOException, InterruptedException {
+    review.show();
+    if (options.dryRun()) {
+      return endDryRun(review, unresolved);
+    }
+    if (!review.approve()) {
+      RunResult cancelled = RunResult.of(Status.CANCELLED);
+      return review.wantsOlder() ? cancelled : finish(review.report(), cancelled);
+    }
+    if (!review.run().plan().canApply()) {
+      return finish(review.report(), unwritten(review, unresolved));
+    }
+    runRecord.start(access.api());
+    RunResult result = write(review.run(), review.report()).leaving(unresolved);
+    // The commands that the result suggests depend on what differs now.
+    PlanReport report =
+        review.run().report(review.report().downtime()).excluding(review.report().excluded());
+    runRecord.planned(report);
+    return finish(report, result);
+  }
+
+  private RunResult write(PreparedRun run, PlanReport report)
+      throws IOException, InterruptedException {
+    PauseWriter pause = run.planned().pause().map(this::pauseRunner).orElse(PauseWriter.NONE);
+    run.planned().deleteClusterSnapshot();
+    PlanRunner runner =
+        new PlanRunner(
+            run.planned().writes(),
+            Polling.REAL_TIME,
+            run.file().count("Writing", Optional.of(run.plan().changes().size())));
+    runRecord.watch(runner);
+    try {
+      RunResult result = runner.run(pause);
+      run.file().endCount();
+      return run.conclude(result);
+    } catch (IOException | InterruptedException | RuntimeException stopped) {
+      run.file().endCount();
+      finish(report, runner.result().unfinished());
+      if (!runRecord.hasSentWrites()) {
+        context().note(StageTexts.effect(Effect.UNCHANGED));
+      }
+      throw stopped;
+    }
+  }
+
+  private PauseWriter pauseRunner(PausePlan plan) {
+    PauseReport report = new PauseReport(context(), plan, runRecord);
+    return new PauseRunner(access, pauseOptions.applyTo(plan), report::createBackupFile, report);
+  }
+
+  private static RunResult unwritten(PlanReview review, List<Skip> unresolved) {
+    return RunResult.of(List.of(), review.run().plan().skipped(), List.of()).leaving(unresolved);
+  }
+
+  private RunResult endDryRun(PlanReview review, List<Skip> unresolved)
+      throws IOException, InterruptedException {
+    review.requireFeasiblePause();
+    if (options.out().isPresent()) {
+      review.save(options.out().get());
+    }
+    runRecord.endDryRun();
+    context().print(options.out().isPresent() ? "Nothing was changed." : CommandContext.DRY_RUN);
+    RunResult result = unwritten(review, unresolved);
+    if (result.status() != Status.COMPLETE) {
+      context()
+          .fail(
+              "Applying this plan would leave problems unresolved: %s."
+                  .formatted(
+                      String.join(
+                          ", ",
+                          ResultRenderer.countFailures(
+                              result.remaining().stream().filter(Skip::isFailure).toList()))));
+    }
+    return result;
+  }
+
+  /** A script may log only one of the two streams, and {@code --json} shows no plan. */
+  private boolean repeatsFailures() {
+    return options.listsAll(context()) && (options.json() || !context().layouts().areMerged());
+  }
+
+  public RunResult finish(PlanReport report, RunResult result) {
+    runRecord.finish(result);
+    Layout.Streams layouts = context().layouts();
+    ResultRenderer renderer =
+        new ResultRenderer(
+            report,
+            result,
+            layouts.out(),
+            options.listsAll(context()),
+            runRecord.hasSentWrites(),
+            repeatsFailures());
+    Line.print(renderer.summary(), context().out(), layouts.out());
+    Line.print(renderer.failures(), context().err(), layouts.err());
+    return result;
+  }
+}

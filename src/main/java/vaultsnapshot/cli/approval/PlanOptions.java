@@ -1,0 +1,110 @@
+package vaultsnapshot.cli.approval;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
+import vaultsnapshot.cli.options.ClusterLogin;
+import vaultsnapshot.cli.plan.PlanReport.Operation;
+import vaultsnapshot.cli.plan.SavedPlan;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.tasks.ParallelCalls;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.http.HttpTransport;
+
+/** The options for the plan of {@code recover} and {@code undo}. */
+public final class PlanOptions {
+  @Option(names = "--dry-run", description = "Show the plan, and change nothing.")
+  private boolean dryRun;
+
+  @Option(names = "--all", description = "Show a long plan in full instead of shortening it.")
+  private boolean all;
+
+  @Option(names = "--json", description = "Print the plan and the result as JSON.")
+  private boolean json;
+
+  @Option(
+      names = "--out",
+      paramLabel = "FILE",
+      description = "Save the plan to FILE, and change nothing.")
+  private Optional<Path> out = Optional.empty();
+
+  @Option(
+      names = "--plan",
+      paramLabel = "FILE",
+      description = "Apply a saved plan. Changes nothing if the plan is out of date.")
+  private Optional<Path> plan = Optional.empty();
+
+  @Option(
+      names = "--parallelism",
+      paramLabel = "N",
+      description =
+          "Send up to N reads and writes to Vault at once, from 1 to 64 (default: 8). More is faster over a slow link, but can trip a rate limit quota.")
+  private int parallelism = ParallelCalls.DEFAULT_THREADS;
+
+  /** Creates the run's client, which the caller closes. */
+  public VaultClient connect(CommandContext context) throws InvalidInputException {
+    if (parallelism < 1 || parallelism > HttpTransport.MAX_PARALLELISM) {
+      throw new InvalidInputException(
+          "--parallelism must be from 1 to %d".formatted(HttpTransport.MAX_PARALLELISM));
+    }
+    return ClusterLogin.connectWithRetries(context, parallelism);
+  }
+
+  public boolean dryRun() {
+    return dryRun || out.isPresent();
+  }
+
+  boolean all() {
+    return all;
+  }
+
+  public boolean json() {
+    return json;
+  }
+
+  public Optional<Path> out() {
+    return out;
+  }
+
+  /** Returns whether the run must consist of one plan, so that one document describes it. */
+  public boolean needsSinglePlan() {
+    return json || out.isPresent() || plan.isPresent();
+  }
+
+  /** Returns whether the output is for a script, or the user has asked for every item. */
+  public boolean listsAll(CommandContext context) {
+    return all || context.layouts().out().isPlain();
+  }
+
+  /**
+   * Checks the files before the user enters any key, and returns the plan to apply.
+   *
+   * @param selecting the command's options that a saved plan replaces
+   */
+  public Optional<SavedPlan> readSavedPlan(
+      Operation operation, ParseResult arguments, List<String> selecting)
+      throws InvalidInputException {
+    if (out.isPresent()) {
+      SavedPlan.requireWritable(out.get());
+    }
+    if (plan.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<String> extra =
+        Stream.concat(Stream.of("--out"), selecting.stream())
+            .filter(arguments::hasMatchedOption)
+            .findFirst()
+            .or(() -> arguments.matchedPositionals().stream().map(ArgSpec::paramLabel).findFirst());
+    if (extra.isPresent()) {
+      throw new InvalidInputException(
+          "--plan can't be combined with %s, because the saved plan already defines what to write"
+              .formatted(extra.get()));
+    }
+    return Optional.of(SavedPlan.read(plan.get(), operation));
+  }
+}

@@ -1,0 +1,362 @@
+package vaultsnapshot.cli.approval;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import vaultsnapshot.cli.options.HostConfirmation;
+import vaultsnapshot.cli.pause.PauseTexts;
+import vaultsnapshot.cli.plan.Line;
+import vaultsnapshot.cli.plan.PlanRenderer;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.SavedPlan;
+import vaultsnapshot.cli.selection.OlderSnapshots;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.apply.PlannedRun;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.pause.PausePlan;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Shows a plan and gets it approved. At a prompt, the user can first read all of it, narrow it, or
+ * save it.
+ */
+public final class PlanReview {
+
+  /** A typo shouldn't send for the key holders again. */
+  private static final int ATTEMPTS = 3;
+
+  private final PlanDialog dialog;
+  private final CommandContext context;
+  private final Set<FullPath> excluded;
+  private final OlderOption older;
+  private PreparedRun run;
+  private PlanReport report;
+
+  public PlanReview(PlanDialog dialog, PreparedRun run, Collection<FullPath> excluded)
+      throws IOException, InterruptedException {
+    this(dialog, run, excluded, new OlderOption(OlderSnapshots.none(dialog.context())));
+  }
+
+  public PlanReview(
+      PlanDialog dialog, PreparedRun run, Collection<FullPath> excluded, OlderOption older)
+      throws IOException, InterruptedException {
+    this.older = older;
+    this.dialog = dialog;
+    this.context = dialog.context();
+    this.excluded = new HashSet<>(excluded);
+    this.run = run;
+    this.report = reportOf(run);
+  }
+
+  private PlanReport reportOf(PreparedRun prepared) throws IOException, InterruptedException {
+    PlannedRun<?> planned = prepared.planned();
+    Optional<PlanReport.Downtime> downtime =
+        planned
+            .pause()
+            .map(dialog.pauseOptions()::applyTo)
+            .map(pause -> PauseTexts.downtime(pause, planned.source().isAuthentic()));
+    return prepared.report(downtime).excluding(excluded);
+  }
+
+  public PreparedRun run() {
+    return run;
+  }
+
+  public PlanReport report() {
+    return report;
+  }
+
+  public void show() throws IOException, InterruptedException {
+    dialog.runRecord().planned(report);
+    Plan plan = report.plan();
+    boolean foundNothing =
+        plan.changes().isEmpty()
+            && plan.unchanged() == 0
+            && !plan.skipped().isEmpty()
+            && plan.skipped().stream().allMatch(skip -> skip.category() == Skip.Category.ABSENT)
+            && plan.notices().isEmpty();
+    if (!foundNothing && (!dialog.options().json() || asks())) {
+      print(firstView());
+    }
+  }
+
+  private List<Line> firstView() throws IOException, InterruptedException {
+    if (dialog.options().all()) {
+      return renderer().details();
+    }
+    return dialog.options().listsAll(context)
+        ? renderer().complete()
+        : renderer().folded(prompts() ? "type d" : "add --all");
+  }
+
+  private PlanRenderer renderer() {
+    return new PlanRenderer(report, context.layouts().out(), context.clock().instant());
+  }
+
+  private void print(List<Line> lines) {
+    Line.print(lines, context.out(), context.layouts().out());
+  }
+
+  /** A person can be answering even if the output is redirected. */
+  private boolean asks() throws IOException, InterruptedException {
+    return !dialog.options().dryRun()
+        && run.plan().canApply()
+        && (needsYes() || (context.terminal() && hostToType().isPresent()));
+  }
+
+  private boolean prompts() throws IOException, InterruptedException {
+    return context.terminal() && asks();
+  }
+
+  private boolean needsYes() throws IOException, InterruptedException {
+    return run.approval(dialog.pauseOptions()).needsYes() && !dialog.hasYes();
+  }
+
+  private Optional<TargetCluster> hostToType() throws IOException, InterruptedException {
+    return run.approval(dialog.pauseOptions())
+        .host()
+        .filter(_ -> dialog.pauseOptions().confirmed().isEmpty());
+  }
+
+  void requireFeasiblePause() throws IOException, InterruptedException {
+    Optional<PausePlan> pause = run.planned().pause();
+    if (pause.isPresent()) {
+      dialog.pauseOptions().requireFeasible(pause.get());
+    }
+  }
+
+  boolean wantsOlder() {
+    return older.chosen().isPresent();
+  }
+
+  /** Returns false if the user declines. A plan that writes nothing needs no approval. */
+  boolean approve() throws IOException, InterruptedException {
+    requireFeasiblePause();
+    if (prompts()) {
+      return prompt();
+    }
+    if (!run.plan().canApply()) {
+      return true;
+    }
+    // Scripts answer this question on standard input, even if they also pass --confirm.
+    if (needsYes() && !context.confirmsWithYesHint("Apply?")) {
+      return false;
+    }
+    confirmHost(dialog.pauseOptions().confirmed());
+    return true;
+  }
+
+  private void confirmHost(Optional<String> answer) throws IOException, InterruptedException {
+    Optional<TargetCluster> host = run.approval(dialog.pauseOptions()).host();
+    if (host.isPresent()) {
+      HostConfirmation.require(context, host.get(), answer, "apply this plan", Optional.empty());
+    }
+  }
+
+  /**
+   * Once it has begun, only an answer applies a plan, even if options would approve the narrowed
+   * one.
+   */
+  private boolean prompt() throws IOException, InterruptedException {
+    int mistakes = 0;
+    while (run.plan().canApply()) {
+      Optional<TargetCluster> host = hostToType();
+      context.print(options());
+      String answer =
+          context.askForLine(
+              host.map(cluster ->
+                      "To apply this to the cluster, type its host name (%s): "
+                          .formatted(cluster.hostNames().getFirst()))
+                  .orElse("Apply? [y/N] "),
+              "an answer");
+      if (host.map(TargetCluster::hostNames).orElse(List.of("y", "yes")).stream()
+          .anyMatch(answer::equalsIgnoreCase)) {
+        confirmHost(dialog.pauseOptions().confirmed().or(() -> Optional.of(answer)));
+        return true;
+      }
+      if (answer.matches("(?i)q|quit|n|no") || (answer.isEmpty() && host.isEmpty())) {
+        return false;
+      }
+      if (older.matches(answer)) {
+        if (older.choose(answer)) {
+          return false;
+        }
+      } else if (handle(answer)) {
+        mistakes = 0;
+      } else if (++mistakes < ATTEMPTS) {
+        // The answer can be an unseal key, so it isn't repeated.
+        context.warn(
+            host.isPresent()
+                ? "That doesn't match. Type the host name shown in the prompt, or q to quit."
+                : "Type y, n, or one of the options.");
+      } else {
+        confirmHost(dialog.pauseOptions().confirmed().or(() -> Optional.of(answer)));
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** A narrower plan can write other things than the saved one, such as an entity with a new ID. */
+  private boolean mayExclude() {
+    return dialog.saved().isEmpty();
+  }
+
+  private String options() {
+    return "Options: [d]etails, %s%s[s]ave, [q]uit"
+        .formatted(exclusionOptions(), older.isOffered() ? "[o]lder (or o 6h), " : "");
+  }
+
+  private String exclusionOptions() {
+    if (!mayExclude()) {
+      return "";
+    }
+    return "[e]xclude, " + (writtenOutside().isEmpty() ? "" : "exclude [o]utside your times, ");
+  }
+
+  private Set<FullPath> writtenOutside() {
+    return run.plan().changes().stream()
+        .filter(change -> change.writeTimes().areOutside())
+        .map(PlannedChange::path)
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Runs an option, which may have its arguments on the same line. Returns false if there is no
+   * such option.
+   */
+  private boolean handle(String answer) throws IOException, InterruptedException {
+    String[] words = (answer + " ").split("\\s", 2);
+    String option = words[0].toLowerCase(Locale.ROOT);
+    String argument = words[1].strip();
+    try {
+      if (option.matches("d|details")) {
+        showDetails(pathsIn(argument));
+      } else if (option.matches("e|exclude") && mayExclude()) {
+        exclude(pathsIn(orAsk(argument, "Paths to exclude, separated by spaces: ")));
+      } else if (option.matches("o|outside") && mayExclude() && !writtenOutside().isEmpty()) {
+        narrow(run.withholding(PathsLeftOut.excluding(writtenOutside())), writtenOutside());
+      } else if (option.matches("s|save")) {
+        saveAs(orAsk(argument, "Save the plan as [plan.json]: "));
+      } else {
+        return false;
+      }
+    } catch (InvalidInputException mistake) {
+      context.warn(Failures.message(mistake));
+    }
+    return true;
+  }
+
+  private String orAsk(String argument, String question) throws IOException, InterruptedException {
+    return argument.isEmpty() ? context.askForLine(question, "an answer") : argument;
+  }
+
+  private List<FullPath> pathsIn(String answer) {
+    return PathList.words(answer).stream()
+        .map(path ->
+            FullPath.of(context.namespace(), WantedPath.of(path.replaceFirst("^/+", "")).path()))
+        .toList();
+  }
+
+  /** A typed path means an item and everything below it. */
+  private static Predicate<FullPath> under(List<FullPath> typed) {
+    return path -> !Collections.disjoint(typed, UndoSelection.waysToType(path));
+  }
+
+  private void showDetails(List<FullPath> paths) throws IOException, InterruptedException {
+    List<Line> lines = paths.isEmpty() ? renderer().details() : renderer().detailsOf(under(paths));
+    if (lines.isEmpty()) {
+      context.warn("The plan has nothing at that path.");
+    }
+    Pager.show(context, lines, "q for the menu (where 'd PATH' shows one path)", options());
+  }
+
+  /** Plans again as with {@code --exclude}. */
+  private void exclude(List<FullPath> typed) throws IOException, InterruptedException {
+    PreparedRun narrowed = run;
+    List<FullPath> meant = typed.stream().map(this::withMissingSlash).toList();
+    for (FullPath path : meant) {
+      try {
+        narrowed = narrowed.excluding(path);
+      } catch (ExplainedException refused) {
+        if (refused.canRetry()) {
+          throw refused;
+        }
+        if (run.plan().paths().noneMatch(path::contains)) {
+          context.warn(
+              "%s matches nothing in this plan, so nothing was excluded. Type the full path, such as %s"
+                  .formatted(
+                      typed.size() == 1 ? "That path" : "Path " + (meant.indexOf(path) + 1),
+                      Printable.shellWord(
+                          run.plan().changes().getFirst().path().typedIn(context.namespace()))));
+          return;
+        }
+      }
+    }
+    // A plan also has paths that --exclude can't name, such as those in a moved mount.
+    Set<FullPath> rest =
+        narrowed
+            .plan()
+            .paths()
+            .filter(path -> !Collections.disjoint(meant, path.withFolders()))
+            .collect(Collectors.toSet());
+    if (!typed.isEmpty()) {
+      narrow(rest.isEmpty() ? narrowed : narrowed.withholding(PathsLeftOut.excluding(rest)), rest);
+    }
+  }
+
+  private FullPath withMissingSlash(FullPath typed) {
+    return run.plan().paths().noneMatch(typed::equals)
+            && run.plan().paths().anyMatch(typed.asFolder()::contains)
+        ? typed.asFolder()
+        : typed;
+  }
+
+  private void narrow(PreparedRun narrowed, Set<FullPath> withheld)
+      throws IOException, InterruptedException {
+    report = reportOf(narrowed).excluding(withheld);
+    run = narrowed;
+    excluded.addAll(withheld);
+    context.print("");
+    show();
+    requireFeasiblePause();
+  }
+
+  private void saveAs(String name) {
+    try {
+      save(context.file(name.isEmpty() ? "plan.json" : name));
+    } catch (ExplainedException failure) {
+      context.warn(Failures.message(failure));
+    }
+  }
+
+  void save(Path file) throws ExplainedException {
+    SavedPlan.write(
+        file, report, run.request(), run.macs(report, false), context.clock().instant());
+    context.printData(
+        report.plan().changes().isEmpty()
+            ? "Saved the plan, which has no changes."
+            : "Saved the plan, without any secret values. To review it, run:"
+                + report.suggestions().show(file)
+                + "\nTo apply it later, run:"
+                + report.suggestions().apply(report.operation(), file));
+  }
+}

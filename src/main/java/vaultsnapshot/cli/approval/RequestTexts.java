@@ -1,0 +1,93 @@
+package vaultsnapshot.cli.approval;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.plan.Line;
+import vaultsnapshot.cli.plan.PlanFile;
+import vaultsnapshot.cli.plan.RecoverArguments;
+import vaultsnapshot.cli.plan.SafeText;
+import vaultsnapshot.cli.plan.UndoArguments;
+import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Describes the request in a saved plan. Its changes alone don't show where a copy comes from, or
+ * which version is recovered.
+ */
+final class RequestTexts {
+  private final List<Line> lines = new ArrayList<>();
+  private final String namespace;
+  private final Folding folding;
+
+  private RequestTexts(String namespace, Folding folding) {
+    this.namespace = namespace;
+    this.folding = folding;
+  }
+
+  /** Returns no lines for the record of a run, which has no request. */
+  static List<Line> of(PlanFile file, Folding folding) throws InvalidInputException {
+    RequestTexts texts = new RequestTexts(file.report().cluster().namespace(), folding);
+    switch (file.report().operation()) {
+      case RECOVER -> file.request(RecoverArguments.class, "show").ifPresent(texts::addRecover);
+      case UNDO -> file.request(UndoArguments.class, "show").ifPresent(texts::addUndo);
+    }
+    return texts.lines;
+  }
+
+  private void addRecover(RecoverArguments request) {
+    List<String> words = new ArrayList<>(List.of("recover"));
+    request.secretVersion().ifPresent(version -> words.add("--secret-version " + version));
+    request.permissions().forEach(permission -> words.add(option(permission)));
+    add("Command:", Stream.of(String.join(" ", words)));
+    Set<WantedPath> typed = Set.copyOf(request.typed());
+    add("Copies:", request.paths().stream().filter(WantedPath::isCopy).map(this::describe));
+    add("Path:", request.typed().stream().filter(path -> !path.isCopy()).map(this::describe));
+    add(
+        "Listed:",
+        request.paths().stream()
+            .filter(path -> !path.isCopy() && !typed.contains(path))
+            .map(this::describe));
+    add("Excludes:", request.exclude().stream().map(this::word));
+    add("Old credentials:", request.oldCredentials().stream().map(this::describe));
+  }
+
+  private void addUndo(UndoArguments request) {
+    add("Command:", Stream.of(request.exact() ? "undo --exact" : "undo"));
+    add("Path:", request.paths().stream().map(this::word));
+    add("Listed:", request.lines().stream().map(this::word));
+    add("Excludes:", request.exclude().stream().map(this::word));
+    add("Old credentials:", request.oldCredentials().stream().map(this::word));
+  }
+
+  private static String option(RecoveryRequest.Permission permission) {
+    return switch (permission) {
+      case OVERWRITE -> "--overwrite";
+      case WHOLE -> "--whole";
+      case EXACT -> "--exact";
+      case OVERWRITE_NAMED -> "(overwrites items named by their own path)";
+    };
+  }
+
+  private String describe(WantedPath path) {
+    return word(path.path())
+        + (path.isCopy() ? " to " + word(path.target()) : "")
+        + (path.onlyPlace() ? " (only the mount's location)" : "");
+  }
+
+  private String word(String path) {
+    return SafeText.word(new FullPath(path).typedIn(namespace));
+  }
+
+  /** Each line starts with its label, so that a path can't pass for a line of the plan. */
+  private void add(String label, Stream<String> values) {
+    for (String value : folding.first(values.toList())) {
+      lines.add(new Line("%-9s %s".formatted(label, value), Layout.Colour.NONE));
+    }
+  }
+}

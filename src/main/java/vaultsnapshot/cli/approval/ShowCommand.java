@@ -1,0 +1,70 @@
+package vaultsnapshot.cli.approval;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import vaultsnapshot.cli.plan.Line;
+import vaultsnapshot.cli.plan.PlanFile;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.cli.terminal.InputEndedException;
+import vaultsnapshot.cli.terminal.Layout;
+
+/** Prints a saved plan or the record of a pause. */
+@Command(
+    name = "show",
+    mixinStandardHelpOptions = true,
+    header = "Print a saved plan, or the record of a pause.",
+    footer = {
+      "  vault-snapshot show plan.json",
+      "  vault-snapshot show 20261122T134500Z-before-restore.json"
+    },
+    description = "Needs no keys, token, snapshot or network. See docs/recover/plans.md.")
+public final class ShowCommand implements Callable<Integer> {
+  private static final String QUESTION = "Enter for all details, q to quit: ";
+  private static final Folding FEW_PATHS = new Folding(3);
+
+  private final CommandContext context;
+
+  @Option(names = "--all", description = "Print all details at once, even on a terminal.")
+  private boolean all;
+
+  @Parameters(
+      paramLabel = "FILE",
+      description = "Read this file, which 'recover' or 'undo' has saved.")
+  private Path file = Path.of("");
+
+  public ShowCommand(CommandContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Layout layout = context.layouts().out();
+    Instant now = context.clock().instant();
+    PlanFile plan = PlanFile.read(file, "show");
+    List<Line> details = new ArrayList<>(RequestTexts.of(plan, Folding.NONE));
+    details.addAll(plan.render(layout, now));
+    boolean fits = Line.page(details, QUESTION, layout).size() == details.size();
+    if (all || fits || layout.isPlain()) {
+      Line.print(details, context.out(), layout);
+      return ExitCode.SUCCESS;
+    }
+    Line.print(plan.overview(RequestTexts.of(plan, FEW_PATHS), layout, now), context.out(), layout);
+    try {
+      if (context.ask(QUESTION, "an answer").isEmpty()) {
+        Pager.show(context, details, "q to quit", "");
+      }
+    } catch (InputEndedException quit) {
+      context.print("");
+    }
+    return ExitCode.SUCCESS;
+  }
+}

@@ -1,0 +1,120 @@
+package vaultsnapshot.cli.approval;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.PermissionCheck;
+import vaultsnapshot.recovery.cluster.RateLimits;
+import vaultsnapshot.recovery.cluster.RequiredCapabilities;
+import vaultsnapshot.recovery.recover.api.ApiKind;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.write.api.LiveMount;
+
+/** Checks the token of {@code recover} or {@code undo} before anyone is asked for a key. */
+public record TokenCheck(ClusterAccess access) {
+  /** Each path can cost a request. Planning checks the token again. */
+  private static final int MAX_PATHS = 20;
+
+  /** An undo may write in any mount. Whether it pauses shows only in its plan. */
+  public void forUndo() throws IOException, InterruptedException {
+    VaultSession session = access.logIn();
+    PermissionCheck check =
+        new PermissionCheck(
+            session,
+            RequiredCapabilities.UNDO,
+            () ->
+                access.api().read("sys/mounts").orElse(Json.of()).keySet().stream()
+                    .filter(path -> !path.matches("sys/|cubbyhole/"))
+                    .map(FullPath.prefixOf(access.context().namespace())::concat)
+                    .toList());
+    requireReading(check);
+  }
+
+  /** Items that the API reaches need no administrator, so most requests aren't checked. */
+  public void forRecovery(RecoveryRequest request) throws IOException, InterruptedException {
+    List<String> needingSnapshot = new ArrayList<>();
+    List<String> withoutMount = new ArrayList<>();
+    for (WantedPath path : request.selection().paths().stream().limit(MAX_PATHS).toList()) {
+      String target = request.show(path.target());
+      // This also shows an expired token.
+      Optional<LiveMount> live = LiveMount.find(request.api(), target);
+      if (path.onlyPlace()) {
+        continue;
+      }
+      if (!path.isCopy() && needsClusterSnapshot(request, target, live)) {
+        needingSnapshot.add(live.map(LiveMount::fullPath).orElse(path.path()));
+      } else if (live.isEmpty()) {
+        withoutMount.add(target);
+      }
+    }
+    if (!withoutMount.isEmpty()) {
+      warnAboutMounts(withoutMount);
+    }
+    if (!needingSnapshot.isEmpty()) {
+      PermissionCheck check =
+          new PermissionCheck(access.logIn(), RequiredCapabilities.PAUSE, () -> needingSnapshot);
+      RateLimits limits = requireReading(check);
+      check.run(() -> ClientPause.checkToken(check.cluster(), limits));
+    }
+  }
+
+  /** Only warns, because the mount may have moved to a path that the token can use. */
+  private void warnAboutMounts(List<String> paths) throws IOException, InterruptedException {
+    Set<String> listed = access.api().readIfAllowed("sys/mounts").keySet();
+    String namespace = FullPath.prefixOf(access.context().namespace());
+    Map<String, Set<String>> needed = new LinkedHashMap<>();
+    for (String path : paths) {
+      // Only the snapshot shows where an unlisted mount ends, and most have one segment.
+      String first = path.split("/", 2)[0];
+      Optional<String> mount = listed.stream().filter((path + "/")::startsWith).findFirst();
+      needed.put(namespace + mount.orElse(first + "/") + "*", RequiredCapabilities.inMount());
+      if (mount.isEmpty()) {
+        needed.put(namespace + "sys/mounts/" + first, new TreeSet<>(List.of("read", "update")));
+      }
+    }
+    Map<String, Set<String>> missing =
+        Task.unlessRefused(() -> PermissionCheck.findMissing(access.logIn(), needed))
+            .orElse(Map.of());
+    if (!missing.isEmpty()) {
+      access
+          .context()
+          .warn(
+              "Warning: Your token can't see a mount for %s. Either there is none, or the token has no access to it. If the path is right, you may need these rules. Review them first, because they can override your wildcard rules, including a deny:\n%s"
+                  .formatted(
+                      Problems.firstOf(paths.stream().map(Printable::line).toList(), ", "),
+                      RequiredCapabilities.policy(missing).indent(2).stripTrailing()));
+    }
+  }
+
+  private static RateLimits requireReading(PermissionCheck check)
+      throws IOException, InterruptedException {
+    check.requireIfKnown("read", PermissionCheck.SNAPSHOT);
+    check.run(check.cluster().raft()::peers);
+    return check.run(() -> RateLimits.read(check.cluster().data("")));
+  }
+
+  /** Returns whether recovering the path is known to take a snapshot of the cluster. */
+  private static boolean needsClusterSnapshot(
+      RecoveryRequest request, String target, Optional<LiveMount> live) {
+    return request.may(Permission.WHOLE)
+        || target.startsWith("auth/")
+        || (request.may(Permission.EXACT) && target.startsWith("identity/"))
+        || live.filter(mount -> ApiKind.of(new Mount("mounts", mount.description())).isEmpty())
+            .isPresent();
+  }
+}

@@ -1,0 +1,42 @@
+package vaultsnapshot.cli.pause;
+
+import java.util.ArrayList;
+import java.util.List;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.pause.Activity;
+
+/** The texts for what a cluster has done during a pause. */
+final class ActivityTexts {
+  private ActivityTexts() {}
+
+  /** Says why an attempt has failed. */
+  static String disturbance(Activity activity) {
+    return "Vault may have changed data although clients were blocked:" + list(activity);
+  }
+
+  /** Says what the restore has taken back. */
+  static List<String> takenBack(Activity activity) {
+    List<String> lines = new ArrayList<>();
+    if (!activity.isQuiet()) {
+      lines.add("The recovery may have overwritten these concurrent writes:" + list(activity));
+    }
+    if (!activity.revoking().isEmpty()) {
+      lines.add(
+          "Some leases of %s expired during the recovery, so Vault will try to revoke them a second time. This is usually harmless. If a revocation fails because the database user is already gone, remove the lease with 'vault lease revoke -force -prefix LEASE_ID'."
+              .formatted(Printable.line(String.join(", ", activity.revoking()))));
+    }
+    return lines;
+  }
+
+  private static String list(Activity activity) {
+    List<String> items = new ArrayList<>(activity.writes());
+    activity.requests().forEach(request -> items.add(request + " (still running)"));
+    if (activity.unknownWrites() != 0) {
+      items.add(
+          Amounts.count(activity.unknownWrites(), "write")
+              + " to Vault's storage, by a client or by an expiring token or lease");
+    }
+    return String.join("", items.stream().map(item -> "\n  " + Printable.line(item)).toList());
+  }
+}

@@ -1,0 +1,130 @@
+package vaultsnapshot.cli.pause;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import vaultsnapshot.cli.options.ClusterLogin;
+import vaultsnapshot.cli.options.YesOption;
+import vaultsnapshot.cli.restore.StageTexts;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.PauseEnd;
+import vaultsnapshot.recovery.cluster.PauseState;
+
+/** Ends a pause that no command ends any more. */
+@Command(
+    name = "end-pause",
+    mixinStandardHelpOptions = true,
+    header = "Unblock clients after 'recover' or 'undo' was killed.",
+    footer = {"  vault-snapshot end-pause", "  vault-snapshot end-pause --yes"},
+    description =
+        "An interrupted 'recover' or 'undo' can leave rate limit quotas that block all clients. This command shows who started that run and when, lists the quotas to reset, and resets them after you confirm. Requires VAULT_ADDR and an administrator's token.")
+public final class EndPauseCommand implements Callable<Integer> {
+  private static final String WAY_OUT =
+      """
+      Can't unblock clients, because the rate limit quota rejects this command too (HTTP 429). The quota allows only one request per IP address. To remove it:
+      1. Go to a machine that hasn't contacted Vault since the downtime began. If there is none, restart the Vault node.
+      2. Delete the quota before you send any other request:
+         vault delete %s
+      3. Run 'vault-snapshot end-pause' again.
+      If you already had a global rate limit quota, the CLI lowered it instead of adding one. In that case, delete your quota in step 2, and recreate it afterwards.\
+      """
+          .formatted(ClientPause.ADDED_LIMIT);
+
+  private static final String OLD_LIMITS =
+      """
+      Your original quota settings, including rate_limit_exempt_paths, couldn't be put back automatically. Recover them from a snapshot taken before the downtime:
+        vault-snapshot recover sys/quotas/ --overwrite --snapshot SNAPSHOT
+      This overwrites any later quota changes. The interrupted command may have left a suitable snapshot in its working directory, named *-before-restore.snap.\
+      """;
+
+  private final CommandContext context;
+
+  @Mixin private final YesOption yes = new YesOption();
+
+  public EndPauseCommand(CommandContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    try (VaultClient vault = ClusterLogin.connect(context)) {
+      try {
+        return end(ClusterLogin.logIn(context, vault).data(""));
+      } catch (VaultException failure) {
+        if (!isLimited(vault)) {
+          throw failure;
+        }
+        context.fail(WAY_OUT);
+        return ExitCode.FAILED;
+      }
+    }
+  }
+
+  private int end(DataApi api) throws IOException, InterruptedException {
+    Optional<ClientPause> pause = ClientPause.find(api);
+    if (pause.isEmpty()) {
+      context.print(
+          "The cluster at %s is not paused: no 'recover' or 'undo' is blocking client requests. If one node still returns HTTP 429 and the others don't, restart that node."
+              .formatted(api.node()));
+      return ExitCode.SUCCESS;
+    }
+    context.print(
+        "Clients of %s are blocked by temporary rate limit quotas from 'recover' or 'undo' (started by %s at %s). If that command is still running, let it finish. Otherwise, these changes will unblock the clients:"
+            .formatted(api.node(), pause.get().by(), pause.get().since()));
+    pause.get().planEnd(api).steps().stream()
+        .filter(PauseEnd.Step::changes)
+        .map(EndPauseCommand::describe)
+        .forEach(context::print);
+    if (!yes.confirms(context, "End the pause?")) {
+      context.print("Nothing was changed. Client requests may still be paused.");
+      return ExitCode.FAILED;
+    }
+
+    boolean openBao = api.isOpenBao();
+    PauseState state = pause.get().end(api);
+    context.print(StageTexts.state(state, openBao ? "bao" : "vault"));
+    if (pause.get().own().isEmpty()) {
+      context.print(OLD_LIMITS);
+    }
+    context.print(
+        (openBao
+                ? "Restart and unseal the standbys now, one at a time, so that they don't serve stale data. "
+                : "")
+            + "To see whether the data was recovered, rerun the interrupted 'recover' or 'undo' with --dry-run: it lists any changes that are still needed.");
+    return state.mayBePaused() || !state.openedLimits().isEmpty()
+        ? ExitCode.FAILED
+        : ExitCode.SUCCESS;
+  }
+
+  private static String describe(PauseEnd.Step step) {
+    String change =
+        switch (step.action()) {
+          case DELETE -> "delete it, because it was only added to block client requests";
+          case OPEN ->
+              "make it unlimited, because its original rate is unknown (set your own rate again afterwards)";
+          case SET_BACK ->
+              step.body().has("rate")
+                  ? "reset it to %s requests per %s s"
+                      .formatted(step.body().get("rate"), step.body().get("interval"))
+                  : "reset the exempt paths";
+        };
+    return "  %s: %s".formatted(Printable.shellWord(step.path()), Printable.line(change));
+  }
+
+  private boolean isLimited(VaultClient vault) throws IOException, InterruptedException {
+    try {
+      return vault.data(ClusterLogin.token(context), "").answerTo(ClientPause.ADDED_LIMIT).status()
+          == 429;
+    } catch (VaultException unreachable) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package vaultsnapshot.cli.pause;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.cli.plan.PlanRenderer;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.restore.StageTexts;
+import vaultsnapshot.cli.restore.WarningTexts;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.cluster.PauseState;
+import vaultsnapshot.recovery.cluster.Standbys;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.pause.MergedItem;
+import vaultsnapshot.recovery.pause.PausePlan;
+import vaultsnapshot.recovery.pause.PauseResult;
+
+/** The texts for what {@code recover} brings back while the clients are paused. */
+public final class PauseTexts {
+
+  private PauseTexts() {}
+
+  /**
+   * @param isAuthentic whether the snapshot's sealed checksums were checked
+   */
+  public static PlanReport.Downtime downtime(PausePlan plan, boolean isAuthentic) {
+    List<String> lines = new ArrayList<>(ScheduleTexts.plan(plan.schedule()));
+    if (!plan.auditDevices().isEmpty()) {
+      lines.add(
+          Printable.line(
+              "The active node will reopen its audit devices during the downtime, and seals itself if that fails. Before you continue, check that these devices work: "
+                  + String.join(", ", plan.auditDevices())));
+    }
+    if (!plan.seesRequests()) {
+      lines.add(
+          "Warning: The recovery could overwrite a client write that is still in progress when the downtime starts. The CLI normally waits for such writes, but can't list them. To fix this, give your token the 'read' capability on sys/in-flight-req (Vault 1.10 or later).");
+    }
+    if (!isAuthentic) {
+      lines.add(
+          "Warning: The snapshot's seal key is no longer available, so the file couldn't be checked for tampering. Continue only if you trust where the file came from.");
+    }
+    plan.warnings().forEach(warning -> lines.add(WarningTexts.inPlan(warning)));
+    plan.silentStandbys().forEach(node -> lines.add(standby(plan.target(), node)));
+    restarts(plan).ifPresent(lines::add);
+    plan.sealable().forEach(namespace -> lines.add(StageTexts.sealable(namespace)));
+    return new PlanReport.Downtime(
+        plan.schedule().expectedLength().plusMillis(500).toSeconds(), lines);
+  }
+
+  /** Says whether the clients are still paused, or else for how long they were. */
+  static String end(PauseResult result, String program) {
+    String state = StageTexts.state(result.pause(), program);
+    if (result.pause().clients() != PauseState.Clients.PAUSE_ENDED
+        || result.pause().mayBePaused()) {
+      return state;
+    }
+    return "%s It lasted %s.".formatted(state, PlanRenderer.duration(result.length()));
+  }
+
+  /** Names the nodes that go on using the settings from before the restore. */
+  static Optional<String> restarts(PausePlan plan) {
+    return Optional.of(plan.cachedItems())
+        .filter(items -> !items.isEmpty())
+        .map(items ->
+            Printable.line(
+                "Until they restart, the standbys keep an outdated copy of %s. When the recovery has finished, restart and unseal these nodes, one at a time: %s"
+                    .formatted(
+                        Problems.firstOf(items, ", "),
+                        String.join(", ", plan.target().standbys().keySet()))));
+  }
+
+  /** Names the steps after the restore that an interrupted command may have missed. */
+  static List<String> unfinished(PausePlan plan) {
+    List<String> lines = new ArrayList<>();
+    if (plan.items().stream().anyMatch(MergedItem::needsActivation)) {
+      lines.add(
+          "Failed logins may have locked out the recovered users and roles, so check sys/locked-users after the recovery. Also rotate any recovered static roles, because their passwords may be outdated.");
+    }
+    if (plan.hasReadingStandbys()) {
+      lines.add(
+          "Once the cluster responds, restart and unseal these standbys, one at a time, so that they don't serve outdated data: "
+              + Printable.line(String.join(", ", plan.target().standbys().keySet())));
+    }
+    plan.sealable().forEach(namespace -> lines.add(StageTexts.sealable(namespace)));
+    return lines;
+  }
+
+  /** Names the first of the items that couldn't be read back. */
+  static Optional<String> unread(List<String> paths) {
+    return paths.stream()
+        .findFirst()
+        .map(first ->
+            Printable.line(
+                "Couldn't verify %s: your token lacks the 'read' capability, or the server didn't respond. To confirm the recovery, read %s yourself."
+                    .formatted(
+                        paths.size() == 1
+                            ? first
+                            : Amounts.count(paths.size(), "item") + ", such as " + first,
+                        paths.size() == 1 ? "the item" : "the items")));
+  }
+
+  /** Says what to do on a node. */
+  static String standby(TargetCluster target, Standbys.Problem problem) {
+    if (problem.answers()) {
+      return "The node %s still rejects client requests or doesn't serve the recovered data. Restart and unseal it."
+          .formatted(problem.node());
+    }
+    return "The node %s is down, sealed or unreachable from this machine, so it can't be checked for the recovered data. %s"
+        .formatted(
+            problem.node(),
+            target.openBao()
+                ? "After the recovery, make sure that it is running and has caught up with the leader. Then restart and unseal it to clear its caches, even if you have just started it. Until then, it may reject requests or serve outdated data."
+                : "It will catch up automatically once it is running and unsealed.");
+  }
+}

@@ -1,0 +1,169 @@
+package vaultsnapshot.cli.pause;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import vaultsnapshot.cli.plan.JsonFile;
+import vaultsnapshot.cli.plan.PlanJson;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.PlanReport.Operation;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.login.TokenStatus;
+import vaultsnapshot.recovery.apply.PlanRunner;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.RunResult.Status;
+
+/**
+ * The JSON document of a run, however it ends. {@code --json} prints it. A pause also saves it next
+ * to its backup, because Vault's audit log doesn't show what a pause writes.
+ */
+public final class RunRecord implements AutoCloseable {
+  private static final Pattern UNCHANGED =
+      Pattern.compile(
+          "The cluster was not changed|[Nn]othing was changed|this command changed nothing");
+
+  private final CommandContext context;
+  private final Operation operation;
+  private final boolean isPrinted;
+
+  private Optional<PlanReport> report = Optional.empty();
+  private Optional<RunResult> result = Optional.of(RunResult.of(Status.NOT_STARTED));
+  private JsonObject run = new JsonObject();
+  private Optional<Path> file = Optional.empty();
+  private final List<PlanRunner> runners = new ArrayList<>();
+
+  public RunRecord(CommandContext context, Operation operation, boolean isPrinted) {
+    this.context = context;
+    this.operation = operation;
+    this.isPrinted = isPrinted;
+  }
+
+  /** Returns the context for everything else that the command prints. */
+  public CommandContext textContext() {
+    return isPrinted ? context.withTextOnStandardError() : context;
+  }
+
+  public void planned(PlanReport plan) {
+    report = Optional.of(plan);
+  }
+
+  public void endDryRun() {
+    result = Optional.empty();
+  }
+
+  public void start(DataApi api) throws IOException, InterruptedException {
+    boolean isRead = isPrinted || report.flatMap(PlanReport::downtime).isPresent();
+    TokenStatus token = isRead ? api.ownToken() : TokenStatus.UNKNOWN;
+    run =
+        Json.of(
+            "user",
+            System.getProperty("user.name", ""),
+            "tokenName",
+            token.displayName(),
+            "entityId",
+            Optional.of(token.entityId()).filter(id -> !id.isEmpty()),
+            "startedAt",
+            now());
+    result = Optional.of(RunResult.of(Status.UNFINISHED));
+  }
+
+  /** Returns whether a plan was approved, and so may have been written. */
+  public boolean hasStarted() {
+    return run.has("startedAt");
+  }
+
+  public void watch(PlanRunner runner) {
+    runners.add(runner);
+  }
+
+  /** Decides whether the command may say that nothing was changed. It can apply several plans. */
+  public boolean hasSentWrites() {
+    return runners.stream().anyMatch(PlanRunner::hasSentWrites);
+  }
+
+  /**
+   * A check that refuses a plan can't know that an earlier plan of the command has been written.
+   */
+  public ExplainedException corrected(ExplainedException refusal) {
+    Matcher claim = UNCHANGED.matcher(refusal.getMessage());
+    if (!hasSentWrites() || !claim.find()) {
+      return refusal;
+    }
+    String message =
+        claim.replaceAll(found ->
+            (Character.isUpperCase(found.group().charAt(0)) ? "Only" : "only")
+                + " the writes reported above were made");
+    // The type decides the exit code.
+    return refusal instanceof InvalidInputException
+        ? new InvalidInputException(message)
+        : new ExplainedException(message, refusal);
+  }
+
+  /** Saves the document before the pause begins, so that even a killed run leaves its plan. */
+  void keepBeside(Path backup) throws ExplainedException {
+    file = Optional.of(Path.of(backup.toString().replaceFirst("[.]snap$", ".json")));
+    run.addProperty("backup", backup.toString());
+    JsonFile.write(file.get(), document());
+  }
+
+  /** Is called if the pause has written nothing. */
+  void deleteFile() throws IOException {
+    Files.deleteIfExists(file.orElseThrow());
+    file = Optional.empty();
+    run.remove("backup");
+  }
+
+  public void finish(RunResult end) {
+    result = Optional.of(end);
+    run.addProperty("finishedAt", now());
+    if (file.isPresent()) {
+      try {
+        JsonFile.write(file.get(), document());
+        textContext()
+            .print("Saved a record of this run: " + Printable.shellWord(file.get().toString()));
+      } catch (ExplainedException failure) {
+        context.warn(
+            "Warning: Couldn't save the result to this command's local log file. The data in Vault isn't affected. "
+                + failure.getMessage());
+      }
+      file = Optional.empty();
+    }
+  }
+
+  private String now() {
+    return context.clock().instant().truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+
+  private JsonObject document() {
+    Optional<PlanJson> json = report.map(PlanJson::new);
+    JsonObject document = json.map(PlanJson::plan).orElseGet(() -> PlanJson.empty(operation));
+    result.ifPresent(end -> {
+      JsonObject fields =
+          json.map(plan -> plan.result(end))
+              .orElseGet(() -> Json.of("status", RecordJson.label(end.status())));
+      fields.asMap().putAll(run.asMap());
+      document.add("result", fields);
+    });
+    return document;
+  }
+
+  @Override
+  public void close() {
+    if (isPrinted) {
+      context.printData(PlanJson.print(document()).strip());
+    }
+  }
+}

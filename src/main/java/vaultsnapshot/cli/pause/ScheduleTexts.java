@@ -1,0 +1,106 @@
+package vaultsnapshot.cli.pause;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import vaultsnapshot.cli.plan.PlanRenderer;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.pause.PauseSchedule;
+
+/** The warnings about the timing of a pause. */
+public final class ScheduleTexts {
+  private static final int NAMED = 5;
+
+  private ScheduleTexts() {}
+
+  static List<String> plan(PauseSchedule schedule) {
+    List<String> lines = new ArrayList<>();
+    if (schedule.link().uploadTime().isEmpty()) {
+      lines.add("Uploading the snapshot adds to this downtime: the estimate doesn't include it.");
+    }
+
+    if (schedule.mayLoseWrites()) {
+      lines.add(
+          schedule.attempts() == 1
+              ? "You passed --allow-lost-writes: if Vault writes anything during the downtime, the recovery will overwrite it."
+              : "You passed --allow-lost-writes, so writes during the downtime may be lost. The CLI first tries to avoid that, with up to %d attempts and about %s of downtime in total."
+                  .formatted(schedule.attempts(), PlanRenderer.duration(schedule.longestLength())));
+    }
+    Map<String, Long> expiring = schedule.expiries().renewableWithin(schedule.expectedLength());
+    // Vault Agent can give up a token after a refused renewal, even if it would outlast the pause.
+    lines.add(
+        "Renewals are refused too, so clients such as Vault Agent can lose short-lived tokens.");
+    if (!expiring.isEmpty()) {
+      lines.add(renewals(expiring));
+    }
+    if (!schedule.expiries().isComplete()) {
+      lines.add(
+          "Warning: More leases may expire during the downtime than this plan shows, because the CLI couldn't read all leases.");
+    }
+    if (schedule.isBusy() && !schedule.canCount()) {
+      lines.add(expirations(schedule));
+    }
+    if (schedule.meetsRotation()) {
+      lines.add(
+          "Warning: This cluster's static roles rotate so often that a rotation may happen during the downtime. "
+              + (schedule.mayLoseWrites()
+                  ? "If one does, the recovery may overwrite the new password in Vault. Vault then returns the old, invalid password until you rotate that role."
+                  : "If one does, the CLI retries the recovery. If all attempts fail, temporarily increase the roles' rotation_period."));
+    }
+    return lines;
+  }
+
+  private static String expirations(PauseSchedule schedule) {
+    String effect;
+    if (!schedule.isHopeless()) {
+      effect =
+          ". The CLI would mistake that for a client write and start over, which may make the downtime longer. You can continue anyway.\nTo avoid the delay, ";
+    } else if (schedule.mayLoseWrites()) {
+      effect =
+          ". The CLI may mistake those expirations for client writes, and report them as lost. You can continue anyway.\nFor an accurate report, ";
+    } else {
+      effect =
+          ". This plan can't be applied yet: the CLI must confirm that clients have stopped writing, and it can't tell their writes from those expirations.\nTo fix this, ";
+    }
+    return "Warning: Tokens or leases may expire during the downtime" + effect + remedy(schedule);
+  }
+
+  public static String refusal(PauseSchedule schedule) {
+    return """
+    The recovery didn't start. Nothing was changed. The CLI must first confirm that clients have stopped writing. Tokens or leases expire constantly on this cluster, so it needs more information from Vault to tell client writes from expirations.
+    - To provide that, %s
+    - To skip the check and risk losing a write, add --allow-lost-writes.\
+    """
+        .formatted(remedy(schedule));
+  }
+
+  private static String renewals(Map<String, Long> byRole) {
+    return "Tokens and leases that may expire because they can't be renewed during the downtime: %d"
+            .formatted(byRole.values().stream().mapToLong(Long::longValue).sum())
+        + byRole.entrySet().stream()
+            .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+            .limit(NAMED)
+            .map(role ->
+                "\n  %d issued by %s".formatted(role.getValue(), Printable.line(role.getKey())))
+            .collect(Collectors.joining())
+        + (byRole.size() > NAMED ? "\n  and more, issued by other roles" : "");
+  }
+
+  private static String remedy(PauseSchedule schedule) {
+    return schedule
+        .countersProblem()
+        .map(problem ->
+            switch (problem) {
+              case UNREADABLE ->
+                  "give your token the capability 'read' on sys/metrics, and check that no proxy or listener setting blocks that path on the active node. If the node has only just become active, retry in 30 seconds.";
+              case NO_PROBE ->
+                  "give your token the capabilities 'create', 'update' and 'delete' on cubbyhole/vault-snapshot, where the CLI makes a test write.";
+              case INCOMPLETE ->
+                  "allow the metrics vault.route, vault.token, vault.expire and vault.database in each server's telemetry prefix_filter.";
+            })
+        .orElseGet(() ->
+            "upgrade Vault and let the static role %s rotate once, so that the CLI can read its next rotation time."
+                .formatted(Printable.line(schedule.unknownRotations().getFirst())));
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * Reports a pause and keeps the record of its run, and the command {@code end-pause}. Start reading
+ * at {@link vaultsnapshot.cli.pause.PauseReport}.
+ */
+@NullMarked
+package vaultsnapshot.cli.pause;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,72 @@
+package vaultsnapshot.cli.plan;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.inspect.diff.Scope;
+import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.plan.TimeWindow;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * What the user has asked {@code undo} for, as a saved plan stores it. Paths include their
+ * namespace.
+ *
+ * @param lines the paths from the file of {@code --paths}
+ */
+public record UndoArguments(
+    List<String> paths,
+    List<String> lines,
+    List<String> exclude,
+    List<String> oldCredentials,
+    boolean exact,
+    TimeWindow window) {
+
+  public UndoArguments excluding(FullPath path) {
+    return new UndoArguments(
+        paths,
+        lines,
+        Stream.concat(exclude.stream(), Stream.of(path.text())).toList(),
+        oldCredentials,
+        exact,
+        window);
+  }
+
+  /** Returns the options as they are typed, or nothing if some paths came from a file. */
+  public Optional<List<String>> words(String namespace) {
+    List<String> words = new ArrayList<>();
+    BiConsumer<String, List<String>> add =
+        (option, values) ->
+            values.forEach(
+                path -> words.addAll(List.of(option, new FullPath(path).typedIn(namespace))));
+    add.accept("--path", paths);
+    add.accept("--exclude", exclude);
+    add.accept("--old-credentials", oldCredentials);
+    if (exact) {
+      words.add("--exact");
+    }
+    return lines.isEmpty() ? Optional.of(words) : Optional.empty();
+  }
+
+  /** Returns the part of the cluster whose changes can be selected. */
+  public Scope scope(String namespace) {
+    return new Scope(
+        FullPath.prefixOf(namespace),
+        Stream.concat(paths.stream(), lines.stream())
+            .map(path -> new FullPath(path).typedIn(namespace))
+            .toList());
+  }
+
+  public UndoSelection toSelection(String namespace) {
+    return new UndoSelection(
+        namespace, asSet(paths), asSet(lines), asSet(exclude), asSet(oldCredentials), Set.of());
+  }
+
+  private static Set<FullPath> asSet(List<String> paths) {
+    return paths.stream().map(FullPath::new).collect(Collectors.toSet());
+  }
+}

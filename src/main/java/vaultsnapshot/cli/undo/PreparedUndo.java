@@ -1,0 +1,95 @@
+package vaultsnapshot.cli.undo;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.cli.approval.ClusterAccess;
+import vaultsnapshot.cli.approval.PauseOptions;
+import vaultsnapshot.cli.approval.PreparedRun;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.Suggestions;
+import vaultsnapshot.cli.plan.UndoArguments;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.undo.UndoRun;
+
+/** A plan of {@code undo} as the CLI shows and confirms it. */
+record PreparedUndo(Inputs inputs, UndoArguments arguments, UndoRun planned)
+    implements PreparedRun {
+
+  /**
+   * @param file the first snapshot
+   * @param fromArgument selects that snapshot in a suggested command
+   */
+  record Inputs(
+      ClusterAccess access,
+      PlanReport.Cluster target,
+      Optional<String> clusterName,
+      TemporarySnapshot file,
+      String fromArgument,
+      List<PlanReport.Snapshot> snapshots) {}
+
+  @Override
+  public PlanReport report(Optional<PlanReport.Downtime> downtime) throws IOException {
+    return new PlanReport(
+        PlanReport.Operation.UNDO,
+        inputs.target(),
+        inputs.clusterName(),
+        inputs.snapshots(),
+        arguments.window(),
+        plan(),
+        downtime,
+        planned.selection().excluded().stream().sorted().toList(),
+        inputs
+            .access()
+            .suggestions(
+                inputs.fromArgument(),
+                inputs.snapshots().stream().skip(1).map(PlanReport.Snapshot::location).findFirst(),
+                planned.differingPaths(),
+                new Suggestions.Request(
+                    PlanReport.Operation.UNDO,
+                    arguments.words(inputs.target().namespace()),
+                    Optional.empty(),
+                    List.of())));
+  }
+
+  @Override
+  public JsonObject request() {
+    return RecordJson.tree(arguments);
+  }
+
+  @Override
+  public Approval approval(PauseOptions options) {
+    return new Approval(false, Optional.of(planned.target()));
+  }
+
+  @Override
+  public TemporarySnapshot file() {
+    return inputs.file();
+  }
+
+  @Override
+  public PreparedRun withholding(PathsLeftOut paths) throws IOException, InterruptedException {
+    return new PreparedUndo(inputs, arguments, planned.withholding(paths));
+  }
+
+  @Override
+  public PreparedRun excluding(FullPath path) throws IOException, InterruptedException {
+    UndoArguments narrowed = arguments.excluding(path);
+    return new PreparedUndo(
+        inputs, narrowed, planned.selecting(narrowed.toSelection(inputs.target().namespace())));
+  }
+
+  @Override
+  public RunResult conclude(RunResult ofWrites) throws IOException, InterruptedException {
+    inputs
+        .access()
+        .context()
+        .print("Comparing the cluster with the FROM snapshot to verify the result.");
+    return planned.conclude(ofWrites);
+  }
+}

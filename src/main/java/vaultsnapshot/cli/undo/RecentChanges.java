@@ -1,0 +1,136 @@
+package vaultsnapshot.cli.undo;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.cli.approval.ClusterAccess;
+import vaultsnapshot.cli.plan.IntervalSummary;
+import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.DamageWarning;
+import vaultsnapshot.cli.selection.OpenedSnapshot;
+import vaultsnapshot.cli.selection.SnapshotDownloads;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.inspect.diff.Scope;
+import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+import vaultsnapshot.recovery.pause.CurrentClusterReader;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+
+/** Compares each snapshot in the bucket with the next, starting at the running cluster. */
+final class RecentChanges {
+  /** Each costs a download. */
+  private static final int PAGE_SNAPSHOTS = 6;
+
+  /**
+   * A page goes on until it has a change, but a mistyped path mustn't download the whole bucket.
+   */
+  private static final int MAX_PAGE_SNAPSHOTS = 48;
+
+  private final ClusterAccess access;
+  private final Scope scope;
+  private final Deque<ListedSnapshot> unread = new ArrayDeque<>();
+  private final List<Interval> intervals = new ArrayList<>();
+
+  /** The unreadable snapshots before the oldest interval. */
+  private int skipped;
+
+  /**
+   * What changed between two snapshots.
+   *
+   * @param to empty for the running cluster
+   */
+  record Interval(Point from, Optional<Point> to, IntervalSummary summary) {}
+
+  record Point(String location, Instant takenAt) {}
+
+  /** Lists the snapshots, without reading any. */
+  RecentChanges(ClusterAccess access, Scope scope) throws IOException, InterruptedException {
+    this.access = access;
+    this.scope = scope;
+    try (CatalogConnection store = CatalogConnection.open(access.context())) {
+      store.catalog().list().stream()
+          .filter(listed -> !listed.name().beforeRestore())
+          .forEach(unread::add);
+      if (unread.isEmpty()) {
+        throw new ExplainedException(store.notFound());
+      }
+    }
+  }
+
+  List<Interval> newestFirst() {
+    return List.copyOf(intervals);
+  }
+
+  boolean hasMore() {
+    return !unread.isEmpty();
+  }
+
+  int countUnreadableAtEnd() {
+    return skipped;
+  }
+
+  void readPage() throws IOException, InterruptedException {
+    CommandContext context = access.context();
+    Deque<OpenedSnapshot> open = new ArrayDeque<>();
+    try (CurrentClusterReader reader = new CurrentClusterReader(access);
+        CatalogConnection store = CatalogConnection.open(context);
+        SnapshotDownloads downloads = new SnapshotDownloads(context, store, List.copyOf(unread))) {
+      OpenSnapshot running = reader.readWithAnyToken().snapshot();
+      if (!intervals.isEmpty()) {
+        open.add(
+            open(
+                downloads.fetch(store.name(intervals.getLast().from().location()).key()), running));
+      }
+      boolean hasChange = false;
+      for (int read = 0;
+          hasMore() && read < (hasChange ? PAGE_SNAPSHOTS : MAX_PAGE_SNAPSHOTS);
+          read++) {
+        OpenSnapshot newer = open.isEmpty() ? running : open.getLast().snapshot();
+        SnapshotName name = unread.remove().name();
+        context.noteStep("Reading the snapshot of %s.".formatted(name.scheduledAt()));
+        try {
+          open.add(open(downloads.fetch(name.key()), running));
+        } catch (ExplainedException unreadable) {
+          context.warn("Skipping %s: %s".formatted(name.key(), unreadable.getMessage()));
+          skipped++;
+          continue;
+        }
+        addInterval(open.getLast(), newer);
+        hasChange |= !intervals.getLast().summary().counts().isEmpty();
+        if (open.size() > 1) {
+          open.remove().close();
+        }
+      }
+    } finally {
+      for (OpenedSnapshot each : open) {
+        each.close();
+      }
+    }
+  }
+
+  private OpenedSnapshot open(TemporarySnapshot file, OpenSnapshot keys)
+      throws IOException, InterruptedException {
+    return OpenedSnapshot.of(
+        file,
+        sealed ->
+            DamageWarning.checkSnapshot(
+                access.context(), file.location(), access.unsealer().unsealWith(sealed, keys)));
+  }
+
+  private void addInterval(OpenedSnapshot older, OpenSnapshot newer)
+      throws IOException, InterruptedException {
+    intervals.add(
+        new Interval(
+            new Point(older.file().location(), older.takenAt()),
+            intervals.isEmpty() ? Optional.empty() : Optional.of(intervals.getLast().from()),
+            IntervalSummary.of(SnapshotDiff.between(older.snapshot(), newer, scope), skipped)));
+    skipped = 0;
+  }
+}

@@ -1,0 +1,263 @@
+package vaultsnapshot.cli.undo;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
+import vaultsnapshot.cli.approval.ClusterAccess;
+import vaultsnapshot.cli.approval.PathList;
+import vaultsnapshot.cli.approval.PauseOptions;
+import vaultsnapshot.cli.approval.PlanDialog;
+import vaultsnapshot.cli.approval.PlanOptions;
+import vaultsnapshot.cli.approval.TokenCheck;
+import vaultsnapshot.cli.options.SecretPath;
+import vaultsnapshot.cli.options.SpareKeyOption;
+import vaultsnapshot.cli.options.YesOption;
+import vaultsnapshot.cli.pause.RunRecord;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.PlanReport.Operation;
+import vaultsnapshot.cli.plan.SavedPlan;
+import vaultsnapshot.cli.plan.UndoArguments;
+import vaultsnapshot.cli.selection.FutureTime;
+import vaultsnapshot.cli.selection.RelativeTime;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.cli.selection.TimeConverter;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.terminal.ScriptInput;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.TimeWindow;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
+
+/** Reverts the changes between two snapshots, and keeps later work. */
+@Command(
+    name = "undo",
+    mixinStandardHelpOptions = true,
+    header = "Revert the changes between two times, and keep later work.",
+    footer = {
+      "  vault-snapshot undo",
+      "  vault-snapshot undo 2026-11-22T13:40Z 2026-11-22T13:45Z --dry-run",
+      "  vault-snapshot undo 2026-11-22T13:40Z --path identity/"
+    },
+    description =
+        "Reverts the edits and deletions that 'diff FROM TO' shows. Deleted items are recreated with their original IDs. Added items are kept. Shows a plan and asks before writing. Requires VAULT_ADDR, an administrator's token, and the current unseal keys. See docs/recover/undo.md.")
+public final class UndoCommand implements Callable<Integer> {
+  private static final List<String> SELECTING =
+      List.of("--path", "--paths", "--exclude", "--old-credentials", "--exact");
+
+  private final CommandContext context;
+  private final ScriptInput input;
+
+  @Parameters(
+      index = "0",
+      paramLabel = "FROM",
+      converter = RelativeTime.class,
+      arity = "0..1",
+      description =
+          "Revert to this point before the incident: a UTC time, an age (2h), or a snapshot's label, S3 key or file. Omit it to pick from a list.")
+  private String from = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "TO",
+      converter = RelativeTime.class,
+      arity = "0..1",
+      description =
+          "Revert changes made up to this time or snapshot (default: now). Pick one just after the incident.")
+  private Optional<String> to = Optional.empty();
+
+  @Option(
+      names = "--path",
+      paramLabel = "PATH",
+      converter = SecretPath.class,
+      description = "Revert only this path and everything under it. Repeatable.")
+  private List<String> paths = List.of();
+
+  @Option(
+      names = "--paths",
+      paramLabel = "FILE",
+      description = "Revert only the paths in this file, such as saved output of 'diff'.")
+  private Optional<Path> pathFile = Optional.empty();
+
+  @Option(
+      names = "--exclude",
+      paramLabel = "PATH",
+      converter = SecretPath.class,
+      description = "Skip this path and everything under it. Repeatable.")
+  private List<String> excluded = List.of();
+
+  @Option(
+      names = "--old-credentials",
+      paramLabel = "PATH",
+      converter = SecretPath.class,
+      description =
+          "Also revert the passwords and keys at this path, which are kept by default. Repeatable.")
+  private List<String> oldCredentials = List.of();
+
+  @Option(
+      names = "--exact",
+      description =
+          "Write roles directly to storage, for example if the API rejects them. Causes brief downtime.")
+  private boolean exact;
+
+  @Mixin private final PlanOptions planOptions = new PlanOptions();
+
+  @Mixin
+  @SuppressWarnings("unused") // Only picocli reads it.
+  private final YesOption.WithoutEffect yes = new YesOption.WithoutEffect();
+
+  @Mixin private final PauseOptions pause = new PauseOptions();
+
+  @Spec private @Nullable CommandSpec spec;
+
+  public UndoCommand(CommandContext context) {
+    this.input = new ScriptInput(context.in());
+    this.context = context.with(input);
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    try (RunRecord runRecord = new RunRecord(context, Operation.UNDO, planOptions.json())) {
+      Optional<SavedPlan> saved =
+          planOptions.readSavedPlan(
+              Operation.UNDO,
+              Objects.requireNonNull(spec).commandLine().getParseResult(),
+              SELECTING);
+      UndoArguments arguments =
+          saved.isPresent() ? saved.get().request(UndoArguments.class) : readArguments();
+      if (saved.isPresent()) {
+        from = saved.get().snapshots().getFirst().location();
+        to =
+            saved.get().snapshots().stream().skip(1).map(PlanReport.Snapshot::location).findFirst();
+      }
+      CommandContext text = runRecord.textContext();
+      try (VaultClient vault = planOptions.connect(text);
+          SnapshotUnsealer unsealer = new SpareKeyOption().unsealer(text)) {
+        ClusterAccess access =
+            new ClusterAccess(
+                text,
+                input,
+                vault,
+                unsealer,
+                Objects.requireNonNull(spec).commandLine().getParseResult().originalArgs());
+        PlanDialog dialog = new PlanDialog(access, planOptions, pause, false, saved, runRecord);
+        RunResult result =
+            from.isEmpty() ? pickAndUndo(arguments, dialog) : undo(arguments, dialog);
+        return result.status() == RunResult.Status.COMPLETE ? ExitCode.SUCCESS : ExitCode.FAILED;
+      } catch (ExplainedException refusal) {
+        throw runRecord.corrected(refusal);
+      }
+    }
+  }
+
+  /**
+   * An empty or declined plan returns to the list, so that a wrong guess doesn't need the keys
+   * again.
+   */
+  private RunResult pickAndUndo(UndoArguments arguments, PlanDialog dialog)
+      throws IOException, InterruptedException {
+    dialog.checkCluster();
+    new TokenCheck(dialog.access()).forUndo();
+    IncidentPicker picker =
+        new IncidentPicker(dialog.access(), arguments.scope(context.namespace()));
+    while (true) {
+      Optional<IncidentPicker.Range> range = picker.pick();
+      if (range.isEmpty()) {
+        dialog.context().print("Nothing was changed.");
+        RunResult cancelled = RunResult.of(RunResult.Status.CANCELLED);
+        dialog.runRecord().finish(cancelled);
+        return cancelled;
+      }
+      from = range.get().from();
+      to = range.get().to();
+      RunResult result = undo(arguments, dialog);
+      if (planOptions.dryRun() || dialog.runRecord().hasStarted()) {
+        return result;
+      }
+    }
+  }
+
+  private RunResult undo(UndoArguments arguments, PlanDialog dialog)
+      throws IOException, InterruptedException {
+    try (SelectedSnapshot first = SnapshotSelector.select(dialog.context(), from);
+        SelectedSnapshot second =
+            to.isPresent() ? SnapshotSelector.select(dialog.context(), to.get()) : null) {
+      UndoTimes times = UndoTimes.of(from, first, to, Optional.ofNullable(second), typedCommand());
+      PlanReport.Cluster cluster = dialog.checkCluster();
+      new TokenCheck(dialog.access()).forUndo();
+      context.note("From: " + first.location());
+      // Where the end time lies between two snapshots, the dialog says which one it takes.
+      if (times.uncovered().isEmpty()) {
+        context.note(
+            "To:   "
+                + (second == null
+                    ? "the running cluster at " + cluster.address()
+                    : second.location()));
+      }
+      return new UndoDialog(dialog, cluster, times, arguments).run();
+    }
+  }
+
+  private UndoArguments readArguments() throws InvalidInputException {
+    if (from.isEmpty()
+        && (to.isPresent() || !context.terminal() || pause.confirmed().isPresent())) {
+      throw new InvalidInputException(
+          "FROM is missing. Specify a time just before the incident, or a saved plan with --plan FILE");
+    }
+    List<String> lines =
+        pathFile.isEmpty()
+            ? List.of()
+            : PathList.read(pathFile.get()).stream().map(WantedPath::path).toList();
+    if (pathFile.isPresent() && lines.isEmpty()) {
+      throw new InvalidInputException("--paths", "the file has no path");
+    }
+    // A wrong argument must show before the keys are entered.
+    FutureTime.refuseAsStart(context, "FROM", from);
+    return new UndoArguments(
+        complete(paths),
+        complete(lines),
+        complete(excluded),
+        complete(oldCredentials),
+        exact,
+        new TimeWindow(TimeConverter.timeOfDay(from), to.flatMap(TimeConverter::timeOfDay)));
+  }
+
+  private List<String> complete(List<String> typed) {
+    String namespace = context.namespace();
+    return typed.stream()
+        .map(path -> FullPath.of(namespace, WantedPath.of(path).path()).text())
+        .toList();
+  }
+
+  private UndoTimes.TypedCommand typedCommand() {
+    ParseResult parsed = Objects.requireNonNull(spec).commandLine().getParseResult();
+    List<String> words = new ArrayList<>(parsed.originalArgs());
+    // An age such as 2h would select another snapshot when a suggested command is run.
+    for (PositionalParamSpec end : parsed.matchedPositionals()) {
+      Collections.replaceAll(
+          words,
+          end.originalStringValues().getFirst(),
+          end.index().contains(0) ? from : to.orElseThrow());
+    }
+    return new UndoTimes.TypedCommand(words, parsed.hasMatchedOption("--confirm"));
+  }
+}

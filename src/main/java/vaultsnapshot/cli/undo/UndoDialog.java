@@ -1,0 +1,211 @@
+package vaultsnapshot.cli.undo;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.approval.ClusterAccess;
+import vaultsnapshot.cli.approval.PlanDialog;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.UndoArguments;
+import vaultsnapshot.cli.selection.DamageWarning;
+import vaultsnapshot.cli.selection.OpenedSnapshot;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.selection.UncoveredTime;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.recovery.inspect.diff.Scope;
+import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+import vaultsnapshot.recovery.pause.CurrentClusterReader;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.TimeWindow;
+import vaultsnapshot.recovery.plan.WriteTimes;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.undo.Incident;
+import vaultsnapshot.recovery.undo.SecretTimes;
+import vaultsnapshot.recovery.undo.SelectionCheck;
+import vaultsnapshot.recovery.undo.UndoRun;
+
+/** Opens the snapshots of an undo, and hands its plan to the {@link PlanDialog}. */
+record UndoDialog(
+    PlanDialog dialog, PlanReport.Cluster target, UndoTimes times, UndoArguments arguments) {
+
+  /**
+   * @param end the second snapshot, unless that is the running cluster
+   * @param isRefused whether a script's end time is overrun. Only a dry run gets this far
+   */
+  private record Span(
+      Incident incident,
+      Optional<PlanReport.Snapshot> end,
+      Map<FullPath, WriteTimes> writeTimes,
+      boolean isRefused) {}
+
+  RunResult run() throws IOException, InterruptedException {
+    try (CurrentClusterReader reader = new CurrentClusterReader(access());
+        TemporarySnapshot file = TemporarySnapshot.copyAndHash(context(), times.first());
+        OpenSnapshot from = open(file, reader.readWithAnyToken().snapshot())) {
+      PlanReport.Snapshot start = describe(file, from);
+      Span span = readSpan(from, start.takenAt(), reader.readWithAnyToken().snapshot());
+      if (!span.isRefused()) {
+        return dialog.run(prepare(span, new OpenedSnapshot(file, from), start, reader));
+      }
+      try {
+        dialog.showOnly(prepare(span, new OpenedSnapshot(file, from), start, reader));
+      } catch (ExplainedException noPlan) {
+        context().note("The plan can't be shown. " + Failures.sentence(noPlan));
+      }
+      throw refusalOfLaterEnd(start.takenAt());
+    }
+  }
+
+  private PreparedUndo prepare(
+      Span span, OpenedSnapshot first, PlanReport.Snapshot start, CurrentClusterReader reader)
+      throws IOException, InterruptedException {
+    // A saved plan was checked when it was made, and may already be applied.
+    if (dialog.saved().isEmpty()) {
+      SelectionCheck.require(arguments.toSelection(target.namespace()), span.incident());
+    }
+    // Colleagues went on working while the keys were entered.
+    reader.forgetIfOutdated();
+    // In an hour, 'newest' is another snapshot.
+    String fromArgument =
+        SnapshotSelector.until(times.typedFrom()).isPresent()
+            ? start.takenAt().toString()
+            : times.typedFrom();
+    LaterSnapshots later =
+        new LaterSnapshots(
+            access(),
+            reader.readWithAnyToken().snapshot(),
+            times.first(),
+            span.end().map(PlanReport.Snapshot::location));
+    List<PlanReport.Snapshot> snapshots =
+        Stream.concat(Stream.of(start), span.end().stream()).toList();
+    UndoRun run =
+        UndoRun.planFor(
+            new UndoRun.Inputs(
+                span.incident(),
+                arguments.exact(),
+                isWiderThanRequested(snapshots),
+                span.writeTimes(),
+                access(),
+                reader,
+                later::findLast),
+            arguments.toSelection(target.namespace()));
+    PreparedUndo.Inputs shown =
+        new PreparedUndo.Inputs(
+            access(), target, target.nameIn(first), first.file(), fromArgument, snapshots);
+    return new PreparedUndo(shown, arguments, run);
+  }
+
+  private OpenSnapshot open(TemporarySnapshot file, OpenSnapshot keys)
+      throws IOException, InterruptedException {
+    return DamageWarning.checkSnapshot(
+        context(), file.location(), access().unsealer().unsealWith(file.read(), keys));
+  }
+
+  private boolean isWiderThanRequested(List<PlanReport.Snapshot> snapshots) {
+    TimeWindow window = arguments.window();
+    return snapshots.stream().map(PlanReport.Snapshot::takenAt).anyMatch(window::excludes)
+        || (snapshots.size() == 1 && window.end().isPresent());
+  }
+
+  private ClusterAccess access() {
+    return dialog.access();
+  }
+
+  private CommandContext context() {
+    return dialog.context();
+  }
+
+  private static PlanReport.Snapshot describe(TemporarySnapshot file, OpenSnapshot opened)
+      throws IOException, InterruptedException {
+    return new PlanReport.Snapshot(file.location(), file.sha256(), file.takenAt(opened));
+  }
+
+  /**
+   * An end time between two snapshots means the later one, because only that shows the incident.
+   *
+   * @param fresh the first snapshot of the running cluster. It has the keys for the others
+   */
+  private Span readSpan(OpenSnapshot from, Instant start, OpenSnapshot fresh)
+      throws IOException, InterruptedException {
+    Optional<UncoveredTime.Next> next = times.uncovered().flatMap(UncoveredTime::next);
+    try (SelectedSnapshot later =
+        next.isPresent() ? SnapshotSelector.select(context(), next.get().key()) : null) {
+      Optional<SelectedSnapshot> end =
+          times.uncovered().isPresent() ? Optional.ofNullable(later) : times.second();
+      if (times.uncovered().isPresent()) {
+        context()
+            .note(
+                "To:   "
+                    + end.map(SelectedSnapshot::location)
+                        .orElse("the running cluster at " + access().address()));
+      }
+      if (end.isEmpty()) {
+        return spanOf(from, fresh, Optional.empty(), checkLaterEnd(fresh, from, start, fresh));
+      }
+      try (TemporarySnapshot file = TemporarySnapshot.copyAndHash(context(), end.get());
+          OpenSnapshot to = open(file, fresh)) {
+        boolean isRefused = checkLaterEnd(to, from, start, fresh);
+        return spanOf(from, to, Optional.of(describe(file, to)), isRefused);
+      }
+    }
+  }
+
+  private Span spanOf(
+      OpenSnapshot from, OpenSnapshot to, Optional<PlanReport.Snapshot> end, boolean isRefused)
+      throws IOException, InterruptedException {
+    Incident incident = new Incident(from, to, target.namespace(), end.isEmpty());
+    return new Span(incident, end, SecretTimes.find(incident, to, arguments.window()), isRefused);
+  }
+
+  /**
+   * Only a person who reviews the plan may accept changes from after their end time.
+   *
+   * @return whether this is a dry run that must be refused after it has shown its plan
+   */
+  private boolean checkLaterEnd(
+      OpenSnapshot end, OpenSnapshot from, Instant start, OpenSnapshot keys)
+      throws IOException, InterruptedException {
+    boolean isReviewed =
+        dialog.options().out().isPresent()
+            || (context().terminal() && !times.command().isConfirmed());
+    if (times.uncovered().isEmpty() || isReviewed || isSameAsSelected(end, from, keys)) {
+      return false;
+    }
+    if (!dialog.options().dryRun()) {
+      throw refusalOfLaterEnd(start);
+    }
+    return true;
+  }
+
+  private InvalidInputException refusalOfLaterEnd(Instant start) {
+    String review =
+        dialog.options().dryRun()
+            ? ""
+            : " To review these changes first, repeat your command with --dry-run. To keep a change, add --exclude PATH.";
+    return new InvalidInputException(
+        "No snapshot matches your end time, so the cluster was not changed.\n%s%s\n%s"
+            .formatted(times.offer(start), review, times.commands(start)));
+  }
+
+  /** If nothing has changed around the end time, both ends give the same result. */
+  private boolean isSameAsSelected(OpenSnapshot next, OpenSnapshot from, OpenSnapshot keys)
+      throws IOException, InterruptedException {
+    Scope scope = new Scope(FullPath.prefixOf(target.namespace()), "");
+    if (times.selectsOneSnapshot()) {
+      return SnapshotDiff.between(from, next, scope).items().isEmpty();
+    }
+    try (TemporarySnapshot file = TemporarySnapshot.copy(context(), times.second().orElseThrow());
+        OpenSnapshot selected = open(file, keys)) {
+      return SnapshotDiff.between(selected, next, scope).items().isEmpty();
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package vaultsnapshot.cli.undo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.support.Seed;
+
+final class IncidentPickerTest {
+  private static final List<IncidentPicker.Range> ROWS =
+      IntStream.rangeClosed(1, 5)
+          .mapToObj(row -> new IncidentPicker.Range("from " + row, Optional.of("to " + row)))
+          .toList();
+
+  @Test
+  void rangeSpansFromTheStartOfItsOldestRowToTheEndOfItsNewest() {
+    Random random = Seed.random();
+    for (int i = 0; i < 200; i++) {
+      int newest = random.nextInt(7);
+      int oldest = newest + random.nextInt(3);
+      Optional<IncidentPicker.Range> expected =
+          Optional.of(new IncidentPicker.Range("from " + oldest, Optional.of("to " + newest)))
+              .filter(_ -> newest >= 1 && oldest <= 5);
+
+      assertThat(IncidentPicker.parse(newest + "-" + oldest, ROWS)).isEqualTo(expected);
+      assertThat(IncidentPicker.parse(oldest + " - " + newest, ROWS)).isEqualTo(expected);
+      assertThat(IncidentPicker.parse(newest + " " + oldest, ROWS)).isEmpty();
+      assertThat(IncidentPicker.parse("" + random.nextLong(), ROWS)).isEmpty();
+    }
+  }
+}
