@@ -1,7 +1,7 @@
 /**
  * What {@code recover} and {@code undo} share: a plan is shown, approved and written. {@code show}
  * presents a saved plan to its reviewer. Start reading at {@link
- * vaultsnapshot.cli.approval.PlanDialog}.
+ * vaultsnapshot.cli.approval.PlanExecution}.
  */
 @NullMarked
 package vaultsnapshot.cli.approval;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import vaultsnapshot.cli.approval.PlanDialog;
+import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.plan.NoteText;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.terminal.Folding;
@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
 final class AbsentPaths {
   private static final int MAX_EXPLAINED = 3;
 
-  private final PlanDialog dialog;
+  private final PlanExecution execution;
   private final PlanReport report;
   private final boolean mayLackNamespace;
   private boolean areNamed;
@@ -26,10 +26,10 @@ final class AbsentPaths {
   /**
    * @param hasNamespaces whether the snapshot has any
    */
-  AbsentPaths(PlanDialog dialog, PlanReport report, boolean hasNamespaces) {
-    this.dialog = dialog;
+  AbsentPaths(PlanExecution execution, PlanReport report, boolean hasNamespaces) {
+    this.execution = execution;
     this.report = report;
-    this.mayLackNamespace = hasNamespaces && dialog.context().namespace().isEmpty();
+    this.mayLackNamespace = hasNamespaces && execution.context().namespace().isEmpty();
   }
 
   /** Names them before a search. They were probably deleted, so guesses at a typo can wait. */
@@ -46,7 +46,7 @@ final class AbsentPaths {
     Set<String> wanted = paths.stream().map(WantedPath::path).collect(Collectors.toSet());
     print(note -> !areNamed || note.isSpellingHint(), skip -> wanted.contains(skip.path().text()));
     if (mayLackNamespace) {
-      dialog
+      execution
           .context()
           .note(
               "If the item is in a namespace, start the path with that namespace, or set VAULT_NAMESPACE.");
@@ -66,7 +66,9 @@ final class AbsentPaths {
                     .collect(Collectors.joining("\n")))
             .filter(text -> !text.isEmpty())
             .toList();
-    (dialog.options().listsAll(dialog.context()) ? texts : new Folding(MAX_EXPLAINED).first(texts))
-        .forEach(dialog.context()::note);
+    (execution.options().listsAll(execution.context())
+            ? texts
+            : new Folding(MAX_EXPLAINED).first(texts))
+        .forEach(execution.context()::note);
   }
 }

@@ -28,12 +28,12 @@ import vaultsnapshot.recovery.write.api.HeldVersion;
 
 /** What {@code recover} can do for one KV v2 secret without decrypting the snapshot. */
 record HeldVersionOffer(
-    RecoverDialog dialog, RecoveryRequest request, TemporarySnapshot file, Instant takenAt) {
+    SnapshotRecovery recovery, RecoveryRequest request, TemporarySnapshot file, Instant takenAt) {
 
   /** Returns the result if the user accepts the version that Vault still holds. */
   Optional<RunResult> offer(OlderOption older) throws IOException, InterruptedException {
-    if (!dialog.review().isInteractive()
-        || dialog.review().options().needsSinglePlan()
+    if (!recovery.execution().isInteractive()
+        || recovery.execution().options().needsSinglePlan()
         || request.typed().paths().isEmpty()) {
       return Optional.empty();
     }
@@ -46,7 +46,7 @@ record HeldVersionOffer(
       return Optional.empty();
     }
     PlanReport report = report(write.get().plan());
-    CommandContext context = dialog.context();
+    CommandContext context = recovery.context();
     Layout layout = context.layouts().out();
     Line.print(
         new PlanRenderer(report, layout, context.clock().instant()).complete(),
@@ -62,13 +62,13 @@ record HeldVersionOffer(
     }
     RunResult result =
         new PlanRunner(write.get(), Polling.REAL_TIME, _ -> {}).run(PauseWriter.NONE);
-    return Optional.of(dialog.review().finish(report, result));
+    return Optional.of(recovery.execution().finish(report, result));
   }
 
   private boolean isAccepted(OlderOption older) throws IOException, InterruptedException {
     String answer;
     do {
-      answer = dialog.context().askForLine("Apply? [y/N] ", "yes or no");
+      answer = recovery.context().askForLine("Apply? [y/N] ", "yes or no");
     } while (older.matches(answer) && !older.choose(answer));
     return answer.matches("(?i)y|yes");
   }
@@ -79,14 +79,14 @@ record HeldVersionOffer(
     if (held.isPresent()) {
       NoteText advice =
           new NoteText(PlanReport.Operation.RECOVER, suggestions(), path(), held.get().advice());
-      dialog
+      recovery
           .context()
           .print(request.show(path().text()) + ": Nothing was changed. " + advice.text());
     }
   }
 
   private Optional<HeldVersion> find() throws IOException, InterruptedException {
-    return file.isFrom(Optional.of(dialog.target().id()))
+    return file.isFrom(Optional.of(recovery.target().id()))
         ? KvAdvice.find(request, takenAt)
         : Optional.empty();
   }
@@ -96,13 +96,13 @@ record HeldVersionOffer(
   }
 
   private Suggestions suggestions() {
-    return dialog.suggestions(request, file.location(), false);
+    return recovery.suggestions(request, file.location(), false);
   }
 
   private PlanReport report(Plan plan) {
     return new PlanReport(
         PlanReport.Operation.RECOVER,
-        dialog.target(),
+        recovery.target(),
         file.clusterName(),
         List.of(new PlanReport.Snapshot(file.location(), file.sha256(), takenAt)),
         TimeWindow.UNLIMITED,

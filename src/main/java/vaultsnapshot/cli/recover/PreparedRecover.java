@@ -22,10 +22,10 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 record PreparedRecover(Inputs inputs, RecoverRun planned) implements PreparedRun {
 
   /**
-   * @param hasHistory see {@link RecoverDialog#suggestions}
+   * @param hasHistory see {@link SnapshotRecovery#suggestions}
    */
   record Inputs(
-      RecoverDialog dialog,
+      SnapshotRecovery recovery,
       TemporarySnapshot file,
       Instant takenAt,
       Optional<String> clusterName,
@@ -36,14 +36,14 @@ record PreparedRecover(Inputs inputs, RecoverRun planned) implements PreparedRun
     TemporarySnapshot file = inputs.file();
     return new PlanReport(
         PlanReport.Operation.RECOVER,
-        inputs.dialog().target(),
+        inputs.recovery().target(),
         inputs.clusterName(),
         List.of(new PlanReport.Snapshot(file.location(), file.sha256(), inputs.takenAt())),
         TimeWindow.UNLIMITED,
         plan(),
         downtime,
         planned.request().selection().excluded().stream().map(FullPath::new).sorted().toList(),
-        inputs.dialog().suggestions(planned.request(), file.location(), inputs.hasHistory()));
+        inputs.recovery().suggestions(planned.request(), file.location(), inputs.hasHistory()));
   }
 
   @Override
@@ -63,7 +63,7 @@ record PreparedRecover(Inputs inputs, RecoverRun planned) implements PreparedRun
     }
     // Only repairs are left. A script that repeats an interrupted pause has only --confirm.
     return options.confirmed().isPresent()
-        ? new Approval(false, Optional.of(TargetCluster.read(inputs.dialog().access().logIn())))
+        ? new Approval(false, Optional.of(TargetCluster.read(inputs.recovery().access().logIn())))
         : new Approval(true, Optional.empty());
   }
 

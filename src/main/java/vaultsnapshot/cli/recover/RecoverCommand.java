@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 import vaultsnapshot.cli.approval.ClusterAccess;
 import vaultsnapshot.cli.approval.PathList;
 import vaultsnapshot.cli.approval.PauseOptions;
-import vaultsnapshot.cli.approval.PlanDialog;
+import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.approval.PlanOptions;
 import vaultsnapshot.cli.approval.TokenCheck;
 import vaultsnapshot.cli.options.SecretPath;
@@ -163,7 +163,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 Objects.requireNonNull(spec).commandLine().getParseResult().originalArgs());
         return recover(
                 arguments,
-                new PlanDialog(access, planOptions, pause, yes.isGiven(), saved, runRecord))
+                new PlanExecution(access, planOptions, pause, yes.isGiven(), saved, runRecord))
             ? ExitCode.SUCCESS
             : ExitCode.FAILED;
       } catch (ExplainedException refusal) {
@@ -172,20 +172,21 @@ public final class RecoverCommand implements Callable<Integer> {
     }
   }
 
-  private boolean recover(RecoverArguments arguments, PlanDialog dialog)
+  private boolean recover(RecoverArguments arguments, PlanExecution execution)
       throws IOException, InterruptedException {
-    ClusterAccess access = dialog.access();
-    PlanReport.Cluster cluster = dialog.checkCluster();
+    ClusterAccess access = execution.access();
+    PlanReport.Cluster cluster = execution.checkCluster();
     RecoveryRequest request = arguments.toRequest(access.api());
     new TokenCheck(access).forRecovery(request);
     String source =
-        dialog
+        execution
             .saved()
             .map(plan -> plan.snapshots().getFirst().location())
             .orElse(snapshot.argument());
     try (CurrentClusterReader reader = new CurrentClusterReader(access);
-        SnapshotOpener opener = new SnapshotOpener(dialog, request.may(Permission.WHOLE))) {
-      return new RecoverSession(new RecoverDialog(dialog, cluster, reader, snapshot.file()), opener)
+        SnapshotOpener opener = new SnapshotOpener(execution, request.may(Permission.WHOLE))) {
+      return new SnapshotWalk(
+              new SnapshotRecovery(execution, cluster, reader, snapshot.file()), opener)
           .recover(request, source);
     }
   }

@@ -23,7 +23,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
 
 /** One pass through older snapshots, up to the first whose plan is worth showing. */
 final class SnapshotSearch {
-  private final RecoverDialog dialog;
+  private final SnapshotRecovery recovery;
   private final SnapshotOpener opener;
   private final OlderSnapshots older;
   private Optional<SnapshotPlan> found = Optional.empty();
@@ -38,8 +38,8 @@ final class SnapshotSearch {
     boolean isMetBy(SnapshotPlan plan) throws IOException, InterruptedException;
   }
 
-  SnapshotSearch(RecoverDialog dialog, SnapshotOpener opener, OlderSnapshots older) {
-    this.dialog = dialog;
+  SnapshotSearch(SnapshotRecovery recovery, SnapshotOpener opener, OlderSnapshots older) {
+    this.recovery = recovery;
     this.opener = opener;
     this.older = older;
   }
@@ -80,7 +80,7 @@ final class SnapshotSearch {
     return new SnapshotPlan(
         opened,
         origin,
-        dialog.plan(query.request(), query.withheld(), opened, origin),
+        recovery.plan(query.request(), query.withheld(), opened, origin),
         older.before(opened.file().location()));
   }
 
@@ -110,7 +110,7 @@ final class SnapshotSearch {
 
   private Optional<SnapshotPlan> find(Query query, Goal goal)
       throws IOException, InterruptedException {
-    CommandContext context = dialog.context();
+    CommandContext context = recovery.context();
     try (CatalogConnection store = CatalogConnection.open(context);
         SnapshotDownloads downloads = new SnapshotDownloads(context, store, older.newestFirst())) {
       older.search(key -> {
@@ -133,7 +133,7 @@ final class SnapshotSearch {
     try {
       return Optional.of(OpenedSnapshot.of(downloads.fetch(key), opener::unseal));
     } catch (ExplainedException failure) {
-      dialog.context().note("Not searched: %s: %s".formatted(key, failure.getMessage()));
+      recovery.context().note("Not searched: %s: %s".formatted(key, failure.getMessage()));
       return Optional.empty();
     }
   }
@@ -147,17 +147,17 @@ final class SnapshotSearch {
       if (lacksAll(opened.snapshot(), query.request().selection().paths())) {
         return false;
       }
-      boolean isClusterOutdated = dialog.cluster().hasSnapshot();
+      boolean isClusterOutdated = recovery.cluster().hasSnapshot();
       SnapshotPlan plan = plan(query, opened);
       if (!goal.isMetBy(plan)) {
         return false;
       }
       downloads.cancel();
-      opened.file().hash(dialog.context());
+      opened.file().hash(recovery.context());
       if (isClusterOutdated) {
         // One snapshot of the cluster serves the search, but the plan that gets written must be
         // current.
-        dialog.cluster().forget();
+        recovery.cluster().forget();
         plan = plan(query, opened);
         if (!goal.isMetBy(plan)) {
           return false;

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 import vaultsnapshot.cli.approval.ClusterAccess;
 import vaultsnapshot.cli.approval.PathList;
 import vaultsnapshot.cli.approval.PauseOptions;
-import vaultsnapshot.cli.approval.PlanDialog;
+import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.approval.PlanOptions;
 import vaultsnapshot.cli.approval.TokenCheck;
 import vaultsnapshot.cli.options.SecretPath;
@@ -159,9 +159,10 @@ public final class UndoCommand implements Callable<Integer> {
                 vault,
                 unsealer,
                 Objects.requireNonNull(spec).commandLine().getParseResult().originalArgs());
-        PlanDialog dialog = new PlanDialog(access, planOptions, pause, false, saved, runRecord);
+        PlanExecution execution =
+            new PlanExecution(access, planOptions, pause, false, saved, runRecord);
         RunResult result =
-            from.isEmpty() ? pickAndUndo(arguments, dialog) : undo(arguments, dialog);
+            from.isEmpty() ? pickAndUndo(arguments, execution) : undo(arguments, execution);
         return result.status() == RunResult.Status.COMPLETE ? ExitCode.SUCCESS : ExitCode.FAILED;
       } catch (ExplainedException refusal) {
         throw runRecord.corrected(refusal);
@@ -173,37 +174,37 @@ public final class UndoCommand implements Callable<Integer> {
    * An empty or declined plan returns to the list, so that a wrong guess doesn't need the keys
    * again.
    */
-  private RunResult pickAndUndo(UndoArguments arguments, PlanDialog dialog)
+  private RunResult pickAndUndo(UndoArguments arguments, PlanExecution execution)
       throws IOException, InterruptedException {
-    dialog.checkCluster();
-    new TokenCheck(dialog.access()).forUndo();
+    execution.checkCluster();
+    new TokenCheck(execution.access()).forUndo();
     IncidentPicker picker =
-        new IncidentPicker(dialog.access(), arguments.scope(context.namespace()));
+        new IncidentPicker(execution.access(), arguments.scope(context.namespace()));
     while (true) {
       Optional<IncidentPicker.Range> range = picker.pick();
       if (range.isEmpty()) {
-        dialog.context().print("Nothing was changed.");
+        execution.context().print("Nothing was changed.");
         RunResult cancelled = RunResult.of(RunResult.Status.CANCELLED);
-        dialog.runRecord().finish(cancelled);
+        execution.runRecord().finish(cancelled);
         return cancelled;
       }
       from = range.get().from();
       to = range.get().to();
-      RunResult result = undo(arguments, dialog);
-      if (planOptions.dryRun() || dialog.runRecord().hasStarted()) {
+      RunResult result = undo(arguments, execution);
+      if (planOptions.dryRun() || execution.runRecord().hasStarted()) {
         return result;
       }
     }
   }
 
-  private RunResult undo(UndoArguments arguments, PlanDialog dialog)
+  private RunResult undo(UndoArguments arguments, PlanExecution execution)
       throws IOException, InterruptedException {
-    try (SelectedSnapshot first = SnapshotSelector.select(dialog.context(), from);
+    try (SelectedSnapshot first = SnapshotSelector.select(execution.context(), from);
         SelectedSnapshot second =
-            to.isPresent() ? SnapshotSelector.select(dialog.context(), to.get()) : null) {
+            to.isPresent() ? SnapshotSelector.select(execution.context(), to.get()) : null) {
       UndoTimes times = UndoTimes.of(from, first, to, Optional.ofNullable(second), typedCommand());
-      PlanReport.Cluster cluster = dialog.checkCluster();
-      new TokenCheck(dialog.access()).forUndo();
+      PlanReport.Cluster cluster = execution.checkCluster();
+      new TokenCheck(execution.access()).forUndo();
       context.note("From: " + first.location());
       // Where the end time lies between two snapshots, the dialog says which one it takes.
       if (times.uncovered().isEmpty()) {
@@ -213,7 +214,7 @@ public final class UndoCommand implements Callable<Integer> {
                     ? "the running cluster at " + cluster.address()
                     : second.location()));
       }
-      return new UndoDialog(dialog, cluster, times, arguments).run();
+      return new UndoPreparation(execution, cluster, times, arguments).run();
     }
   }
 

@@ -35,7 +35,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  *
  * @param hasYes whether {@code --yes} was given
  */
-public record PlanDialog(
+public record PlanExecution(
     ClusterAccess access,
     PlanOptions options,
     PauseOptions pauseOptions,
@@ -69,7 +69,7 @@ public record PlanDialog(
   /** For a dry run, the result says whether the real run would be complete. */
   public RunResult run(PreparedRun planned) throws IOException, InterruptedException {
     if (saved.isEmpty()) {
-      return run(new PlanReview(this, planned, List.of()));
+      return run(new ApprovalPrompt(this, planned, List.of()));
     }
     PlanReport fresh = planned.report(Optional.empty());
     saved.get().requireSnapshots(fresh.snapshots());
@@ -93,40 +93,40 @@ public record PlanDialog(
     }
     Set<FullPath> excluded = new HashSet<>(limited.unlisted());
     excluded.addAll(approved.excluded());
-    return askAndWrite(new PlanReview(this, limited.run(), excluded), limited.unresolved());
+    return askAndWrite(new ApprovalPrompt(this, limited.run(), excluded), limited.unresolved());
   }
 
   /** Like {@link #run(PreparedRun)}, without a saved plan. */
-  public RunResult run(PlanReview review) throws IOException, InterruptedException {
-    return askAndWrite(review, List.of());
+  public RunResult run(ApprovalPrompt prompt) throws IOException, InterruptedException {
+    return askAndWrite(prompt, List.of());
   }
 
   /** Shows a plan that the command then refuses. The run's record stays as not started. */
   public void showOnly(PreparedRun planned) throws IOException, InterruptedException {
-    new PlanReview(this, planned, List.of()).show();
+    new ApprovalPrompt(this, planned, List.of()).show();
   }
 
   /**
    * @param unresolved problems of a saved plan that the limited plan no longer shows
    */
-  private RunResult askAndWrite(PlanReview review, List<Skip> unresolved)
+  private RunResult askAndWrite(ApprovalPrompt prompt, List<Skip> unresolved)
       throws IOException, InterruptedException {
-    review.show();
+    prompt.show();
     if (options.dryRun()) {
-      return endDryRun(review, unresolved);
+      return endDryRun(prompt, unresolved);
     }
-    if (!review.approve()) {
+    if (!prompt.approve()) {
       RunResult cancelled = RunResult.of(Status.CANCELLED);
-      return review.wantsOlder() ? cancelled : finish(review.report(), cancelled);
+      return prompt.wantsOlder() ? cancelled : finish(prompt.report(), cancelled);
     }
-    if (!review.run().plan().canApply()) {
-      return finish(review.report(), unwritten(review, unresolved));
+    if (!prompt.run().plan().canApply()) {
+      return finish(prompt.report(), unwritten(prompt, unresolved));
     }
     runRecord.start(access.api());
-    RunResult result = write(review.run(), review.report()).leaving(unresolved);
+    RunResult result = write(prompt.run(), prompt.report()).leaving(unresolved);
     // The commands that the result suggests depend on what differs now.
     PlanReport report =
-        review.run().report(review.report().downtime()).excluding(review.report().excluded());
+        prompt.run().report(prompt.report().downtime()).excluding(prompt.report().excluded());
     runRecord.planned(report);
     return finish(report, result);
   }
@@ -160,19 +160,19 @@ public record PlanDialog(
     return new PauseRunner(access, pauseOptions.applyTo(plan), report::createBackupFile, report);
   }
 
-  private static RunResult unwritten(PlanReview review, List<Skip> unresolved) {
-    return RunResult.of(List.of(), review.run().plan().skipped(), List.of()).leaving(unresolved);
+  private static RunResult unwritten(ApprovalPrompt prompt, List<Skip> unresolved) {
+    return RunResult.of(List.of(), prompt.run().plan().skipped(), List.of()).leaving(unresolved);
   }
 
-  private RunResult endDryRun(PlanReview review, List<Skip> unresolved)
+  private RunResult endDryRun(ApprovalPrompt prompt, List<Skip> unresolved)
       throws IOException, InterruptedException {
-    review.requireFeasiblePause();
+    prompt.requireFeasiblePause();
     if (options.out().isPresent()) {
-      review.save(options.out().get());
+      prompt.save(options.out().get());
     }
     runRecord.endDryRun();
     context().print(options.out().isPresent() ? "Nothing was changed." : CommandContext.DRY_RUN);
-    RunResult result = unwritten(review, unresolved);
+    RunResult result = unwritten(prompt, unresolved);
     if (result.status() != Status.COMPLETE) {
       context()
           .fail(

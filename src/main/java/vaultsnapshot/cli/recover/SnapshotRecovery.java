@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import vaultsnapshot.cli.approval.ApprovalPrompt;
 import vaultsnapshot.cli.approval.ClusterAccess;
 import vaultsnapshot.cli.approval.OlderOption;
-import vaultsnapshot.cli.approval.PlanDialog;
-import vaultsnapshot.cli.approval.PlanReview;
+import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.RecoverArguments;
 import vaultsnapshot.cli.plan.Suggestions;
@@ -40,8 +40,8 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
  * @param cluster keeps its fresh snapshot from one plan to the next
  * @param spareKey the value of {@code --spare-key}
  */
-record RecoverDialog(
-    PlanDialog review,
+record SnapshotRecovery(
+    PlanExecution execution,
     PlanReport.Cluster target,
     CurrentClusterReader cluster,
     Optional<Path> spareKey) {
@@ -74,11 +74,11 @@ record RecoverDialog(
   }
 
   ClusterAccess access() {
-    return review.access();
+    return execution.access();
   }
 
   CommandContext context() {
-    return review.context();
+    return execution.context();
   }
 
   RecoverRun plan(
@@ -100,11 +100,11 @@ record RecoverDialog(
       throws IOException, InterruptedException {
     PreparedRecover prepared = prepare(planned.with(withOptions(planned.run())));
     RunResult result;
-    if (review.saved().isPresent()) {
-      result = review.run(prepared);
+    if (execution.saved().isPresent()) {
+      result = execution.run(prepared);
     } else {
-      PlanReview prompt = new PlanReview(review, prepared, List.of(), older);
-      result = review.run(prompt);
+      ApprovalPrompt prompt = new ApprovalPrompt(execution, prepared, List.of(), older);
+      result = execution.run(prompt);
       prepared = (PreparedRecover) prompt.run();
     }
     if (older.chosen().isEmpty()) {
@@ -115,7 +115,7 @@ record RecoverDialog(
 
   /** Shows an empty plan without its result, which a search may still change. */
   Outcome show(SnapshotPlan empty) throws IOException, InterruptedException {
-    PlanReview shown = new PlanReview(review, prepare(empty), List.of());
+    ApprovalPrompt shown = new ApprovalPrompt(execution, prepare(empty), List.of());
     shown.show();
     return new Outcome(
         empty.run(),
@@ -131,21 +131,22 @@ record RecoverDialog(
             opened.file(),
             opened.takenAt(),
             target.nameIn(opened),
-            review.isInteractive() && !(planned.origin().isChosen() && planned.older().isEmpty())),
+            execution.isInteractive()
+                && !(planned.origin().isChosen() && planned.older().isEmpty())),
         planned.run());
   }
 
   private RecoverRun withOptions(RecoverRun typed) throws IOException, InterruptedException {
     RecoverRun run = typed;
-    if (review.isInteractive() && run.details().needsOverwrite()) {
+    if (execution.isInteractive() && run.details().needsOverwrite()) {
       RecoverRun overwriting =
           run.allowing(Permission.OVERWRITE_NAMED, Notice.OVERWRITE_ASSUMED.note());
       run = overwriting.plan().changes().equals(run.plan().changes()) ? run : overwriting;
     }
     if (run.couldKeepIds()
         && context().terminal()
-        && !review.options().dryRun()
-        && review.saved().isEmpty()
+        && !execution.options().dryRun()
+        && execution.saved().isEmpty()
         && wantsOldIds(run)) {
       run = run.allowing(Permission.EXACT);
     }
@@ -164,7 +165,7 @@ record RecoverDialog(
             List.of(),
             new Suggestions.Request(
                 PlanReport.Operation.RECOVER,
-                review.saved().isPresent()
+                execution.saved().isPresent()
                     ? Optional.empty()
                     : RecoverArguments.of(request).words(namespace),
                 spareKey,

@@ -38,29 +38,29 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * Shows a plan and gets it approved. At a prompt, the user can first read all of it, narrow it, or
  * save it.
  */
-public final class PlanReview {
+public final class ApprovalPrompt {
 
   /** A typo shouldn't send for the key holders again. */
   private static final int ATTEMPTS = 3;
 
-  private final PlanDialog dialog;
+  private final PlanExecution execution;
   private final CommandContext context;
   private final Set<FullPath> excluded;
   private final OlderOption older;
   private PreparedRun run;
   private PlanReport report;
 
-  public PlanReview(PlanDialog dialog, PreparedRun run, Collection<FullPath> excluded)
+  public ApprovalPrompt(PlanExecution execution, PreparedRun run, Collection<FullPath> excluded)
       throws IOException, InterruptedException {
-    this(dialog, run, excluded, new OlderOption(OlderSnapshots.none(dialog.context())));
+    this(execution, run, excluded, new OlderOption(OlderSnapshots.none(execution.context())));
   }
 
-  public PlanReview(
-      PlanDialog dialog, PreparedRun run, Collection<FullPath> excluded, OlderOption older)
+  public ApprovalPrompt(
+      PlanExecution execution, PreparedRun run, Collection<FullPath> excluded, OlderOption older)
       throws IOException, InterruptedException {
     this.older = older;
-    this.dialog = dialog;
-    this.context = dialog.context();
+    this.execution = execution;
+    this.context = execution.context();
     this.excluded = new HashSet<>(excluded);
     this.run = run;
     this.report = reportOf(run);
@@ -71,7 +71,7 @@ public final class PlanReview {
     Optional<PlanReport.Downtime> downtime =
         planned
             .pause()
-            .map(dialog.pauseOptions()::applyTo)
+            .map(execution.pauseOptions()::applyTo)
             .map(pause -> PauseTexts.downtime(pause, planned.source().isAuthentic()));
     return prepared.report(downtime).excluding(excluded);
   }
@@ -85,7 +85,7 @@ public final class PlanReview {
   }
 
   public void show() throws IOException, InterruptedException {
-    dialog.runRecord().planned(report);
+    execution.runRecord().planned(report);
     Plan plan = report.plan();
     boolean foundNothing =
         plan.changes().isEmpty()
@@ -93,16 +93,16 @@ public final class PlanReview {
             && !plan.skipped().isEmpty()
             && plan.skipped().stream().allMatch(skip -> skip.category() == Skip.Category.ABSENT)
             && plan.notices().isEmpty();
-    if (!foundNothing && (!dialog.options().json() || asks())) {
+    if (!foundNothing && (!execution.options().json() || asks())) {
       print(firstView());
     }
   }
 
   private List<Line> firstView() throws IOException, InterruptedException {
-    if (dialog.options().all()) {
+    if (execution.options().all()) {
       return renderer().details();
     }
-    return dialog.options().listsAll(context)
+    return execution.options().listsAll(context)
         ? renderer().complete()
         : renderer().folded(prompts() ? "type d" : "add --all");
   }
@@ -117,7 +117,7 @@ public final class PlanReview {
 
   /** A person can be answering even if the output is redirected. */
   private boolean asks() throws IOException, InterruptedException {
-    return !dialog.options().dryRun()
+    return !execution.options().dryRun()
         && run.plan().canApply()
         && (needsYes() || (context.terminal() && hostToType().isPresent()));
   }
@@ -127,19 +127,19 @@ public final class PlanReview {
   }
 
   private boolean needsYes() throws IOException, InterruptedException {
-    return run.approval(dialog.pauseOptions()).needsYes() && !dialog.hasYes();
+    return run.approval(execution.pauseOptions()).needsYes() && !execution.hasYes();
   }
 
   private Optional<TargetCluster> hostToType() throws IOException, InterruptedException {
-    return run.approval(dialog.pauseOptions())
+    return run.approval(execution.pauseOptions())
         .host()
-        .filter(_ -> dialog.pauseOptions().confirmed().isEmpty());
+        .filter(_ -> execution.pauseOptions().confirmed().isEmpty());
   }
 
   void requireFeasiblePause() throws IOException, InterruptedException {
     Optional<PausePlan> pause = run.planned().pause();
     if (pause.isPresent()) {
-      dialog.pauseOptions().requireFeasible(pause.get());
+      execution.pauseOptions().requireFeasible(pause.get());
     }
   }
 
@@ -160,12 +160,12 @@ public final class PlanReview {
     if (needsYes() && !context.confirmsWithYesHint("Apply?")) {
       return false;
     }
-    confirmHost(dialog.pauseOptions().confirmed());
+    confirmHost(execution.pauseOptions().confirmed());
     return true;
   }
 
   private void confirmHost(Optional<String> answer) throws IOException, InterruptedException {
-    Optional<TargetCluster> host = run.approval(dialog.pauseOptions()).host();
+    Optional<TargetCluster> host = run.approval(execution.pauseOptions()).host();
     if (host.isPresent()) {
       HostConfirmation.require(context, host.get(), answer, "apply this plan", Optional.empty());
     }
@@ -189,7 +189,7 @@ public final class PlanReview {
               "an answer");
       if (host.map(TargetCluster::hostNames).orElse(List.of("y", "yes")).stream()
           .anyMatch(answer::equalsIgnoreCase)) {
-        confirmHost(dialog.pauseOptions().confirmed().or(() -> Optional.of(answer)));
+        confirmHost(execution.pauseOptions().confirmed().or(() -> Optional.of(answer)));
         return true;
       }
       if (answer.matches("(?i)q|quit|n|no") || (answer.isEmpty() && host.isEmpty())) {
@@ -208,7 +208,7 @@ public final class PlanReview {
                 ? "That doesn't match. Type the host name shown in the prompt, or q to quit."
                 : "Type y, n, or one of the options.");
       } else {
-        confirmHost(dialog.pauseOptions().confirmed().or(() -> Optional.of(answer)));
+        confirmHost(execution.pauseOptions().confirmed().or(() -> Optional.of(answer)));
         return false;
       }
     }
@@ -217,7 +217,7 @@ public final class PlanReview {
 
   /** A narrower plan can write other things than the saved one, such as an entity with a new ID. */
   private boolean mayExclude() {
-    return dialog.saved().isEmpty();
+    return execution.saved().isEmpty();
   }
 
   private String options() {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.approval.ClusterAccess;
-import vaultsnapshot.cli.approval.PlanDialog;
+import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.UndoArguments;
 import vaultsnapshot.cli.selection.DamageWarning;
@@ -33,9 +33,9 @@ import vaultsnapshot.recovery.undo.SecretTimes;
 import vaultsnapshot.recovery.undo.SelectionCheck;
 import vaultsnapshot.recovery.undo.UndoRun;
 
-/** Opens the snapshots of an undo, and hands its plan to the {@link PlanDialog}. */
-record UndoDialog(
-    PlanDialog dialog, PlanReport.Cluster target, UndoTimes times, UndoArguments arguments) {
+/** Opens the snapshots of an undo, and hands its plan to the {@link PlanExecution}. */
+record UndoPreparation(
+    PlanExecution execution, PlanReport.Cluster target, UndoTimes times, UndoArguments arguments) {
 
   /**
    * @param end the second snapshot, unless that is the running cluster
@@ -54,10 +54,10 @@ record UndoDialog(
       PlanReport.Snapshot start = describe(file, from);
       Span span = readSpan(from, start.takenAt(), reader.readWithAnyToken().snapshot());
       if (!span.isRefused()) {
-        return dialog.run(prepare(span, new OpenedSnapshot(file, from), start, reader));
+        return execution.run(prepare(span, new OpenedSnapshot(file, from), start, reader));
       }
       try {
-        dialog.showOnly(prepare(span, new OpenedSnapshot(file, from), start, reader));
+        execution.showOnly(prepare(span, new OpenedSnapshot(file, from), start, reader));
       } catch (ExplainedException noPlan) {
         context().note("The plan can't be shown. " + Failures.sentence(noPlan));
       }
@@ -69,7 +69,7 @@ record UndoDialog(
       Span span, OpenedSnapshot first, PlanReport.Snapshot start, CurrentClusterReader reader)
       throws IOException, InterruptedException {
     // A saved plan was checked when it was made, and may already be applied.
-    if (dialog.saved().isEmpty()) {
+    if (execution.saved().isEmpty()) {
       SelectionCheck.require(arguments.toSelection(target.namespace()), span.incident());
     }
     // Colleagues went on working while the keys were entered.
@@ -117,11 +117,11 @@ record UndoDialog(
   }
 
   private ClusterAccess access() {
-    return dialog.access();
+    return execution.access();
   }
 
   private CommandContext context() {
-    return dialog.context();
+    return execution.context();
   }
 
   private static PlanReport.Snapshot describe(TemporarySnapshot file, OpenSnapshot opened)
@@ -175,12 +175,12 @@ record UndoDialog(
       OpenSnapshot end, OpenSnapshot from, Instant start, OpenSnapshot keys)
       throws IOException, InterruptedException {
     boolean isReviewed =
-        dialog.options().out().isPresent()
+        execution.options().out().isPresent()
             || (context().terminal() && !times.command().isConfirmed());
     if (times.uncovered().isEmpty() || isReviewed || isSameAsSelected(end, from, keys)) {
       return false;
     }
-    if (!dialog.options().dryRun()) {
+    if (!execution.options().dryRun()) {
       throw refusalOfLaterEnd(start);
     }
     return true;
@@ -188,7 +188,7 @@ record UndoDialog(
 
   private InvalidInputException refusalOfLaterEnd(Instant start) {
     String review =
-        dialog.options().dryRun()
+        execution.options().dryRun()
             ? ""
             : " To review these changes first, repeat your command with --dry-run. To keep a change, add --exclude PATH.";
     return new InvalidInputException(

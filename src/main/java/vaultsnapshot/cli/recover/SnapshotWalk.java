@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.cli.approval.OlderOption;
-import vaultsnapshot.cli.recover.RecoverDialog.Outcome;
+import vaultsnapshot.cli.recover.SnapshotRecovery.Outcome;
 import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.OpenedSnapshot;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
@@ -35,7 +35,7 @@ import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
  * the chosen one often has the damage too: it lacks a path, matches the cluster, or has another bad
  * value.
  */
-record RecoverSession(RecoverDialog dialog, SnapshotOpener opener) {
+record SnapshotWalk(SnapshotRecovery recovery, SnapshotOpener opener) {
   /**
    * What is left after the plan of one snapshot.
    *
@@ -64,19 +64,19 @@ record RecoverSession(RecoverDialog dialog, SnapshotOpener opener) {
       Task<OlderSnapshots> older = Task.once(() -> olderThan(argument, file.location()));
       // A script only lists the bucket if it needs to.
       OlderSnapshots offered = isInteractive() ? older.run() : OlderSnapshots.none(context());
-      HeldVersionOffer held = new HeldVersionOffer(dialog, request, file, sealed.takenAt());
+      HeldVersionOffer held = new HeldVersionOffer(recovery, request, file, sealed.takenAt());
       OlderOption atShortcut = new OlderOption(offered);
       Optional<RunResult> shortcut = held.offer(atShortcut);
       if (shortcut.isPresent()) {
         return shortcut.get().status() == RunResult.Status.COMPLETE;
       }
       try (OpenSnapshot snapshot = unsealOrAdvise(sealed, held)) {
-        if (context().terminal() && dialog.review().saved().isEmpty()) {
+        if (context().terminal() && recovery.execution().saved().isEmpty()) {
           request = ApiPathOffer.ask(context(), typed, snapshot).orElse(typed);
         }
         hasNamespaces = !snapshot.namespaces().isEmpty();
         OpenedSnapshot opened = new OpenedSnapshot(file, snapshot);
-        RecoverRun run = dialog.plan(request, PathsLeftOut.NOTHING, opened, Origin.CHOSEN);
+        RecoverRun run = recovery.plan(request, PathsLeftOut.NOTHING, opened, Origin.CHOSEN);
         SnapshotPlan plan = new SnapshotPlan(opened, Origin.CHOSEN, run, offered);
         if (atShortcut.chosen().isPresent()) {
           plan = goBack(request, plan, atShortcut.chosen().get());
@@ -88,7 +88,7 @@ record RecoverSession(RecoverDialog dialog, SnapshotOpener opener) {
       }
     }
     AbsentPaths explanations =
-        new AbsentPaths(dialog.review(), rest.outcome().report(), hasNamespaces);
+        new AbsentPaths(recovery.execution(), rest.outcome().report(), hasNamespaces);
     if (rest.outcome().isStopped()) {
       explanations.explain(rest.absent());
       return false;
@@ -98,11 +98,11 @@ record RecoverSession(RecoverDialog dialog, SnapshotOpener opener) {
   }
 
   private CommandContext context() {
-    return dialog.context();
+    return recovery.context();
   }
 
   private boolean isInteractive() {
-    return dialog.review().isInteractive();
+    return recovery.execution().isInteractive();
   }
 
   private TemporarySnapshot fetch(String snapshot) throws IOException, InterruptedException {
@@ -125,7 +125,7 @@ record RecoverSession(RecoverDialog dialog, SnapshotOpener opener) {
   /** A file, or a snapshot that the user has named, has none. */
   private OlderSnapshots olderThan(String argument, String location)
       throws IOException, InterruptedException {
-    return dialog.review().options().needsSinglePlan()
+    return recovery.execution().options().needsSinglePlan()
             || SnapshotFile.find(argument).isPresent()
             || SnapshotSelector.until(argument).isEmpty()
         ? OlderSnapshots.none(context())
@@ -150,7 +150,7 @@ record RecoverSession(RecoverDialog dialog, SnapshotOpener opener) {
       while (true) {
         OlderSnapshots offered = isInteractive() ? plan.older() : OlderSnapshots.none(context());
         if (plan.isEmpty() && !offered.isEmpty()) {
-          Outcome shown = dialog.show(plan);
+          Outcome shown = recovery.show(plan);
           Optional<SnapshotPlan> next = offerSearch(request, plan, shown);
           if (next.isEmpty()) {
             return new Rest(shown, List.of(), List.of(), offered);
@@ -160,7 +160,7 @@ record RecoverSession(RecoverDialog dialog, SnapshotOpener opener) {
           continue;
         }
         OlderOption option = new OlderOption(offered);
-        Outcome outcome = dialog.recover(plan, option);
+        Outcome outcome = recovery.recover(plan, option);
         if (option.chosen().isEmpty()) {
           hintAtOlderSnapshots(plan, outcome);
           Rest rest = restOf(outcome, matched, plan.older());
@@ -190,14 +190,14 @@ record RecoverSession(RecoverDialog dialog, SnapshotOpener opener) {
         // It has no values to compare with, so its disk space is free for the search.
         empty.close();
       }
-      SnapshotSearch search = new SnapshotSearch(dialog, opener, empty.older());
+      SnapshotSearch search = new SnapshotSearch(recovery, opener, empty.older());
       found = search.findOther(same, empty);
       if (found.isEmpty()) {
         reportNoDamage(search, request, paths);
       }
     }
     if (found.isEmpty()) {
-      dialog.review().finish(shown.report(), shown.result());
+      recovery.execution().finish(shown.report(), shown.result());
     }
     return found;
   }
@@ -245,7 +245,7 @@ record RecoverSession(RecoverDialog dialog, SnapshotOpener opener) {
       throws IOException, InterruptedException {
     // The user can have excluded paths at the prompt.
     RecoveryRequest narrowed = request.with(declined.run().request().selection());
-    SnapshotSearch search = new SnapshotSearch(dialog, opener, older);
+    SnapshotSearch search = new SnapshotSearch(recovery, opener, older);
     Optional<SnapshotPlan> found = search.findOther(narrowed, declined);
     if (found.isPresent()) {
       declined.close();
@@ -255,11 +255,11 @@ record RecoverSession(RecoverDialog dialog, SnapshotOpener opener) {
         .print(
             "Searched %s, and found no other plan. This is the last one again:"
                 .formatted(search.extent()));
-    dialog.cluster().forget();
+    recovery.cluster().forget();
     return new SnapshotPlan(
         declined.opened(),
         declined.origin(),
-        dialog.plan(narrowed, declined.run().withheld(), declined.opened(), declined.origin()),
+        recovery.plan(narrowed, declined.run().withheld(), declined.opened(), declined.origin()),
         // After a jump to a time, the snapshots in between are still unread.
         older.equals(declined.older()) ? OlderSnapshots.none(context()) : declined.older());
   }
@@ -300,7 +300,9 @@ record RecoverSession(RecoverDialog dialog, SnapshotOpener opener) {
 
   /** For an empty plan, where no search is offered. */
   private void hintAtOlderSnapshots(SnapshotPlan plan, Outcome outcome) {
-    if (!plan.isEmpty() || !plan.run().damaged().isEmpty() || dialog.review().saved().isPresent()) {
+    if (!plan.isEmpty()
+        || !plan.run().damaged().isEmpty()
+        || recovery.execution().saved().isPresent()) {
       return;
     }
     List<FullPath> paths =
@@ -319,7 +321,7 @@ record RecoverSession(RecoverDialog dialog, SnapshotOpener opener) {
    */
   private boolean searchAbsent(RecoveryRequest request, Rest first, AbsentPaths explanations)
       throws IOException, InterruptedException {
-    boolean asks = !first.older().isEmpty() && !dialog.review().options().dryRun();
+    boolean asks = !first.older().isEmpty() && !recovery.execution().options().dryRun();
     if (asks && context().terminal()) {
       explanations.name();
     } else {
@@ -340,7 +342,7 @@ record RecoverSession(RecoverDialog dialog, SnapshotOpener opener) {
     Rest rest = first;
     boolean isComplete = true;
     while (!rest.absent().isEmpty()) {
-      SnapshotSearch search = new SnapshotSearch(dialog, opener, rest.older());
+      SnapshotSearch search = new SnapshotSearch(recovery, opener, rest.older());
       Optional<SnapshotPlan> found = search.findPresent(rest.only(request, rest.absent()));
       if (found.isEmpty()) {
         reportAbsent(request, rest.absent());
@@ -384,7 +386,7 @@ record RecoverSession(RecoverDialog dialog, SnapshotOpener opener) {
     if (!confirmsSearch(finding, request, paths, rest.older())) {
       return true;
     }
-    SnapshotSearch search = new SnapshotSearch(dialog, opener, rest.older());
+    SnapshotSearch search = new SnapshotSearch(recovery, opener, rest.older());
     Optional<SnapshotPlan> found = search.findDamage(rest.only(request, paths));
     if (found.isEmpty()) {
       reportNoDamage(search, request, paths);
@@ -399,7 +401,7 @@ record RecoverSession(RecoverDialog dialog, SnapshotOpener opener) {
   private String show(RecoveryRequest request, List<WantedPath> paths) {
     List<String> shown =
         paths.stream().map(path -> Printable.shellWord(request.show(path.path()))).toList();
-    return dialog.review().options().listsAll(context())
+    return recovery.execution().options().listsAll(context())
         ? String.join(", ", shown)
         : Problems.firstOf(shown, ", ");
   }
