@@ -123,7 +123,8 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
     JsonOutput json = new JsonOutput();
     boolean printsJson = JsonOutput.isRequested(List.of(arguments), () -> commandLine(arguments));
     CommandContext hiding = (printsJson ? context.with(json.stream()) : context).hiding(secrets);
-    int exitCode = new Commands(hiding, json::fail).commandLine(arguments).execute(arguments);
+    CommandLine root = new Commands(hiding, json::fail).commandLine(arguments);
+    int exitCode = root.execute(protectCommandOfOpen(root, arguments));
     if (printsJson) {
       context.out().print(json.text(exitCode, secrets));
     }
@@ -134,6 +135,24 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
               + " token from 'vault login' or VAULT_TOKEN.");
     }
     return exitCode;
+  }
+
+  /**
+   * Picocli replaces {@code @FILE} with the file's words even after {@code --}, and reads
+   * {@code @@} as a literal {@code @}. The command that {@code open} runs must get its arguments as
+   * typed, because Vault's CLI has the same syntax for files with secrets.
+   */
+  private static String[] protectCommandOfOpen(CommandLine root, String... arguments) {
+    List<String> words = List.of(arguments);
+    Optional<String> command =
+        words.stream().filter(root.getSubcommands()::containsKey).findFirst();
+    String[] escaped = arguments.clone();
+    if (command.equals(Optional.of("open")) && words.contains("--")) {
+      for (int i = words.indexOf("--"); i < escaped.length; i++) {
+        escaped[i] = escaped[i].replaceFirst("(?s)^@(?=.)", "@@");
+      }
+    }
+    return escaped;
   }
 
   /** Prints the help, because no subcommand was given. */

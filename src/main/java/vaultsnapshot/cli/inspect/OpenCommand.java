@@ -160,6 +160,11 @@ public final class OpenCommand implements Callable<Integer> {
           SnapshotOrigin.readBeginning(selected.open(deadline)).newestVersion().reporting(reported);
       InstalledServer program = InstalledServer.find(path(), version);
       context.note("Server:   %s, %s".formatted(program.version(), program.program()));
+      if (program.version().openBao() != version.openBao()) {
+        context.warn(
+            "Warning: The snapshot comes from %s, but your PATH has no suitable '%s'. The CLI converts the data for %s instead, so this run doesn't test a restore into your cluster's product."
+                .formatted(version, version.openBao() ? "bao" : "vault", program.version()));
+      }
       test.ifPresent(running -> running.noteServer(program));
       try (TemporarySnapshot file = TemporarySnapshot.copy(context, watched);
           OpenSnapshot source = spareKey.unseal(context, file.read())) {

@@ -240,6 +240,33 @@ final class OpenIT {
     }
   }
 
+  @Test
+  void commandGetsItsArgumentsAsTyped() throws IOException {
+    String data = "@" + Files.writeString(folder.resolve("data.json"), "{\"password\": \"x\"}");
+    Path snapshot = OpenableSnapshots.file("snapshot.snap").toAbsolutePath();
+    String own = "@" + Files.writeString(folder.resolve("arguments"), "\"" + snapshot + "\"");
+
+    Result done =
+        cli(Map.of())
+            .answer(OpenableSnapshots.shares(), "open", own, "--", "echo", data, "@@a", "@", "--");
+
+    assertThat(done.out()).as(done.err()).isEqualTo(data + " @@a @ --\n");
+    assertThat(done.err()).doesNotContain("no suitable");
+  }
+
+  /** The warning comes before the keys, so no server needs to start. */
+  @Test
+  @Tag("vault")
+  void otherProductGetsAWarning(@TempDir Path programs) {
+    String snapshot = OpenableSnapshots.file("snapshot.snap").toAbsolutePath().toString();
+
+    assertThat(
+            CommandLineProcess.withServer(Product.VAULT.program(), programs, Map.of())
+                .answer(List.of(), "open", snapshot, "--", "true")
+                .err())
+        .contains("Warning: The snapshot comes from OpenBao", "no suitable 'bao'");
+  }
+
   /** This server has the right port but not the configured name, like that of another user. */
   @Test
   void anotherServerGetsNoSnapshot(@TempDir Path programs) throws IOException {
