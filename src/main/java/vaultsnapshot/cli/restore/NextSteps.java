@@ -97,6 +97,7 @@ final class NextSteps {
       steps.addAll(completeNewCluster(comparison, plan.nodes().getLast()));
     } else {
       if (!result.nodesToRestart().isEmpty()) {
+        steps.add(RestoreTexts.silentNodes(plan));
         steps.add(restarts(comparison, result.nodesToRestart()));
       } else if (result.mounts().silent().isEmpty()) {
         // Repairing a mount that doesn't respond can take a restart.

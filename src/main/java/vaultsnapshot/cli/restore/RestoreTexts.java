@@ -94,6 +94,7 @@ public final class RestoreTexts {
             sealable(plan),
             DeclarationTexts.inPlan(plan.impact()),
             sharedAddress(plan),
+            silentNodes(plan),
             plan.warnings().stream().map(WarningTexts::inPlan).collect(Collectors.joining("\n")))
         + damage.inPlan()
         + report(replacement.report(), folding)
@@ -247,6 +248,14 @@ public final class RestoreTexts {
                 + " from the snapshot: "
             : " To log in afterwards, you need credentials that were valid when the snapshot was taken. The snapshot has: ")
         + Printable.line(String.join(", ", logins));
+  }
+
+  /** Warns that the restarts after a restore can cost the quorum. */
+  static String silentNodes(RestorePlan plan) {
+    return plan.silentNodes().isEmpty()
+        ? ""
+        : "These nodes are down, sealed or unreachable from this machine: %s. While a node is down or sealed, restarting another one can cost the cluster its quorum. Before you restart any other node, make sure that these are running and unsealed, or replace them (docs/outage/node-lost.md)."
+            .formatted(Printable.line(String.join(", ", plan.silentNodes())));
   }
 
   /** The command can't choose the node that gets its unseal keys. */

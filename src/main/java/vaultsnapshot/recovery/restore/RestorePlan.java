@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.recovery.cluster.Link;
@@ -18,6 +19,7 @@ import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.PolicyCheck;
 import vaultsnapshot.recovery.cluster.SealableNamespace;
+import vaultsnapshot.recovery.cluster.Standbys;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.edit.AuditDevices;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
@@ -29,6 +31,7 @@ import vaultsnapshot.recovery.snapshot.edit.Plugin;
  * @param needs what the restored data needs outside itself
  * @param sealable the namespaces whose children won't answer afterwards
  * @param nodes the active one is the last
+ * @param silentNodes the standbys that are down, sealed or unreachable from here
  * @param impact what the command has found out about the time after the restore
  */
 public record RestorePlan(
@@ -38,6 +41,7 @@ public record RestorePlan(
     List<String> needs,
     List<SealableNamespace> sealable,
     List<Node> nodes,
+    List<String> silentNodes,
     RestoreImpact impact,
     Link link) {
 
@@ -74,7 +78,11 @@ public record RestorePlan(
     }
     needs.addAll(replacement.report().needs());
     List<Node> nodes = Node.allOf(comparison.target(), cluster.raft().peers());
-    return new RestorePlan(comparison, oldCluster, warnings, needs, sealable, nodes, impact, link);
+    List<String> silent =
+        new Standbys(cluster, comparison.target(), Polling.REAL_TIME)
+            .findSilent().stream().map(Standbys.Problem::node).toList();
+    return new RestorePlan(
+        comparison, oldCluster, warnings, needs, sealable, nodes, silent, impact, link);
   }
 
   /** Without keys, a snapshot shows only the names of its plugins. The cluster may know more. */

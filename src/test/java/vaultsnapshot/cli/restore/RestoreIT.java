@@ -233,13 +233,33 @@ final class RestoreIT {
           cli(production, tunnel.address(), "production", production.keys().rootToken())
               .run("restore", "newest", "--confirm", "production");
       assertThat(done.exitCode()).as(done.err()).isEqualTo(ExitCode.SUCCESS);
-      assertThat(done.out()).doesNotContain(tunnel.address().toString());
+      assertThat(done.out()).doesNotContain(tunnel.address().toString(), "quorum");
       assertThat(done.out().contains("start it, let it catch up"))
           .isEqualTo(Product.chosen() == Product.OPENBAO);
       restartNodes(done.out(), production.keys().rootToken());
     }
     checkEveryNode(token, "app/db", 200);
     assertThat(new KvStore(production.admin(), "app").read("db")).isEqualTo(Optional.of(OLD));
+  }
+
+  @Test
+  void deadVoterIsNamedBeforeTheRestarts() {
+    assertThat(cli(production, "production").run("snapshot", "--label", "whole").exitCode())
+        .isZero();
+    LocalNode dead = production.standbys().getFirst();
+    LocalNode alive = production.standbys().getLast();
+    dead.kill();
+
+    Result done = cli(production, "production").run("restore", "whole", "--confirm", HOST);
+    production.startNode(dead);
+
+    assertThat(done.exitCode()).as(done.err()).isZero();
+    String named = "unreachable from this machine: " + dead.id();
+    assertThat(done.out())
+        .containsSubsequence(named, "Restored.", named, "quorum", "Restart these nodes");
+    assertThat(done.out().lines().filter(line -> line.contains(named)))
+        .noneMatch(line -> line.contains(alive.id()));
+    restartNodes(done.out(), production.keys().rootToken());
   }
 
   @Test
