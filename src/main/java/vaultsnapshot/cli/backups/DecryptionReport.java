@@ -10,9 +10,11 @@ import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
 /**
  * The result of {@code verify --decrypt}. A damaged entry ends the command before there is one.
  *
- * @param authentic whether the snapshot was checked for forgery
+ * @param authentic whether the snapshot's own seal key confirms its checksums
+ * @param isKeyDoubtful whether that key could be a forger's
  */
-record DecryptionReport(String location, RecordCheck entries, boolean authentic) {
+record DecryptionReport(
+    String location, RecordCheck entries, boolean authentic, boolean isKeyDoubtful) {
   void print(CommandContext context, boolean json) {
     if (json) {
       JsonObject result =
@@ -32,7 +34,7 @@ record DecryptionReport(String location, RecordCheck entries, boolean authentic)
               "unchecked",
               entries.unchecked(),
               "checkedForForgery",
-              authentic);
+              authentic && !isKeyDoubtful);
       context.printData(RecordJson.print(result).strip());
       return;
     }
@@ -63,10 +65,14 @@ record DecryptionReport(String location, RecordCheck entries, boolean authentic)
   }
 
   private String verdict() {
-    return "Passed: The keys decrypt "
-        + coverage()
-        + (authentic
-            ? ""
-            : " Without the seal key that signed it, the snapshot can't be checked for tampering, so use it only if you trust its source.");
+    String passed = "Passed: The keys decrypt " + coverage();
+    if (!authentic) {
+      return passed
+          + " Without the seal key that signed it, the snapshot can't be checked for tampering, so use it only if you trust its source.";
+    }
+    return isKeyDoubtful
+        ? passed
+            + " The snapshot could still be forged, so use it only if its seal key is your cluster's."
+        : passed;
   }
 }

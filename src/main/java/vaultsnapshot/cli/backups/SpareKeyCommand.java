@@ -102,7 +102,7 @@ public final class SpareKeyCommand implements Callable<Integer> {
 
   private SpareKey make(SealedSnapshot sealed) throws IOException, InterruptedException {
     SpareKeyMaker.requireKms(sealed.seal());
-    SealKeyChange.describe(context, sealed.location(), sealed.seal()).ifPresent(context::print);
+    SealKeyChange.warn(context, sealed.location(), sealed.seal());
     try (SnapshotUnsealer unsealer = KeyDialog.unsealer(context, Optional.empty());
         OpenSnapshot opened = unsealer.unsealWithSeal(sealed, KeyRequest.Owner.OBVIOUS);
         SpareKeyMaker maker = new SpareKeyMaker(opened)) {

@@ -12,6 +12,7 @@ import picocli.CommandLine.Option;
 import vaultsnapshot.cli.options.SnapshotArgument;
 import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.SealKeyChange;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.cli.selection.SnapshotInBucket;
@@ -35,6 +36,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
@@ -168,14 +170,17 @@ public final class VerifyCommand implements Callable<Integer> {
   }
 
   private int decrypt() throws IOException, InterruptedException {
-
     try (SnapshotUnsealer unsealer = spareKey.unsealer(context);
-        TemporarySnapshot file = TemporarySnapshot.fetch(context, chosen.value());
-        OpenSnapshot opened =
-            withoutKms ? unsealer.unsealWithSpareKey(file.read()) : unsealer.unseal(file.read())) {
-      RecordCheck records = RecordCheck.of(opened);
-      records.requireIntact();
-      new DecryptionReport(file.location(), records, opened.isAuthentic()).print(context, json);
+        TemporarySnapshot file = TemporarySnapshot.fetch(context, chosen.value())) {
+      SealedSnapshot sealed = file.read();
+      boolean isKeyDoubtful = SealKeyChange.warn(context, file.location(), sealed.seal());
+      try (OpenSnapshot opened =
+          withoutKms ? unsealer.unsealWithSpareKey(sealed) : unsealer.unseal(sealed)) {
+        RecordCheck records = RecordCheck.of(opened);
+        records.requireIntact();
+        new DecryptionReport(file.location(), records, opened.isAuthentic(), isKeyDoubtful)
+            .print(context, json);
+      }
     }
     return ExitCode.SUCCESS;
   }

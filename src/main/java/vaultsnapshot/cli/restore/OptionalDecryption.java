@@ -10,6 +10,7 @@ import vaultsnapshot.cli.selection.KeyDialog;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.vault.VaultSession;
@@ -78,7 +79,7 @@ final class OptionalDecryption implements AutoCloseable {
       checks.add(missing.get());
       return Optional.empty();
     }
-    Optional<SealedSnapshot> sealed = checks.attempt(() -> copy(selected));
+    Optional<SealedSnapshot> sealed = checks.attemptOnIncoming(() -> copy(selected));
     if (sealed.isEmpty()) {
       return Optional.empty();
     }
@@ -89,12 +90,12 @@ final class OptionalDecryption implements AutoCloseable {
       context.print(
           "Optional: if you enter the snapshot's keys, the plan also shows how the restore affects your databases, encrypted data and clients. To skip this, press Enter.");
     }
-    return checks.attempt(() -> unseal(sealed.get()));
+    return checks.attemptOnIncoming(() -> unseal(sealed.get()));
   }
 
-  private Optional<String> whyNoKey(Seal seal) {
+  private Optional<String> whyNoKey(Seal seal) throws DamagedArchiveException {
     if (!seal.hasEnteredKeys()) {
-      return unsealer.services().whyNotOpened(seal);
+      return unsealer.services().whyUnavailable(seal);
     }
     return asking == Asking.NEVER
         ? Optional.of(

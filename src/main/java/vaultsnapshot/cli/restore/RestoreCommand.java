@@ -17,6 +17,7 @@ import vaultsnapshot.cli.options.SnapshotArgument;
 import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.options.YesOption;
 import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.DoubtfulTime;
 import vaultsnapshot.cli.selection.SealKeyChange;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotFile;
@@ -67,6 +68,7 @@ import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.recovery.snapshot.seal.SealServices;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
@@ -223,6 +225,7 @@ public final class RestoreCommand implements Callable<Integer> {
       ClusterComparison comparison,
       OldCluster known)
       throws IOException, InterruptedException {
+    checkSealKey(snapshot.location(), comparison.origin().seal(), comparison);
     try (OptionalDecryption decryption = new OptionalDecryption(context, asking())) {
       Decrypted data = decryption.open(cluster, snapshot, comparison);
       OldCluster oldCluster = askIfUnknown(snapshot, comparison, known);
@@ -314,7 +317,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     context.print(RestoreTexts.whyRewritten(comparison, known == OldCluster.RUNS));
     try (TemporarySnapshot file = TemporarySnapshot.copy(context, snapshot);
-        OpenSnapshot source = unseal(unsealer, file);
+        OpenSnapshot source = unseal(unsealer, file, comparison);
         StagedFile current = StagedFile.createIn(context.temporaryFolder())) {
       comparison.requireOtherCluster(source, known);
       try (OpenSnapshot target = CurrentData.openUnpacked(context, cluster, current, unsealer)) {
@@ -340,11 +343,24 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private OpenSnapshot unseal(SnapshotUnsealer unsealer, TemporarySnapshot file)
+  private OpenSnapshot unseal(
+      SnapshotUnsealer unsealer, TemporarySnapshot file, ClusterComparison comparison)
       throws IOException, InterruptedException {
     SealedSnapshot sealed = file.read();
-    SealKeyChange.describe(context, file.location(), sealed.seal()).ifPresent(context::print);
+    checkSealKey(file.location(), sealed.seal(), comparison);
     return unsealer.unseal(sealed, KeyRequest.Owner.SNAPSHOT);
+  }
+
+  private void checkSealKey(String location, Seal seal, ClusterComparison comparison)
+      throws IOException, InterruptedException {
+    if (comparison.target().seal().hasKeyOf(seal)) {
+      return;
+    }
+    if (dryRun) {
+      SealKeyChange.warn(context, location, seal);
+    } else {
+      SealKeyChange.confirm(context, location, seal);
+    }
   }
 
   /** Asks whether the snapshot's cluster still runs, if that matters and a user can answer. */
@@ -380,6 +396,7 @@ public final class RestoreCommand implements Callable<Integer> {
                     snapshot, takenAt, plan, damageTexts, backup, clusterName, listAll, folding)
                 .stripTrailing();
     context.print(text.apply(folding(Folding.PLAN_LINES, text)));
+    DoubtfulTime.warn(context, snapshot, comparison.meta().index());
     if (dryRun) {
       context.print(CommandContext.DRY_RUN);
       return ExitCode.SUCCESS;

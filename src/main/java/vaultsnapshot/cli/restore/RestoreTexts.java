@@ -76,7 +76,7 @@ public final class RestoreTexts {
             .consequences()
             .map(found -> new ConsequenceTexts(found, listAll, folding).rows(backup.isPresent()))
             .orElse("")
-        + row("Unchecked", unchecked(plan, backup.isPresent()))
+        + row("Unchecked", tampering(plan), unchecked(plan, backup.isPresent()))
         + row("Login", plan.impact().access().map(RestoreTexts::login).orElse(""))
         + row(
             "Backup",
@@ -201,6 +201,13 @@ public final class RestoreTexts {
             ? ""
             : "Leases that aren't in the snapshot will be lost. Revoke them before you restore, or Vault will never delete the database and cloud users that it created for them.\n")
         + "Tokens and secret IDs that were revoked after the snapshot will be valid again.";
+  }
+
+  /** A forced restore skips the server's check, and a rewritten snapshot has new checksums. */
+  private static String tampering(RestorePlan plan) {
+    return !plan.impact().isAuthentic() && (plan.comparison().newCluster() || plan.isRewritten())
+        ? "The snapshot wasn't checked for tampering, and the server won't check it either."
+        : "";
   }
 
   private static String unchecked(RestorePlan plan, boolean hasBackup) {

@@ -4,53 +4,109 @@ import java.io.IOException;
 import java.util.Optional;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.recovery.snapshot.unseal.EarlierKeys;
+import vaultsnapshot.recovery.snapshot.unseal.EarlierKeys.KeyHistory;
+import vaultsnapshot.recovery.snapshot.unseal.EarlierKeys.NoEarlierSnapshot;
+import vaultsnapshot.recovery.snapshot.unseal.EarlierKeys.NoListing;
+import vaultsnapshot.recovery.snapshot.unseal.EarlierKeys.OtherKey;
+import vaultsnapshot.recovery.snapshot.unseal.EarlierKeys.SameKey;
+import vaultsnapshot.recovery.snapshot.unseal.EarlierKeys.UnknownKey;
 
-/** Says what {@link EarlierKeys} finds. */
+/** Says what {@link EarlierKeys} finds about a snapshot from the bucket. */
 public final class SealKeyChange {
   private SealKeyChange() {}
 
-  /** Returns a warning if the snapshot comes from the bucket, and earlier ones have another key. */
+  /** Returns a warning if earlier snapshots have another key, or if a forger may be hiding that. */
   public static Optional<String> describe(CommandContext context, String location, Seal seal)
       throws IOException, InterruptedException {
-    if (!EarlierKeys.matterFor(seal) || !CatalogConnection.isAddress(location)) {
+    KeyHistory history = compare(context, location, seal);
+    Optional<String> warning = warning(history, seal);
+    // Write access to the bucket can't take away the user's permission to list it.
+    if (history instanceof NoListing(BucketException failure) && failure.status() == 403) {
+      warning.ifPresent(context::warn);
       return Optional.empty();
     }
-    return switch (compare(context, location, seal)) {
-      case EarlierKeys.SameKey _ -> Optional.empty();
-      case EarlierKeys.NoEarlierSnapshot _ -> {
-        context.note(
-            "This snapshot is sealed with the key %s. Check that the cluster you backed up used this seal key; the CLI has no earlier snapshot to confirm it. If the key is unfamiliar, the snapshot may be forged, so don't use it."
-                .formatted(Printable.line(seal.keyId().isEmpty() ? seal.type() : seal.keyId())));
-        yield Optional.empty();
+    return warning;
+  }
+
+  /** Warns of another key or a failed comparison, and returns whether it did. */
+  public static boolean warn(CommandContext context, String location, Seal seal)
+      throws IOException, InterruptedException {
+    Optional<String> warning = warning(compare(context, location, seal), seal);
+    warning.ifPresent(context::warn);
+    return warning.isPresent();
+  }
+
+  /** Like {@link #warn}, but another key also needs the consent of a person at a terminal. */
+  public static void confirm(CommandContext context, String location, Seal seal)
+      throws IOException, InterruptedException {
+    KeyHistory history = compare(context, location, seal);
+    warning(history, seal).ifPresent(context::warn);
+    if (!(history instanceof OtherKey)) {
+      return;
+    }
+    if (!context.terminal()) {
+      throw new ExplainedException(
+          "The snapshot wasn't used, because no option can accept another seal key. The cluster was not changed. Run the command on a terminal, where a person can answer. Or, if you trust the key, download the snapshot and pass the file:\n  aws s3 cp %s .%s"
+              .formatted(Printable.shellWord(location), context.aws().typedOptions()));
+    }
+    if (!context.confirms("Use this snapshot?")) {
+      throw new ExplainedException(
+          "The snapshot wasn't used, and the cluster was not changed. To find another snapshot, run 'vault-snapshot list'.");
+    }
+  }
+
+  private static KeyHistory compare(CommandContext context, String location, Seal seal)
+      throws IOException, InterruptedException {
+    if (!EarlierKeys.matterFor(seal) || !CatalogConnection.isAddress(location)) {
+      return new SameKey();
+    }
+    KeyHistory history = new NoEarlierSnapshot();
+    if (CatalogConnection.foreignKey(location).isEmpty()) {
+      try (CatalogConnection store = CatalogConnection.openFor(context, location)) {
+        history = new EarlierKeys(store.catalog()).compare(location, seal);
       }
-      case EarlierKeys.OtherKey(SnapshotName earlier, Seal other) ->
-          Optional.of(
-              warning(seal, earlier, other.keyId().isEmpty() ? other.type() : other.keyId()));
-      case EarlierKeys.UnknownKey(SnapshotName earlier, String reason) ->
-          Optional.of(warning(seal, earlier, "unknown. " + reason));
+    }
+    if (history instanceof NoEarlierSnapshot) {
+      context.note(
+          "This snapshot is sealed with the key %s. Check that the cluster you backed up used this seal key; the CLI has no earlier snapshot to confirm it. If the key is unfamiliar, the snapshot may be forged, so don't use it."
+              .formatted(keyOf(seal)));
+    }
+    return history;
+  }
+
+  private static Optional<String> warning(KeyHistory history, Seal seal) {
+    String failed = "The snapshot's seal key couldn't be compared with that of earlier snapshots";
+    return switch (history) {
+      case SameKey _, NoEarlierSnapshot _ -> Optional.empty();
+      case OtherKey(SnapshotName earlier, Seal other) ->
+          warning(
+              "The snapshot is encrypted with a different seal key than an earlier snapshot",
+              seal,
+              "Earlier snapshot (%s): %s".formatted(earlier.key(), keyOf(other)));
+      case UnknownKey(SnapshotName earlier, String reason) ->
+          warning(failed, seal, "Earlier snapshot (%s): %s".formatted(earlier.key(), reason));
+      case NoListing(BucketException failure) ->
+          warning(failed, seal, "Earlier snapshots: " + failure.getMessage());
     };
   }
 
-  private static EarlierKeys.KeyHistory compare(CommandContext context, String location, Seal seal)
-      throws IOException, InterruptedException {
-    if (CatalogConnection.foreignKey(location).isPresent()) {
-      return new EarlierKeys.NoEarlierSnapshot();
-    }
-    try (CatalogConnection store = CatalogConnection.openFor(context, location)) {
-      return new EarlierKeys(store.catalog()).compare(location, seal);
-    }
+  private static Optional<String> warning(String finding, Seal seal, String earlier) {
+    return Optional.of(
+        """
+        %s:
+          This snapshot: %s
+          %s
+        Check that this snapshot's key is your cluster's. If it isn't, someone else uploaded the snapshot to the bucket.\
+        """
+            .formatted(finding, keyOf(seal), Printable.line(earlier)));
   }
 
-  private static String warning(Seal seal, SnapshotName earlier, String earlierKey) {
-    return """
-    The snapshot is encrypted with a different seal key than an earlier snapshot:
-      This snapshot: %s
-      Earlier snapshot (%s): %s
-    Check that this snapshot's key is your cluster's. If it isn't, someone else uploaded the snapshot to the bucket.\
-    """
-        .formatted(Printable.line(seal.keyId()), earlier.key(), Printable.line(earlierKey));
+  private static String keyOf(Seal seal) {
+    return Printable.line(seal.keyId().isEmpty() ? seal.type() : seal.keyId());
   }
 }

@@ -54,12 +54,12 @@ public final class TemporarySnapshot implements AutoCloseable {
     this.progress = progress;
   }
 
-  /** Copies and verifies the snapshot that {@code argument} selects. */
+  /** Copies and verifies the snapshot that {@code argument} selects, and checks its time. */
   public static TemporarySnapshot fetch(CommandContext context, String argument)
       throws IOException, InterruptedException {
     try (SelectedSnapshot selected = SnapshotSelector.select(context, argument)) {
       context.note("Snapshot: " + selected.location());
-      return copy(context, selected);
+      return copy(context, selected).checkTime(context);
     }
   }
 
@@ -69,14 +69,14 @@ public final class TemporarySnapshot implements AutoCloseable {
     return copy(context, selected, context, UnaryOperator.identity());
   }
 
-  /** Like {@link #copy}, and computes {@link #sha256} on the way. */
+  /** Like {@link #copy}, for a plan: computes {@link #sha256} on the way, and checks the time. */
   public static TemporarySnapshot copyAndHash(CommandContext context, SelectedSnapshot selected)
       throws IOException, InterruptedException {
     MessageDigest digest = Sha256.newDigest();
     TemporarySnapshot copy =
         copy(context, selected, context, archive -> new DigestInputStream(archive, digest));
     copy.sha256 = Optional.of(HexFormat.of().formatHex(digest.digest()));
-    return copy;
+    return copy.checkTime(context);
   }
 
   /** Like {@link #copy}, without showing the progress. */
@@ -85,7 +85,7 @@ public final class TemporarySnapshot implements AutoCloseable {
     return copy(context, selected, context.withoutNotes(), UnaryOperator.identity());
   }
 
-  /** Computes {@link #sha256} by reading the original again, unless it is known. */
+  /** Catches up on what {@link #copyAndHash} adds, by reading the original again. */
   public void hash(CommandContext context) throws IOException, InterruptedException {
     if (sha256.isEmpty()) {
       MessageDigest digest = Sha256.newDigest();
@@ -95,6 +95,19 @@ public final class TemporarySnapshot implements AutoCloseable {
           archive ->
               archive.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest)));
       sha256 = Optional.of(HexFormat.of().formatHex(digest.digest()));
+      checkTime(context);
+    }
+  }
+
+  /** Runs only for a snapshot that the command uses, not for each one that a search reads. */
+  private TemporarySnapshot checkTime(CommandContext context)
+      throws IOException, InterruptedException {
+    try {
+      DoubtfulTime.warn(context, original, content.raftIndex());
+      return this;
+    } catch (InterruptedException interrupted) {
+      close();
+      throw interrupted;
     }
   }
 

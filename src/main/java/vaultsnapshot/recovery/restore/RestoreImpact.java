@@ -17,6 +17,7 @@ import vaultsnapshot.recovery.snapshot.edit.Declarations;
  * @param replacement what the cluster gets. It fits the configuration file, if that was checked
  * @param declared empty if the command couldn't read them
  * @param consequences empty without keys, and for a copy, which has no effect on others
+ * @param isAuthentic whether the CLI has checked the snapshot for tampering
  * @param whySkipped why some checks didn't run
  */
 public record RestoreImpact(
@@ -25,6 +26,7 @@ public record RestoreImpact(
     boolean fitsDeclarations,
     Optional<Consequences> consequences,
     Optional<Access> access,
+    boolean isAuthentic,
     Optional<String> whySkipped) {
 
   /**
@@ -68,6 +70,7 @@ public record RestoreImpact(
         fitted.isPresent(),
         consequences,
         access,
+        data.snapshot().filter(OpenSnapshot::isAuthentic).isPresent(),
         checks.reason());
   }
 

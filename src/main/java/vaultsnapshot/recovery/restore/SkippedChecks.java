@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.snapshot.UnknownContent;
@@ -17,14 +18,30 @@ public final class SkippedChecks {
       throws UnknownContent.Refusal, InterruptedException {
     try {
       return Optional.of(check.run());
-    } catch (UnknownContent.Refusal refusal) {
+    } catch (IOException | RuntimeException | OutOfMemoryError failure) {
+      return skip(failure);
+    }
+  }
+
+  /** Like {@link #attempt}, but proof that the incoming archive was changed ends the command. */
+  public <T> Optional<T> attemptOnIncoming(Task<T> check) throws IOException, InterruptedException {
+    try {
+      return Optional.of(check.run());
+    } catch (DamagedArchiveException changed) {
+      throw changed;
+    } catch (IOException | RuntimeException | OutOfMemoryError failure) {
+      return skip(failure);
+    }
+  }
+
+  private <T> Optional<T> skip(Throwable failure)
+      throws UnknownContent.Refusal, InterruptedException {
+    switch (failure) {
       // The check has found that the snapshot needs a rewrite. Without it, no node becomes active.
-      throw refusal;
-    } catch (IOException failure) {
-      add(Failures.message(failure));
-    } catch (RuntimeException | OutOfMemoryError failure) {
+      case UnknownContent.Refusal refusal -> throw refusal;
+      case IOException explained -> add(Failures.message(explained));
       // A parser's message can quote a secret.
-      add("A check failed with %s.".formatted(failure.getClass().getSimpleName()));
+      default -> add("A check failed with %s.".formatted(failure.getClass().getSimpleName()));
     }
     if (Thread.interrupted()) {
       throw new InterruptedException();

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.ForgedSnapshot;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.LocalCluster;
@@ -56,6 +57,17 @@ final class OptionalKeysIT {
     assertThat(withoutKeys.run(List.of(), "restore", snapshot, "--decrypt", "--confirm", HOST))
         .isEqualTo(ExitCode.FAILED);
     assertThat(withoutKeys.out()).doesNotContain("Restoring");
+  }
+
+  @Test
+  void optionalKeysStillRevealAChangedArchive() throws Exception {
+    ForgedSnapshot forged = new ForgedSnapshot(Path.of(snapshot));
+    forged.records().remove("sys/policy/default");
+    String file = forged.writeTo(folder.resolve("forged.snap")).toString();
+    TestCommandLine cli = TestCommandLine.onTerminal(operator.variables());
+
+    assertThat(cli.run(operator.keys(), "restore", file, "--dry-run")).isEqualTo(ExitCode.DAMAGED);
+    assertThat(cli.err()).contains("was changed after the cluster wrote it");
   }
 
   @Test

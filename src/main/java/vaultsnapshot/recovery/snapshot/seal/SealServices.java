@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.text.Printable;
 
@@ -46,11 +47,28 @@ public record SealServices(SealAccess access, Consumer<String> beforeUse) {
 
   /** Returns why the user's credentials don't decrypt the root key that this seal has encrypted. */
   public Optional<String> whyNotOpened(Seal seal) {
-    SealKeyUnwrapper key = of(seal);
     try {
-      return new SealedMessage(seal.rootKeyBytes()).isOpenedBy(key)
-          ? Optional.empty()
-          : Optional.of(key.wrongKeyAdvice());
+      return whyUnavailable(seal);
+    } catch (DamagedArchiveException changed) {
+      return Optional.of(Failures.message(changed));
+    }
+  }
+
+  /** Like {@link #whyNotOpened}, but fails if the service shows that the root key was changed. */
+  public Optional<String> whyUnavailable(Seal seal) throws DamagedArchiveException {
+    SealKeyUnwrapper key = of(seal);
+    SealedMessage rootKey = new SealedMessage(seal.rootKeyBytes());
+    try {
+      if (rootKey.isOpenedBy(key)) {
+        return Optional.empty();
+      }
+      if (rootKey.hasWrappedKey()) {
+        // The service has confirmed that it is the right key.
+        throw SealedChecksums.changed();
+      }
+      return Optional.of(key.wrongKeyAdvice());
+    } catch (DamagedArchiveException changed) {
+      throw changed;
     } catch (IOException denied) {
       return Optional.of(Failures.message(denied));
     }

@@ -11,6 +11,7 @@ import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
@@ -35,8 +36,11 @@ public record EarlierKeys(SnapshotCatalog catalog) {
 
   public record OtherKey(SnapshotName earlier, Seal seal) implements KeyHistory {}
 
-  /** This counts as another key, because a forger can damage the earlier snapshot too. */
+  /** The earlier snapshot is unreadable, which a forger can cause too. */
   public record UnknownKey(SnapshotName earlier, String reason) implements KeyHistory {}
+
+  /** The earlier snapshots can't be listed. */
+  public record NoListing(BucketException failure) implements KeyHistory {}
 
   /** Returns whether a snapshot with this seal needs the comparison. */
   public static boolean matterFor(Seal seal) {
@@ -50,10 +54,16 @@ public record EarlierKeys(SnapshotCatalog catalog) {
    *     beginning
    */
   public KeyHistory compare(String location, Seal seal) throws IOException, InterruptedException {
-    List<ListedSnapshot> witnesses = witnesses(catalog.list(), location);
+    List<ListedSnapshot> witnesses;
+    try {
+      witnesses = witnesses(catalog.list(), location);
+    } catch (BucketException failure) {
+      return new NoListing(failure);
+    }
     if (witnesses.isEmpty()) {
       return new NoEarlierSnapshot();
     }
+    KeyHistory history = new SameKey();
     for (ListedSnapshot earlier : witnesses) {
       try {
         Seal other = readSeal(earlier.name());
@@ -61,10 +71,11 @@ public record EarlierKeys(SnapshotCatalog catalog) {
           return new OtherKey(earlier.name(), other);
         }
       } catch (ExplainedException unreadable) {
-        return new UnknownKey(earlier.name(), unreadable.getMessage());
+        // One unreadable upload mustn't hide what the other witness shows.
+        history = new UnknownKey(earlier.name(), unreadable.getMessage());
       }
     }
-    return new SameKey();
+    return history;
   }
 
   /** Uses the times at which S3 stored the objects, because a writer can choose any name. */

@@ -95,12 +95,6 @@ final class KmsSnapshotsIT {
     }
 
     @Test
-    void restoreWarnsToo() {
-      assertThat(cli.answer(vault.answers(""), "restore", "newest", "--move").out())
-          .contains("a different seal key");
-    }
-
-    @Test
     void consentLeadsToThePlan() throws IOException {
       assertThat(recoverWithKms("yes", "no").out()).contains("+ secret/a/b", "Apply?");
     }

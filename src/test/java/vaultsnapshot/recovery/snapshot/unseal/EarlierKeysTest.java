@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 final class EarlierKeysTest {
   @AutoClose private final FakeBucket bucket = new FakeBucket();
@@ -27,6 +30,26 @@ final class EarlierKeysTest {
                     List.of(today, yesterday, forged, alsoForged),
                     "s3://bucket/" + forged.name().key()))
         .containsExactly(alsoForged, yesterday);
+  }
+
+  @Test
+  void unreadableUploadDoesNotHideAnotherKey() throws Exception {
+    byte[] forged = OpenableSnapshots.read("awskms.snap");
+    store("08T06", OpenableSnapshots.read("vault-1.15.3-awskms.snap"));
+    store("09T07", new byte[1]);
+    String location = "s3://bucket/" + store("09T08", forged);
+    Seal seal = OpenableSnapshots.sealed(forged).seal();
+
+    assertThat(new EarlierKeys(bucket.catalog()).compare(location, seal))
+        .isInstanceOf(EarlierKeys.OtherKey.class);
+  }
+
+  private String store(String time, byte[] content) {
+    String key =
+        new SnapshotName(FakeBucket.SETTINGS.cluster(), time(time), Optional.empty()).key();
+    bucket.put(key, content, Map.of());
+    bucket.storedAt(key, time(time));
+    return key;
   }
 
   private static ListedSnapshot snapshot(String named, String stored) {
