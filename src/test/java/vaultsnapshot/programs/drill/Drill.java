@@ -2,6 +2,7 @@ package vaultsnapshot.programs.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,6 +45,7 @@ public final class Drill implements AutoCloseable {
   private static final String RESTORE = "docs/recover/restore.md";
   private static final String CLUSTER_LOST = "docs/outage/cluster-lost.md";
   private static final String KMS_KEY_LOST = "docs/outage/kms-key-lost.md";
+  private static final String ATTACK = "docs/outage/attack.md";
   private static final String KMS_KEY = "key-of-the-drill";
   private static final int SECRETS = 20;
   private static final Map<String, String> GOOD = Map.of("password", "correct");
@@ -200,7 +202,28 @@ public final class Drill implements AutoCloseable {
     applications.resetDatabasePassword();
     walk(afterwards(CLUSTER_LOST));
     applications.checkDatabase(admin());
+
+    System.out.println("After an attack");
+    repelAttack();
     requireAllWalked();
+  }
+
+  /** The cluster has other keys than the snapshot by now, so its root tokens survive a restore. */
+  private void repelAttack() throws IOException, InterruptedException {
+    JsonObject planted = admin().post("auth/token/create-orphan").auth();
+    String accessor = planted.get("accessor").getAsString();
+    BaoApi attacker = admin().withToken(planted.get("client_token").getAsString());
+    writeAll(WRONG);
+    String output = "";
+    for (String block : steps(ATTACK)) {
+      if (block.contains("ACCESSOR")) {
+        assertThat(output).as("the list of root tokens").contains(accessor);
+        walked.add(block);
+      }
+      output = walk(List.of(block.replace("ACCESSOR", accessor)));
+    }
+    checkCluster();
+    assertThat(attacker.statusOf("auth/token/lookup-self")).contains(403);
   }
 
   private void prepare() throws IOException, InterruptedException {
@@ -246,7 +269,9 @@ public final class Drill implements AutoCloseable {
     }
   }
 
-  private void walk(List<String> blocks) throws IOException, InterruptedException {
+  /** Returns the output of the last block. */
+  private String walk(List<String> blocks) throws IOException, InterruptedException {
+    String output = "";
     for (String block : blocks) {
       walked.add(block);
       if (block.contains("vault login")) {
@@ -257,8 +282,7 @@ public final class Drill implements AutoCloseable {
             LIMIT,
             () -> first.statusOf("auth/token/lookup-self").equals(Optional.of(200)));
       }
-      String output =
-          terminal.run(isRepair(block) ? repairLike(block) : local(block), this::answer);
+      output = terminal.run(isRepair(block) ? repairLike(block) : local(block), this::answer);
       if (block.contains("vault-snapshot restore")) {
         checkRestore(output);
         repair = output.lines().filter(Drill::isRepair).findFirst().orElse("");
@@ -277,6 +301,7 @@ public final class Drill implements AutoCloseable {
       // A person needs this time to read the next step.
       Waiting.until("a leader", LIMIT, () -> cluster.nodes().stream().allMatch(Drill::isSettled));
     }
+    return output;
   }
 
   private static boolean isRepair(String command) {
@@ -333,7 +358,7 @@ public final class Drill implements AutoCloseable {
     }
     Matcher key = KEY_QUESTION.matcher(output);
     if (key.find()) {
-      boolean old = key.group(1).equals("snapshot's");
+      boolean old = !key.group(1).equals("own");
       return (old ? cluster.keys().unsealKeys() : unsealKeys)
           .get(Integer.parseInt(key.group(2)) - 1);
     }
