@@ -25,8 +25,8 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
 
 /** Takes one backup: downloads a snapshot from Vault, verifies it, and stores it in S3. */
 public final class Backup {
-  /** A run that began earlier has ended. So if its snapshot has no receipt, it won't get one. */
-  public static final Duration MAX_RUN_TIME = Duration.ofHours(1);
+  /** Outlasts three attempts of 30 minutes. An older snapshot without a receipt won't get one. */
+  public static final Duration MAX_RUN_TIME = Duration.ofHours(2);
 
   private static final Duration MAX_COMPARISON_TIME = Duration.ofSeconds(60);
 

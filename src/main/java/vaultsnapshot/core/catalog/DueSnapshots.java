@@ -57,21 +57,30 @@ public record DueSnapshots(SnapshotCatalog catalog, SnapshotListing folder, Rete
 
   /**
    * Returns when a backup may tag a snapshot. This is after its days if a tag keeps it, or if it is
-   * next to a change of the cluster. It needs up to three requests.
+   * next to a change of the cluster. It needs up to three requests. In doubt the snapshot stays,
+   * because a failed read must never shorten retention.
    */
   public Instant end(Stay stay, Optional<String> tag) throws IOException, InterruptedException {
+    return knownEnd(stay, tag).orElse(stay.atLeastLongest(days).end());
+  }
+
+  /** Like {@link #end}, but returns nothing if it depends on a snapshot that can't be read. */
+  public Optional<Instant> knownEnd(Stay stay, Optional<String> tag)
+      throws IOException, InterruptedException {
     Instant storedAt = stay.snapshot().storedAt();
     Stay kept =
         tag.map(value -> stay.atLeast(RetentionTag.end(value, storedAt, days))).orElse(stay);
     Instant longest = kept.atLeastLongest(days).end();
-    return longest.isAfter(kept.end()) && isAtClusterChange(stay.snapshot()) ? longest : kept.end();
+    return longest.isAfter(kept.end())
+        ? isAtClusterChange(stay.snapshot()).map(atChange -> atChange ? longest : kept.end())
+        : Optional.of(kept.end());
   }
 
   /**
-   * Returns whether a snapshot may be the last one before a change of the cluster, or the first one
-   * after it. In doubt it is, because a failed read must never shorten retention.
+   * Returns whether a snapshot is the last one before a change of the cluster, or the first one
+   * after it. Returns nothing if the snapshot or a neighbor is gone or can't be read.
    */
-  private boolean isAtClusterChange(ListedSnapshot snapshot)
+  private Optional<Boolean> isAtClusterChange(ListedSnapshot snapshot)
       throws IOException, InterruptedException {
     List<ListedSnapshot> newestFirst = folder.snapshots();
     int index = newestFirst.indexOf(snapshot);
@@ -82,13 +91,15 @@ public record DueSnapshots(SnapshotCatalog catalog, SnapshotListing folder, Rete
       Optional<BucketObject> stored =
           Task.unlessRefused(() -> catalog.find(name)).flatMap(found -> found);
       if (stored.isEmpty()) {
-        return true;
+        return Optional.empty();
       }
       oldestFirst.add(stored.get());
     }
     // The mark of the older neighbour concerns the snapshot before that neighbour.
-    return oldestFirst.reversed().stream().limit(2).anyMatch(ObjectMetadata::afterChange)
-        || IntStream.range(1, oldestFirst.size())
-            .anyMatch(i -> ObjectMetadata.showChange(oldestFirst.get(i - 1), oldestFirst.get(i)));
+    return Optional.of(
+        oldestFirst.reversed().stream().limit(2).anyMatch(ObjectMetadata::afterChange)
+            || IntStream.range(1, oldestFirst.size())
+                .anyMatch(
+                    i -> ObjectMetadata.showChange(oldestFirst.get(i - 1), oldestFirst.get(i))));
   }
 }

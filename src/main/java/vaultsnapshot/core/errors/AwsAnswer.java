@@ -17,7 +17,7 @@ public record AwsAnswer(AwsServiceException error) {
     return sentCode().orElse("HTTP " + error.statusCode());
   }
 
-  private Optional<String> sentCode() {
+  public Optional<String> sentCode() {
     return part(AwsErrorDetails::errorCode).filter(code -> !code.isBlank());
   }
 

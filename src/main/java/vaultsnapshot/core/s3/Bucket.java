@@ -575,6 +575,10 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
       throw failure;
     }
     AwsAnswer answer = new AwsAnswer(error);
+    // A gateway's 404 must not read as "no tags". Only responses to HEAD have no error code.
+    if (answer.sentCode().isEmpty() && !(request instanceof HeadObjectRequest)) {
+      throw failure;
+    }
     // S3 answers 405 for the tags of a deleted object if the bucket keeps versions.
     if ((failure.status() == 404 && !answer.code().equals("NoSuchBucket"))
         || (failure.status() == 405 && request.getValueForField("Key", String.class).isPresent())) {

@@ -26,6 +26,9 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
   private static final String WITHOUT_LIST_PERMISSION =
       ". Without s3:ListBucket, S3 returns 403 instead of 404 for a missing object";
 
+  private static final String NOT_FROM_S3 =
+      "The response has no S3 error code, so it may have come from a proxy or gateway. Check HTTPS_PROXY, NO_PROXY and AWS_ENDPOINT_URL_S3";
+
   private static final String ALLOW_KEY =
       "Allow kms:GenerateDataKey and kms:Decrypt on the bucket's key in "
           + ROLE_POLICY
@@ -52,6 +55,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
           "The AWS credentials are expired or wrong. On the command line, renew them. In Lambda, check the function's role";
       case "HTTP 400" ->
           "S3 gave no reason. Common causes are expired credentials or a bucket in another region";
+      case "HTTP 404" -> NOT_FROM_S3;
       case "NotImplemented", "HTTP 501" ->
           operation == S3Operation.COMPLETE_UPLOAD || operation == S3Operation.PUT
               ? "Backups need an object store that accepts If-None-Match, so that they never overwrite a snapshot. Update your S3-compatible store, or use another one"
@@ -59,7 +63,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
       case "MethodNotAllowed", "HTTP 405" ->
           operation == S3Operation.GET_POLICY
               ? "The bucket belongs to another AWS account, and S3 shows a bucket policy only to the owner's account. Use a bucket in the stack's account, and replicate the snapshots to the other account (docs/setup/replica.md)"
-              : "";
+              : code.equals("HTTP 405") ? NOT_FROM_S3 : "";
       case "RequestTimeTooSkewed" -> "This machine's clock is wrong. Correct it";
       case "InvalidObjectState" ->
           "The object is archived. Retrieve it with 'aws s3api restore-object', and try again when S3 has restored it";

@@ -256,9 +256,11 @@ public final class Audit {
 
   /** A defect stays reported until the snapshot is gone, or another reading finds it good. */
   private void reportDefect(AuditedSnapshot snapshot) {
-    boolean ofAll = snapshot.defect().equals(Optional.of(ReadBack.TOO_SLOW));
-    String subject = ofAll ? catalog.keyPrefix() : snapshot.key();
-    snapshot.defect().ifPresent(defect -> problems.add(subject, defect));
+    if (snapshot.defect().orElse("").startsWith(ReadBack.TOO_LARGE)) {
+      problems.add(catalog.keyPrefix(), ReadBack.TOO_SLOW);
+    } else {
+      snapshot.defect().ifPresent(defect -> problems.add(snapshot.key(), defect));
+    }
   }
 
   /** The subject is no snapshot, or the problem would be new each day. */

@@ -30,9 +30,12 @@ import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
  * time. So if an audit runs out of time, the next one continues.
  */
 final class ReadBack {
-  /** The defect of a snapshot that can't be read in the time of a whole audit. */
+  /** Begins the defect of a snapshot that a whole audit can't read, also in older records. */
+  static final String TOO_LARGE = "The backup audit can't verify snapshots of this size";
+
   static final String TOO_SLOW =
-      "The backup audit can't verify snapshots of this size within Lambda's 15-minute limit. Verify them with the CLI instead: vault-snapshot verify";
+      TOO_LARGE
+          + " before the function's timeout. If the stack parameter TimeoutMinutes is 15, set it to 30. Or verify them with the CLI instead: vault-snapshot verify";
 
   private static final Duration INTERVAL = Duration.ofDays(30);
 
@@ -125,7 +128,7 @@ final class ReadBack {
     Instant start = clock.instant();
     Optional<String> defect;
     try {
-      defect = findDefect(candidate.listed().name());
+      defect = findDefect(candidate);
     } catch (IOException | RuntimeException failure) {
       if (clock.instant().isBefore(catalog.bucket().deadline())) {
         log.ifBug("Reading a snapshot failed unexpectedly", failure);
@@ -152,11 +155,14 @@ final class ReadBack {
             before.key(), before.storedAt(), Optional.of(clock.instant()), before.tag(), defect));
   }
 
-  private Optional<String> findDefect(SnapshotName name) throws IOException, InterruptedException {
+  private Optional<String> findDefect(Candidate candidate)
+      throws IOException, InterruptedException {
+    SnapshotName name = candidate.listed().name();
     Optional<BucketObject> version = catalog.find(name);
     if (version.isEmpty()) {
-      // The snapshot expired during the audit.
-      return Optional.empty();
+      // The snapshot expired during the audit, or a gateway has responded. Known damage stays
+      // known.
+      return candidate.audited().defect().filter(known -> known.startsWith(LastAudit.DAMAGED));
     }
     SealEntries.Collector seal = new SealEntries.Collector();
     StoredSnapshotCheck.Defects found = reader.findDefects(name, version.get(), seal);

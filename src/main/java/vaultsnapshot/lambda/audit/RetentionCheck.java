@@ -185,7 +185,12 @@ record RetentionCheck(
     if (stay.expiresWith(tag)) {
       return stay.expiryTag();
     }
-    Instant end = due.end(stay, tag);
+    Optional<Instant> known = due.knownEnd(stay, tag);
+    if (known.isEmpty()) {
+      // S3 may have just expired the snapshot or a neighbor, which doesn't make this one kept.
+      return tag.or(() -> knownTag(stay.name().key())).orElse(stay.expiryTag());
+    }
+    Instant end = known.get();
     // Backups need some days after a pause or a change of the settings.
     Instant limit = folder.newestTimeUpTo(folder.newestTime().minus(DueSnapshots.MAX_DELAY));
     if (end.isBefore(limit)

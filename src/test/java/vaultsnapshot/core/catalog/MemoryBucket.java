@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ServiceClientConfiguration;
@@ -108,7 +109,7 @@ final class MemoryBucket implements S3Client {
   public PutObjectTaggingResponse putObjectTagging(PutObjectTaggingRequest request) {
     Stored stored = find(request.key());
     if (refusals-- > 0) {
-      throw failure(403);
+      throw failure(403, "AccessDenied");
     }
     tagged.add(request.key());
     request.tagging().tagSet().forEach(tag -> stored.tags().put(tag.key(), tag.value()));
@@ -135,12 +136,15 @@ final class MemoryBucket implements S3Client {
   private Stored find(String key) {
     Stored stored = objects.get(key);
     if (stored == null) {
-      throw failure(key.endsWith(".json") ? 405 : 404);
+      throw key.endsWith(".json") ? failure(405, "MethodNotAllowed") : failure(404, "NoSuchKey");
     }
     return stored;
   }
 
-  private static RuntimeException failure(int status) {
-    return S3Exception.builder().statusCode(status).message("refused").build();
+  private static RuntimeException failure(int status, String code) {
+    return S3Exception.builder()
+        .statusCode(status)
+        .awsErrorDetails(AwsErrorDetails.builder().errorCode(code).build())
+        .build();
   }
 }

@@ -213,6 +213,27 @@ final class AuditTest {
     assertThat(audit(time("20261107T120000Z")).problems()).as("fewer days").isEmpty();
   }
 
+  @Test
+  void snapshotThatExpiresDuringAnAuditIsNotMissing() throws Exception {
+    bucket.before(
+        "GET .*" + HOURLY + ".snap \\[tagging\\]",
+        () -> List.of(snapshot(HOURLY), receipt(HOURLY)).forEach(bucket::remove));
+    assertThat(audit(time("20261106T120000Z")).problems()).isEmpty();
+    assertThat(bucket.keys()).doesNotContain(snapshot(HOURLY));
+    assertThat(audit(time("20261107T120000Z")).problems()).isEmpty();
+  }
+
+  @Test
+  void keptSnapshotThatIsDeletedDuringAnAuditIsMissing() throws Exception {
+    bucket.tag(snapshot(HOURLY), Map.of("retention", "kept"));
+    audit(time("20261106T120000Z"));
+    bucket.before("GET .*" + HOURLY + ".snap \\[tagging\\]", () -> bucket.remove(snapshot(HOURLY)));
+    audit(time("20261107T120000Z"));
+    assertThat(audit(time("20261108T120000Z")).problems())
+        .singleElement()
+        .satisfies(problem -> assertThat(problem.message()).contains("deleted before", HOURLY));
+  }
+
   /** Until then, they were among the newest ones. */
   @Test
   void snapshotsThatExpireWhenBackupsStartAgainAreNotMissing() throws Exception {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.lambda.sweep.BadResponse.DENIED;
 import static vaultsnapshot.lambda.sweep.BadResponse.EMPTY_200;
 import static vaultsnapshot.lambda.sweep.BadResponse.EMPTY_200_AFTER_WRITE;
+import static vaultsnapshot.lambda.sweep.BadResponse.FOREIGN_404;
+import static vaultsnapshot.lambda.sweep.BadResponse.FOREIGN_405;
 import static vaultsnapshot.lambda.sweep.BadResponse.HTML_200;
 import static vaultsnapshot.lambda.sweep.BadResponse.REPEATED_500;
 import static vaultsnapshot.lambda.sweep.BadResponse.XHTML_200;
@@ -125,6 +127,8 @@ final class AwsSweepIT {
             new Fault(EMPTY_200, "PUT prod/*.json []", 0),
             new Fault(EMPTY_200, "HEAD prod/*.snap []", 0),
             new Fault(XHTML_200, "GET " + KEPT + " [tagging]", 0),
+            new Fault(FOREIGN_404, "GET " + KEPT + " [tagging]", 0),
+            new Fault(FOREIGN_405, "GET " + KEPT + " [tagging]", 0),
             new Fault(DENIED, "GET bucket [list-type]", 1),
             new Fault(REPEATED_500, "HEAD " + NEWEST + " []", 0),
             new Fault(DENIED, "HEAD " + key("0302T05") + " []", 1),
@@ -190,6 +194,7 @@ final class AwsSweepIT {
             new Fault(HTML_200, "GET " + RECORD + " []", 0),
             new Fault(EMPTY_200, "GET bucket [list-type]", 1),
             new Fault(DENIED, "GET " + KEPT + " [tagging]", 0),
+            new Fault(FOREIGN_404, "HEAD prod/*.snap []", 0),
             new Fault(HTML_200, "GET " + OLDEST + " []", 0),
             new Fault(EMPTY_200, "PUT prod/audit/*.json []", 0));
     return sweep(

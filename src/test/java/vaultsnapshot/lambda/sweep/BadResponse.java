@@ -1,6 +1,7 @@
 package vaultsnapshot.lambda.sweep;
 
 import java.io.IOException;
+import java.util.Set;
 import mockwebserver3.MockResponse;
 import mockwebserver3.RecordedRequest;
 import mockwebserver3.SocketEffect;
@@ -19,6 +20,9 @@ enum BadResponse {
   HTML_200,
   CUT_BODY,
   LOST_RESPONSE,
+  /** A gateway's own response, without an S3 error code. */
+  FOREIGN_404,
+  FOREIGN_405,
   DENIED,
   REPEATED_500;
 
@@ -40,6 +44,8 @@ enum BadResponse {
             proxy.forward(request);
             yield LoopbackServer.lostAnswer();
           }
+          case FOREIGN_404 -> LoopbackServer.text(404, "404 page not found");
+          case FOREIGN_405 -> LoopbackServer.text(405, "<html><body>Not Allowed</body></html>");
           case DENIED -> FakeBucket.error(403, "AccessDenied");
           case REPEATED_500 -> FakeBucket.error(500, "InternalError");
         };
@@ -62,6 +68,6 @@ enum BadResponse {
 
   /** Returns whether a retry gets past this response. */
   boolean isTransient() {
-    return this != DENIED && this != REPEATED_500;
+    return !Set.of(FOREIGN_404, FOREIGN_405, DENIED, REPEATED_500).contains(this);
   }
 }
