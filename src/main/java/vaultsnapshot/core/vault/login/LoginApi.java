@@ -20,8 +20,8 @@ import vaultsnapshot.core.vault.http.VaultRequest;
 import vaultsnapshot.core.vault.http.VaultResponse;
 
 /**
- * Logs in to Vault. Each call sends the login once, because five wrong passwords lock a user, and a
- * secret_id may work only once.
+ * Logs in to Vault. No call lets a node process the login twice, because five wrong passwords lock
+ * a user, and a secret_id may work only once.
  */
 public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> awsSigner) {
   /** Tokens of Vault and OpenBao, also with the ID of a namespace. */
@@ -43,6 +43,13 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
     Attempt attempt = attempt(login);
     VaultResponse response = sender.send(address, attempt.request());
     if (response.status() != 200) {
+      Optional<VaultException> ofSts =
+          login instanceof Login.Aws aws
+              ? StsFailure.explain(response, checkRegion(aws))
+              : Optional.empty();
+      if (ofSts.isPresent()) {
+        throw ofSts.get();
+      }
       boolean refused = response.status() < 500 && response.status() != 429;
       throw refused ? response.failure(advice(login, attempt, response)) : response.failure();
     }
@@ -61,10 +68,6 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   }
 
   private static String advice(Login login, Attempt attempt, VaultResponse response) {
-    // Vault reports a failed connection to STS with status 400, like a rejected identity.
-    if (login instanceof Login.Aws && response.body().contains("error making request")) {
-      return "Vault couldn't reach AWS STS to verify the login. Allow outbound HTTPS from every Vault node to STS, and check the auth mount's sts_endpoint. See docs/setup/login.md";
-    }
     String check =
         attempt.check()
             + ". If the auth method is mounted at a custom path, set 'mount' to that path in the Secrets Manager secret";
@@ -140,7 +143,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
         JsonObject body = awsSigner.apply(aws);
         yield new Attempt(
             request(aws.mount(), "").withBody(body, AwsIamLoginRequest.secretsIn(body)),
-            "that the Vault role's bound_iam_principal_arn contains the function's IAM role, and that server_id in the Secrets Manager secret matches the auth mount's iam_server_id_header_value. "
+            "that the Vault role's bound_iam_principal_arn contains the function's IAM role, and that server_id in the Secrets Manager secret matches the auth mount's iam_server_id_header_value. Terraform may also have created this cluster's role in another cluster, if several instances of the module share one Vault provider. Give each instance its own provider (docs/setup/terraform.md). "
                 + checkRegion(aws));
       }
     };

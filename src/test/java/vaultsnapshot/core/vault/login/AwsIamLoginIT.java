@@ -11,12 +11,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import mockwebserver3.MockResponse;
+import mockwebserver3.MockWebServer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import vaultsnapshot.core.config.Explained;
 import vaultsnapshot.core.config.Login;
 import vaultsnapshot.core.config.SecretStore;
 import vaultsnapshot.core.text.Json;
@@ -25,6 +30,7 @@ import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.docs.Page;
 import vaultsnapshot.docs.Shell;
+import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.fakes.RefusingPort;
 import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.InstalledTools;
@@ -113,7 +119,52 @@ final class AwsIamLoginIT {
   void wrongSignatureIsRejected() {
     assertThatThrownBy(() -> capabilities(newLogin, "another-key"))
         .hasMessageContaining("SignatureDoesNotMatch")
-        .hasMessageNotContaining("couldn't reach");
+        .hasMessageContaining("sts_region")
+        .hasMessageNotContainingAny("couldn't reach", "bound_iam_principal_arn");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "400, Throttling, true, STS is throttling",
+    "503, ServiceUnavailable, true, unavailable",
+    "403, ExpiredToken, true, expired before",
+    "403, InvalidClientTokenId, false, sts_region",
+    "403, AccessDenied, false, VPC endpoint"
+  })
+  void errorOfStsDecidesAdviceAndRetry(int status, String code, boolean retries, String advice) {
+    MockResponse error =
+        new MockResponse.Builder()
+            .code(status)
+            .setHeader("Content-Type", "text/xml")
+            .body("<ErrorResponse>\n<Error>\n<Code>" + code + "</Code></Error></ErrorResponse>")
+            .build();
+    try (MockWebServer sts = LoopbackServer.start(Optional.empty(), _ -> error)) {
+      configure("http://127.0.0.1:" + sts.getPort(), "us-east-1", "");
+      assertThatThrownBy(() -> capabilities(newLogin, SECRET_KEY))
+          .is(retries ? Explained.TEMPORARY : Explained.PERMANENT)
+          .hasMessageContaining(advice)
+          .hasMessageNotContaining("bound_iam_principal_arn");
+    }
+  }
+
+  @Test
+  void roleOfAnotherFunctionNamesASharedTerraformProvider() {
+    cluster
+        .admin()
+        .post(
+            "auth/aws-snapshot/role/staging",
+            Json.of(
+                "auth_type",
+                "iam",
+                "bound_iam_principal_arn",
+                ROLE + "-staging",
+                "resolve_aws_unique_ids",
+                false));
+    Login staging =
+        new Login.Aws("aws-snapshot", Optional.of("staging"), Optional.empty(), Optional.empty());
+    assertThatThrownBy(() -> capabilities(staging, SECRET_KEY))
+        .is(Explained.PERMANENT)
+        .hasMessageContainingAll("bound_iam_principal_arn", "share one Vault provider");
   }
 
   @Test

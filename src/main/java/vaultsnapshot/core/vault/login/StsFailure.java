@@ -1,0 +1,67 @@
+package vaultsnapshot.core.vault.login;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.http.VaultResponse;
+
+/**
+ * Explains an {@code aws} login that failed between Vault and STS. Vault reports each such failure
+ * with status 400, like an identity that the role doesn't allow.
+ */
+final class StsFailure {
+  private static final Pattern RELAYED =
+      Pattern.compile(
+          "received error code (\\d{3}) from STS(?:.*?<Code>(\\w+)</Code>)?", Pattern.DOTALL);
+
+  private static final Set<String> THROTTLED =
+      Set.of("Throttling", "ThrottlingException", "RequestLimitExceeded");
+
+  private StsFailure() {}
+
+  /**
+   * Returns nothing if Vault has refused the login itself.
+   *
+   * @param regionAdvice how to make the function and Vault use the same STS Region
+   */
+  static Optional<VaultException> explain(VaultResponse response, String regionAdvice) {
+    String errors = String.join("; ", Json.texts(response.json().orElse(Json.of()), "errors"));
+    // Vault retries STS's 429 and 5xx responses, and then reports them like a failed connection.
+    if (errors.contains("error making request")) {
+      return Optional.of(
+          temporary(
+              response,
+              "Vault couldn't reach AWS STS to verify the login, or STS was unavailable. If this persists, allow outbound HTTPS from every Vault node to STS, and check the auth mount's sts_endpoint. See docs/setup/login.md"));
+    }
+    Matcher relayed = RELAYED.matcher(errors);
+    if (!relayed.find()) {
+      return Optional.empty();
+    }
+    int status = Integer.parseInt(relayed.group(1));
+    String code = Optional.ofNullable(relayed.group(2)).orElse("");
+    if (status >= 500 || status == 429 || THROTTLED.contains(code)) {
+      return Optional.of(
+          temporary(response, "AWS STS is throttling requests or is unavailable. Try again later"));
+    }
+    return Optional.of(
+        switch (code) {
+          case "ExpiredToken", "RequestExpired" ->
+              temporary(response, "The signed login expired before AWS STS received it. Try again");
+          case "SignatureDoesNotMatch", "InvalidClientTokenId" ->
+              response.failure(
+                  "AWS STS rejected the function's signature. Check that the function and the auth mount's sts_endpoint use the same Region. "
+                      + regionAdvice);
+          default ->
+              response.failure(
+                  "AWS STS rejected the request by which Vault verifies the login. Check the auth mount's sts_endpoint, and any proxy or VPC endpoint between Vault and STS");
+        });
+  }
+
+  /** Unlike a password, an {@code aws} login can be repeated without locking anybody out. */
+  private static VaultException temporary(VaultResponse response, String hint) {
+    return VaultException.temporary(response.failure(hint).getMessage());
+  }
+}
