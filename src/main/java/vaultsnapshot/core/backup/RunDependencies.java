@@ -6,14 +6,21 @@ import java.time.Instant;
 import java.time.InstantSource;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.config.ClusterSecret;
+import vaultsnapshot.core.config.Login;
+import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.config.SecretSource;
+import vaultsnapshot.core.config.SecretStore;
 import vaultsnapshot.core.config.Settings;
 import vaultsnapshot.core.s3.PartBuffers;
 import vaultsnapshot.core.tasks.Sleeper;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.http.RateLimitWait;
+import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.login.AwsIamLoginRequest;
+import vaultsnapshot.core.vault.login.VaultToken;
 
 /**
  * The services and settings that a run uses. The Lambda handler or the command line creates them.
@@ -41,5 +48,14 @@ public record RunDependencies(
             AwsIamLoginRequest.withDefaultCredentials(clock),
             deadline)
         .with(RateLimitWait.upTo(QUOTA_WAIT));
+  }
+
+  /** Logs in, and marks a token from Secrets Manager, so that errors say where to replace it. */
+  public VaultSession logIn(VaultClient vault, ActiveNode node, Login login)
+      throws VaultException, InterruptedException {
+    VaultSession session = vault.login(node, login);
+    return login instanceof Login.Token(Secret token) && secrets instanceof SecretStore
+        ? new VaultSession(vault, node, new VaultToken(token, VaultToken.Kind.STORED))
+        : session;
   }
 }

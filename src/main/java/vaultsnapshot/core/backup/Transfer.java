@@ -138,7 +138,10 @@ final class Transfer {
     VaultSession open =
         run.time(
             "login",
-            () -> session.isPresent() ? session.get().at(found) : vault.login(found, login));
+            () ->
+                session.isPresent()
+                    ? session.get().at(found)
+                    : run.dependencies().logIn(vault, found, login));
     session = Optional.of(open);
     ActiveNode node = run.time("raft-index", () -> vault.refreshRaftIndex(found));
     Instant takenAt = run.now();

@@ -39,7 +39,6 @@ import vaultsnapshot.core.vault.login.VaultToken;
 public record DataApi(
     RequestSender sender, URI node, VaultToken token, String namespace, Duration timeout) {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
-  private static final int RETRIES_IF_SEALED = 10;
 
   private static final Pattern NON_ASCII = Pattern.compile("\\P{ASCII}+");
 
@@ -203,16 +202,7 @@ public record DataApi(
   }
 
   private VaultResponse send(VaultRequest request) throws VaultException, InterruptedException {
-    Instant start = Instant.now();
-    RequestSender limited = sender.until(start.plus(timeout));
-    VaultResponse response = limited.send(node, request);
-    // A load balancer can still route to a standby that was restarted.
-    for (int i = 0; i < RETRIES_IF_SEALED && response.isFromSealedNode(); i++) {
-      sender.transport().connectToOtherNodes(start);
-      start = Instant.now();
-      response = limited.send(node, request);
-    }
-    return response;
+    return sender.until(Instant.now().plus(timeout)).send(node, request);
   }
 
   private static void addValues(JsonElement data, List<Secret> values) {

@@ -31,7 +31,7 @@ public final class SnapshotDownload extends BulkReadInputStream {
     }
     String type = response.header("Content-Type").orElse("");
     if (type.contains("html")) {
-      throw VaultOperation.SNAPSHOT.notFromVault(response.address(), "a web page");
+      throw response.notFromVault("a web page");
     }
     if (!type.contains("gzip")) {
       throw VaultOperation.SNAPSHOT.missing(response.address(), "snapshot (application/gzip)");

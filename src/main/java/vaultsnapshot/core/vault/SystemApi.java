@@ -29,6 +29,11 @@ public record SystemApi(RequestSender sender) {
     return new NodeStatusReader(sender).seal(node);
   }
 
+  /** Like {@link #sealStatus}, but behind a load balancer, it skips the sealed nodes. */
+  public SealStatus clusterSealStatus(URI address) throws VaultException, InterruptedException {
+    return new NodeStatusReader(sender).clusterSeal(address);
+  }
+
   /** Returns whether a node is sealed, also if its data has another type of seal than itself. */
   public boolean isSealed(URI node) throws VaultException, InterruptedException {
     VaultResponse response = sender.send(node, VaultRequest.of(VaultOperation.SEAL_STATUS));
@@ -72,7 +77,7 @@ public record SystemApi(RequestSender sender) {
 
   /** Returns the address that the leader has in its own configuration, if the node shows it. */
   public Optional<String> leaderAddress(URI node) throws VaultException, InterruptedException {
-    return new NodeStatusReader(sender).leadership(node).leaderAddress();
+    return new NodeStatusReader(sender).leaderAddress(node);
   }
 
   /** Sends one unseal key to a sealed node. */

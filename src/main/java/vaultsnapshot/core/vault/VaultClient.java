@@ -31,8 +31,8 @@ import vaultsnapshot.core.vault.login.VaultToken;
 /**
  * Calls the HTTP API of Vault and OpenBao.
  *
- * <p>Every call sends its request once, unless it may wait for a rate limit, and ends at the
- * client's deadline. Only the calls of {@link #data} have their own time limits.
+ * <p>Every call repeats its request only if no node has processed it, and ends at the client's
+ * deadline. Only the calls of {@link #data} have their own time limits.
  *
  * <p>Use one client for each run, on one thread. Only {@link SnapshotDownload#abort} may be called
  * from other threads, and {@link #data} returns calls for several threads.
@@ -147,18 +147,23 @@ public final class VaultClient implements AutoCloseable {
   }
 
   /**
-   * Returns whether requests on one connection reach standbys too. A load balancer that chooses a
-   * node only for each connection doesn't count, because the client keeps the one to the leader.
+   * Returns whether requests on one connection reach other nodes too. A load balancer that chooses
+   * a node only for each connection doesn't count, because the client keeps the one to the leader.
    */
   public boolean alternatesWithStandbys(ActiveNode node)
       throws VaultException, InterruptedException {
     refreshRaftIndex(node);
-    for (int i = 0; i < PROBES_OF_BALANCER; i++) {
-      if (!new NodeStatusReader(sender).leadership(node.address()).isLeader()) {
-        return true;
+    try {
+      for (int i = 0; i < PROBES_OF_BALANCER; i++) {
+        if (!new NodeStatusReader(sender).leadership(node.address()).isLeader()) {
+          return true;
+        }
       }
+      return false;
+    } catch (VaultException.CannotServe otherNode) {
+      // Asking again would hide a balancer that routes each request, and a pause could lose writes.
+      return true;
     }
-    return false;
   }
 
   /** Returns whether {@code node} may receive secrets. */

@@ -228,7 +228,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     boolean wasInterrupted = Thread.interrupted();
     try {
       return switch (token.kind()) {
-        case GIVEN -> renew();
+        case GIVEN, STORED -> renew();
         case BATCH ->
             new RevocationResult.NotNeeded(
                 "Vault can't revoke batch tokens; they expire on their own, so no action is needed.");
@@ -293,6 +293,6 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
   }
 
   private VaultRequest request(VaultOperation operation) {
-    return VaultRequest.of(operation).withToken(token.value());
+    return VaultRequest.of(operation).withToken(token.value(), token.origin());
   }
 }

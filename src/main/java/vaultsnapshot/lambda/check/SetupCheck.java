@@ -117,7 +117,7 @@ public final class SetupCheck {
     Optional<VaultSession> session =
         check(
             "login",
-            () -> vault.login(node.get(), secret.login()),
+            () -> dependencies.logIn(vault, node.get(), secret.login()),
             open -> describe(open.token().kind()));
     if (session.isEmpty() || isLimited(session.get())) {
       return;
@@ -143,7 +143,7 @@ public final class SetupCheck {
 
   /** Warns if a token from the secret will stop working. Returns whether its uses are limited. */
   private boolean isLimited(VaultSession session) throws InterruptedException {
-    if (session.token().kind() != VaultToken.Kind.GIVEN) {
+    if (session.token().kind() != VaultToken.Kind.STORED) {
       return false;
     }
     try {
@@ -284,7 +284,7 @@ public final class SetupCheck {
 
   private static String describe(VaultToken.Kind token) {
     return switch (token) {
-      case GIVEN -> "The Secrets Manager secret contains a token, so no login is needed.";
+      case GIVEN, STORED -> "The Secrets Manager secret contains a token, so no login is needed.";
       case SERVICE, LIMITED -> "Vault accepted the login and issued a service token.";
       case BATCH -> "Vault accepted the login and issued a batch token.";
     };

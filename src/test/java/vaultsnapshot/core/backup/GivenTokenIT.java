@@ -39,7 +39,7 @@ final class GivenTokenIT {
 
   @Test
   void periodicTokenIsRenewedAtEachRun() throws Exception {
-    String token = use("{'period':'768h','policies':['snapshot']}");
+    String token = use("{'period':'768h','policies':['snapshot'],'no_parent':true}");
     assertThat(lookUp(token).has("last_renewal_time")).isFalse();
 
     backup.run(EVENT);
@@ -58,6 +58,7 @@ final class GivenTokenIT {
         "{'ttl':'768h','policies':['snapshot']}",
         "{'ttl':'768h','policies':['snapshot'],'renewable':false}",
         "{'ttl':'768h','policies':['snapshot'],'type':'batch'}",
+        "{'period':'768h','policies':['snapshot']}",
         "{'period':'768h','policies':['snapshot'],'no_default_policy':true}"
       })
   void checkWarnsAboutATokenThatWillExpire(String settings) throws Exception {
@@ -69,6 +70,15 @@ final class GivenTokenIT {
         .extracting(SetupReport.Check::finding)
         .anyMatch(finding ->
             finding.matches(".*(will stop backups|backups stop( when it expires)?)\\..*"));
+  }
+
+  @Test
+  void adviceForARevokedTokenNamesTheSecret() throws Exception {
+    api(use("{'period':'768h','policies':['snapshot','default']}")).post("auth/token/revoke-self");
+
+    assertThat(List.of(backup.failure(EVENT).getMessage(), backup.check(EVENT).toJson()))
+        .allSatisfy(
+            text -> assertThat(text).contains("store a new one as").doesNotContain("vault login"));
   }
 
   @Test

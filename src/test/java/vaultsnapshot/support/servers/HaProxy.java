@@ -19,7 +19,8 @@ public final class HaProxy implements AutoCloseable {
     TCP_ACTIVE,
     TCP_ROUND_ROBIN,
     HTTP_ACTIVE,
-    HTTP_ROUND_ROBIN;
+    HTTP_ROUND_ROBIN,
+    HTTP_RANDOM;
 
     /** Returns the mode that the system property {@code balancer} selects. */
     public static Mode chosen() {
@@ -30,19 +31,29 @@ public final class HaProxy implements AutoCloseable {
     }
 
     boolean isHttp() {
-      return this == HTTP_ACTIVE || this == HTTP_ROUND_ROBIN;
+      return this != TCP_ACTIVE && this != TCP_ROUND_ROBIN;
     }
 
     boolean usesStandbys() {
-      return this == TCP_ROUND_ROBIN || this == HTTP_ROUND_ROBIN;
+      return this != TCP_ACTIVE && this != HTTP_ACTIVE;
     }
   }
 
   public HaProxy(LocalCluster cluster, Mode mode) {
+    this(cluster, cluster.nodes(), mode, true);
+  }
+
+  /** Like an ingress, it only tries another node if a node refuses the connection. */
+  public static HaProxy withoutHealthChecks(
+      LocalCluster cluster, List<LocalNode> nodes, Mode mode) {
+    return new HaProxy(cluster, nodes, mode, false);
+  }
+
+  private HaProxy(LocalCluster cluster, List<LocalNode> nodes, Mode mode, boolean checksHealth) {
     HeldCertificate certificate = cluster.ca().serverCertificate();
     folder.write("server.pem", certificate.certificatePem() + certificate.privateKeyPkcs8Pem());
     folder.write("ca.pem", cluster.ca().pem());
-    folder.write("haproxy.cfg", configuration(cluster, mode));
+    folder.write("haproxy.cfg", configuration(nodes, mode, checksHealth));
     Path installed = InstalledTools.haproxy();
     List<String> command =
         List.of(
@@ -57,7 +68,13 @@ public final class HaProxy implements AutoCloseable {
             folder,
             command,
             Map.of("LD_LIBRARY_PATH", installed.resolve("libraries").toString()))
-        .awaitReady(Duration.ofSeconds(30), () -> isReady(cluster, mode));
+        .awaitReady(
+            Duration.ofSeconds(30),
+            () -> checksHealth ? isReady(cluster, mode) : responds(cluster));
+  }
+
+  private boolean responds(LocalCluster cluster) {
+    return BaoApi.at(address, cluster.ca().sslContext()).statusOf("sys/seal-status").isPresent();
   }
 
   /** HAProxy uses every node until its first health check. */
@@ -68,9 +85,9 @@ public final class HaProxy implements AutoCloseable {
                 .isHealthy(mode.usesStandbys() ? "?standbyok=true" : ""));
   }
 
-  private String configuration(LocalCluster cluster, Mode mode) {
+  private String configuration(List<LocalNode> nodes, Mode mode, boolean checksHealth) {
     String servers =
-        cluster.nodes().stream()
+        nodes.stream()
             .map(node -> "  server %s %s\n".formatted(node.id(), node.address().getAuthority()))
             .collect(Collectors.joining());
     return """
@@ -80,20 +97,23 @@ public final class HaProxy implements AutoCloseable {
     listen vault
       mode %s
       bind %s %s
-      balance roundrobin
+      balance %s
+      option redispatch 1
       timeout connect 10s
       timeout check 10s
       timeout client 10m
       timeout server 10m
       option httpchk GET /v1/sys/health%s
-      default-server check %s ca-file ca.pem inter 2s downinter 500ms rise 1 fall 3
+      default-server %s %s weight 100 ca-file ca.pem inter 2s downinter 500ms rise 1 fall 3
     %s\
     """
         .formatted(
             mode.isHttp() ? "http" : "tcp",
             address.getAuthority(),
             mode.isHttp() ? "ssl crt server.pem" : "",
+            mode == Mode.HTTP_RANDOM ? "random(1)" : "roundrobin",
             mode.usesStandbys() ? "?standbyok=true" : "",
+            checksHealth ? "check" : "no-check",
             mode.isHttp() ? "ssl" : "check-ssl",
             servers);
   }

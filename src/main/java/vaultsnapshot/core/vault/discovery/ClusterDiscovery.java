@@ -119,15 +119,21 @@ public final class ClusterDiscovery {
   private void searchBehindAddresses() throws InterruptedException {
     for (URI address : addresses) {
       VaultException failure = failures.get(address);
-      if (transport.isOutOfReach(address) || (failure != null && failure.canRetry())) {
+      boolean isSilent =
+          failure != null && failure.canRetry() && !(failure instanceof VaultException.CannotServe);
+      if (transport.isOutOfReach(address) || isSilent) {
         // Nothing answered, and each attempt would take a full timeout.
         continue;
       }
       try {
-        LeaderStatus leader = statusReader.findLeader(address);
-        if (leader.isLeader()) {
-          nodes.add(statusReader.status(address).withLeadership(leader));
+        NodeStatus found = statusReader.search(address);
+        if (found.leadership().isLeader()) {
+          nodes.add(found);
           return;
+        }
+        if (failure instanceof VaultException.CannotServe) {
+          // The standby shows that the cluster isn't sealed, so an election may be running.
+          nodes.add(found);
         }
       } catch (VaultException unusable) {
         // The first answer from this address is already known.

@@ -6,10 +6,6 @@ import vaultsnapshot.core.config.VaultAddressParser;
 /** An unsealed node of a Raft cluster. */
 record NodeStatus(URI address, SealStatus seal, String clusterId, LeaderStatus leadership) {
 
-  NodeStatus withLeadership(LeaderStatus other) {
-    return new NodeStatus(address, seal, clusterId, other);
-  }
-
   /**
    * Returns whether a standby was reached through a port on this machine, such as that of {@code
    * kubectl port-forward}. Then its leader's address is right, but may not work here.

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.ActiveNodePin;
 import vaultsnapshot.core.vault.http.HttpTransport;
@@ -24,21 +25,78 @@ public record NodeStatusReader(RequestSender sender) {
    */
   NodeStatus status(URI address) throws VaultException, InterruptedException {
     requireUsable(address);
+    // Read the Raft index last, so that it is current.
+    return status(address, unsealedStatus(address), leadership(address));
+  }
+
+  /**
+   * Like {@link #status}, for an address that can lead to several nodes. Returns the leader's
+   * status if the address leads to it, or a standby's.
+   */
+  NodeStatus search(URI address) throws VaultException, InterruptedException {
+    LeaderStatus leadership = findLeader(address);
+    askServingNode(() -> requireUsable(address));
+    return status(address, clusterSeal(address), leadership);
+  }
+
+  /**
+   * Returns the seal status of any unsealed node, because a sealed one doesn't know its cluster.
+   */
+  public SealStatus clusterSeal(URI address) throws VaultException, InterruptedException {
+    return askServingNode(() -> unsealedStatus(address));
+  }
+
+  /** Returns the address that the leader has in its own configuration, if the nodes show it. */
+  public Optional<String> leaderAddress(URI address) throws VaultException, InterruptedException {
+    return askServingNode(() -> leadership(address)).leaderAddress();
+  }
+
+  @FunctionalInterface
+  private interface Question<T> {
+    T ask() throws VaultException, InterruptedException;
+  }
+
+  /** Lets a load balancer choose again while it chooses nodes that can't serve. */
+  private <T> T askServingNode(Question<T> question) throws VaultException, InterruptedException {
+    for (int i = 1; i < HttpTransport.TRIES_THROUGH_BALANCER && sender.pin().isEmpty(); i++) {
+      Instant start = Instant.now();
+      try {
+        return question.ask();
+      } catch (VaultException.CannotServe otherNode) {
+        sender.transport().connectToOtherNodes(start);
+      }
+    }
+    return question.ask();
+  }
+
+  private SealStatus unsealedStatus(URI address) throws VaultException, InterruptedException {
     SealStatus seal = seal(address);
+    if (seal.sealed()) {
+      throw new VaultException.CannotServe(
+          VaultOperation.SEAL_STATUS.at(address) + "the node is sealed. Unseal it", true);
+    }
+    requireRaft(address, seal);
+    return seal;
+  }
+
+  private static void requireRaft(URI address, SealStatus seal) throws VaultException {
     String storage = seal.storageType().orElse("raft");
     if (!storage.equals("raft")) {
       throw new VaultException(
           "%sthe cluster's storage is '%s', but only Raft storage has snapshots. Back up that storage backend with its own tools"
               .formatted(VaultOperation.SEAL_STATUS.at(address), storage));
     }
+  }
+
+  private static NodeStatus status(URI address, SealStatus seal, LeaderStatus leadership)
+      throws VaultException {
     String clusterId =
         seal.clusterId()
             .orElseThrow(() ->
                 VaultException.temporary(
                     "%sthe node reports no cluster_id yet. Try again later"
                         .formatted(VaultOperation.SEAL_STATUS.at(address))));
-    // Read the Raft index last, so that it is current.
-    return new NodeStatus(address, seal, clusterId, leadership(address));
+    return new NodeStatus(address, seal, clusterId, leadership);
   }
 
   public SealStatus seal(URI address) throws VaultException, InterruptedException {
@@ -58,6 +116,7 @@ public record NodeStatusReader(RequestSender sender) {
       return leadership(address);
     }
     Instant limit = Instant.now().plus(MAX_SEARCH_TIME);
+    Optional<LeaderStatus> standby = Optional.empty();
     for (int i = 1;
         i < HttpTransport.TRIES_THROUGH_BALANCER && Instant.now().isBefore(limit);
         i++) {
@@ -67,12 +126,17 @@ public record NodeStatusReader(RequestSender sender) {
         if (status.isLeader()) {
           return status;
         }
+        standby = Optional.of(status);
       } catch (VaultException unusable) {
         // The next node may be the leader.
       }
       sender.transport().connectToOtherNodes(start);
     }
-    return leadership(address);
+    try {
+      return leadership(address);
+    } catch (VaultException.CannotServe lastNode) {
+      return standby.orElseThrow(() -> lastNode);
+    }
   }
 
   public LeaderStatus leadership(URI address) throws VaultException, InterruptedException {
@@ -87,8 +151,8 @@ public record NodeStatusReader(RequestSender sender) {
                 "raft_applied_index field, so the server is either too old (you need Vault 1.4.2 or later, or OpenBao) or isn't Vault"));
   }
 
-  /** Throws an exception if the node is neither active nor a standby. */
-  private void requireUsable(URI address) throws VaultException, InterruptedException {
+  /** Returns the node's health, or throws if the node is neither active nor a standby. */
+  private VaultResponse requireUsable(URI address) throws VaultException, InterruptedException {
     VaultResponse response = sender.send(address, VaultRequest.of(VaultOperation.HEALTH));
     // Load balancers and quotas send the same status codes, but without this field.
     if (response.json().flatMap(json -> Json.flag(json, "initialized")).isEmpty()) {
@@ -107,8 +171,13 @@ public record NodeStatusReader(RequestSender sender) {
           case 530 -> "was removed from its cluster (530). Remove it from VAULT_ADDR";
           default -> throw response.failure();
         };
-    if (!problem.isEmpty()) {
-      throw new VaultException(VaultOperation.HEALTH.at(address) + "the node " + problem);
+    if (problem.isEmpty()) {
+      return response;
     }
+    String message = VaultOperation.HEALTH.at(address) + "the node " + problem;
+    // All nodes of a secondary respond alike, so another node wouldn't help.
+    throw response.status() == 472
+        ? new VaultException(message)
+        : new VaultException.CannotServe(message, false);
   }
 }

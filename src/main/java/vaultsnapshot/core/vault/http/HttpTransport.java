@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
@@ -75,6 +76,8 @@ public final class HttpTransport implements Closeable {
 
   /** For each address that was tried, whether it has ever responded. */
   private final Map<URI, Boolean> responded = new ConcurrentHashMap<>();
+
+  private final Set<URI> vaultAddresses = ConcurrentHashMap.newKeySet();
 
   /**
    * @param parallelism how many reads and writes of data may be in flight at once
@@ -160,7 +163,7 @@ public final class HttpTransport implements Closeable {
         ClassicHttpResponse response = client.executeOpen(null, http, context);
         responded.put(address, true);
         return new OpenResponse(
-            request.hiding(settings.headers().secrets()), address, http, response);
+            request.hiding(settings.headers().secrets()), address, http, response, vaultAddresses);
       } catch (RequestExecutor.UnprovenConnectionException otherNode) {
         rotateAddressAndJitter(start);
       } catch (IllegalArgumentException invalidStatus) {

@@ -7,15 +7,24 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.io.entity.StringEntity;
 
-/** A response whose body isn't read yet. */
+/**
+ * A response whose body isn't read yet.
+ *
+ * @param vaultAddresses the addresses at which Vault itself has responded so far
+ */
 public record OpenResponse(
-    VaultRequest request, URI address, HttpUriRequestBase exchange, ClassicHttpResponse response)
+    VaultRequest request,
+    URI address,
+    HttpUriRequestBase exchange,
+    ClassicHttpResponse response,
+    Set<URI> vaultAddresses)
     implements Closeable {
   /** By default, Vault accepts secrets up to this size. Most responses are small. */
   private static final int MAX_BODY_MIB = 32;
@@ -47,12 +56,42 @@ public record OpenResponse(
                 + MAX_BODY_MIB
                 + " MiB, which is too large for vault-snapshot. You can't raise this limit, so use the Vault CLI for this data");
       }
-      return new VaultResponse(
-              request, address, status(), retryAfter(), new String(text, StandardCharsets.UTF_8))
-          .requireFromVault();
+      VaultResponse whole =
+          new VaultResponse(
+              request, address, status(), retryAfter(), new String(text, StandardCharsets.UTF_8));
+      if (!vaultAddresses.contains(address) && whole.looksLikeVault()) {
+        vaultAddresses.add(address);
+      }
+      return whole.requireFromVault(vaultAddresses.contains(address));
     } finally {
       close();
     }
+  }
+
+  /**
+   * Returns the exception for a response of a gateway or another server.
+   *
+   * @param answer what it was, such as "a web page"
+   */
+  public VaultException notFromVault(String answer) {
+    return request.operation().notFromVault(address, answer, vaultAddresses.contains(address));
+  }
+
+  /** Throws if the node is sealed, uninitialized or removed. The body stays readable. */
+  OpenResponse requireServingNode() throws IOException {
+    if (status() == 500 || status() == 503) {
+      VaultResponse error = peek();
+      if (error.cannotServe()) {
+        throw error.failure();
+      }
+    }
+    return this;
+  }
+
+  private VaultResponse peek() throws IOException {
+    VaultResponse whole = read();
+    response.setEntity(new StringEntity(whole.body(), StandardCharsets.UTF_8));
+    return whole;
   }
 
   /**
@@ -65,8 +104,7 @@ public record OpenResponse(
     if (status() != 429) {
       return false;
     }
-    VaultResponse rejection = read();
-    response.setEntity(new StringEntity(rejection.body(), StandardCharsets.UTF_8));
+    VaultResponse rejection = peek();
     // A standby reports its health with 429 too, but without errors.
     return !request.path().equals(VaultOperation.HEALTH.path()) || rejection.hasErrors();
   }

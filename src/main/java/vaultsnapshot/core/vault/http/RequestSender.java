@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import javax.net.ssl.SSLHandshakeException;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.core5.http.HttpEntity;
@@ -133,16 +134,22 @@ public record RequestSender(
 
   /**
    * Behind a load balancer, a standby's redirect often leads to an address that is unusable from
-   * here. The standby hasn't processed the request, so the balancer gets to choose again.
+   * here, and a node that is sealed, uninitialized or removed says nothing about the cluster.
+   * Neither has processed the request, so the balancer gets to choose again. A gateway's own error
+   * doesn't prove that, so it never repeats a request.
    */
   private <T> T reachActiveNode(URI first, VaultRequest request, Reader<T> reader)
       throws VaultException, InterruptedException {
+    boolean anyNodeWillDo = pin.isEmpty() && !request.operation().isForOneNode();
+    Reader<T> ofServingNode =
+        anyNodeWillDo ? response -> reader.read(response.requireServingNode()) : reader;
     for (int attempt = 1; attempt < HttpTransport.TRIES_THROUGH_BALANCER; attempt++) {
       Instant start = Instant.now();
       try {
-        return followRedirects(first, request, reader, transport::isOutOfReach);
-      } catch (VaultException.Redirected unusable) {
-        if (!Instant.now().isBefore(deadline)) {
+        return followRedirects(first, request, ofServingNode, transport::isOutOfReach);
+      } catch (VaultException.Redirected | VaultException.CannotServe unusable) {
+        boolean mayRepeat = anyNodeWillDo || unusable instanceof VaultException.Redirected;
+        if (!mayRepeat || !Instant.now().isBefore(deadline)) {
           throw unusable;
         }
         transport.connectToOtherNodes(start);
@@ -162,9 +169,7 @@ public record RequestSender(
       try {
         result = exchange(address, request, transport.prepare(address, request), reader);
       } catch (VaultException failure) {
-        boolean unreachable =
-            failure.canRetry() && !failure.unanswered() && failure.getCause() != null;
-        throw unreachable && !address.equals(first)
+        throw wasNeverSent(failure) && !address.equals(first)
             ? deadEnd(failure.getMessage(), first)
             : failure;
       }
@@ -179,6 +184,12 @@ public record RequestSender(
         throw deadEnd(request.operation().at(address) + "no connection", first);
       }
     }
+  }
+
+  /** A handshake fails if the certificate lacks a pod's IP address, for example. */
+  private static boolean wasNeverSent(VaultException failure) {
+    return failure.getCause() instanceof SSLHandshakeException
+        || (failure.canRetry() && !failure.unanswered() && failure.getCause() != null);
   }
 
   private static VaultException deadEnd(String problem, URI first) {
@@ -251,11 +262,8 @@ public record RequestSender(
     String leader = location.substring(0, Math.max(0, location.length() - request.path().length()));
     // The address of a login page can end with the request's path too, as a parameter.
     if (response.status() < 307 || !location.endsWith(request.path()) || leader.contains("?")) {
-      throw request
-          .operation()
-          .notFromVault(
-              response.address(),
-              "a redirect with status %s, probably to a login page".formatted(response.status()));
+      throw response.notFromVault(
+          "a redirect with status %s, probably to a login page".formatted(response.status()));
     }
     // A gateway can have one path for each node, and the redirect doesn't say which.
     List<URI> targets = checkLeader(prefix, response.address(), leader);

@@ -10,6 +10,8 @@ import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
@@ -40,8 +42,13 @@ public final class TlsSockets {
     return (socket, host, port, attachment, http) -> {
       // The JVM sends this name as SNI and compares it with the server's certificate.
       String name = settings.tlsServerName().orElse(host);
-      return (name.contains("_") ? checkedByClient : checkedByJvm)
-          .upgrade(socket, name, port, attachment, http);
+      try {
+        return (name.contains("_") ? checkedByClient : checkedByJvm)
+            .upgrade(socket, name, port, attachment, http);
+      } catch (SSLException failure) {
+        // Only this type tells the caller that no request was sent.
+        throw new SSLHandshakeException(failure.getMessage(), failure);
+      }
     };
   }
 

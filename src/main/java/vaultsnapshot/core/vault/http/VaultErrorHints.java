@@ -13,12 +13,27 @@ public final class VaultErrorHints {
       "VAULT_ADDR is a local port that forwards to a standby. Forward it to the active node instead. On Kubernetes, run: kubectl port-forward service/vault-active 8200";
 
   /** What to change if another server answers in Vault's place. */
-  static final String GATEWAY =
+  static final String ADDRESS =
       "Check the host, port and path in VAULT_ADDR, and that any gateway in front of Vault forwards this request. If the gateway requires authentication, set its headers in VAULT_HEADERS (for the Lambda function, 'headers' in the Secrets Manager secret)";
+
+  /** Like {@link #ADDRESS}, if Vault itself has responded at the address before. */
+  static final String GATEWAY =
+      "Vault responded to earlier requests at this address, so a gateway in front of it replaced Vault's response or rejected this request. Turn off the gateway's custom error pages for Vault, and check its limits on paths, methods and requests. If the gateway requires authentication, check its headers in VAULT_HEADERS (for the Lambda function, 'headers' in the Secrets Manager secret)";
+
+  /** Stands for the errors of a response that has none. */
+  static final String NO_MESSAGE = "no error message from Vault";
+
+  /** The command for a token that lasts as long as backups renew it. */
+  public static final String CREATE_TOKEN =
+      "vault token create -orphan -period=768h -policy=snapshot";
+
+  private static final String UNKNOWN_TOKEN =
+      "The token has expired, was revoked, or belongs to another cluster";
 
   /** What to change if Vault doesn't know the token. OpenBao doesn't say so. */
   public static final String INVALID_TOKEN =
-      "The token has expired, was revoked, or belongs to another cluster. On the command line, run 'vault login' again, and update or unset VAULT_TOKEN if it is set";
+      UNKNOWN_TOKEN
+          + ". On the command line, run 'vault login' again, and update or unset VAULT_TOKEN if it is set";
 
   /** What to change if Vault's message contains {@code errorPart}. */
   private record Hint(String errorPart, String text) {}
@@ -98,12 +113,27 @@ public final class VaultErrorHints {
       case 413 ->
           "Increase the maximum size of a request in Vault's listener (max_request_size) or in the load balancer";
       case 429 ->
-          "A Vault rate limit quota rejected the request. If an earlier 'vault-snapshot recover' or 'undo' didn't finish, run 'vault-snapshot end-pause' to remove any rate limit that it left behind. Otherwise, raise the quota, or exempt the path in sys/quotas/config. With 'recover' and 'undo', a lower --parallelism may be enough";
+          errors.equals(NO_MESSAGE)
+              ? "A gateway in front of Vault rejected the request. Raise the gateway's rate limit. With 'recover' and 'undo', a lower --parallelism may be enough"
+              : "A Vault rate limit quota rejected the request. If an earlier 'vault-snapshot recover' or 'undo' didn't finish, run 'vault-snapshot end-pause' to remove any rate limit that it left behind. Otherwise, raise the quota, or exempt the path in sys/quotas/config. With 'recover' and 'undo', a lower --parallelism may be enough";
       case 500 -> "Check the node's log";
       case 502, 504 -> "The load balancer found no healthy node. Check its targets";
       case 503 ->
           "The cluster has no leader, or this node can't reach the leader or is overloaded. Check sys/health of every node";
       default -> "";
+    };
+  }
+
+  /** Adapts the hint for a 403, because 'vault login' only replaces the token of a person. */
+  static String forOrigin(String hint, VaultRequest.TokenOrigin origin) {
+    String cause = hint.equals(INVALID_TOKEN) ? UNKNOWN_TOKEN : hint;
+    return switch (origin) {
+      case USER -> hint;
+      case LOGIN -> cause;
+      case SECRET ->
+          cause
+              + ". Vault also revokes a token when its parent expires. To replace the token, store a new one as 'token' in the Secrets Manager secret. You can create one with: "
+              + CREATE_TOKEN;
     };
   }
 

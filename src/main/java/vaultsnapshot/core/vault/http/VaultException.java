@@ -68,6 +68,13 @@ public sealed class VaultException extends ExplainedException {
     }
   }
 
+  /** The node is sealed, uninitialized or removed. Other nodes behind its address may be fine. */
+  public static final class CannotServe extends VaultException {
+    public CannotServe(String message, boolean canRetry) {
+      super(message, canRetry, false, Duration.ZERO, null);
+    }
+  }
+
   /** A rate limit has rejected the request, so no node has processed it. */
   public static final class RateLimited extends VaultException {
     RateLimited(String message, Duration retryAfter) {

@@ -67,6 +67,15 @@ public enum VaultOperation {
     return this == SNAPSHOT || this == RESTORE || this == FORCE_RESTORE;
   }
 
+  /** Returns whether the request concerns the node that receives it, so no other may stand in. */
+  boolean isForOneNode() {
+    return switch (this) {
+      case HEALTH, SEAL_STATUS, LEADER, RUNNING_REQUESTS, METRICS -> true;
+      case INITIALIZE, UNSEAL, JOIN, BOOTSTRAP -> true;
+      default -> false;
+    };
+  }
+
   /** Returns whether a recovery can send thousands of these. */
   boolean transfersData() {
     return this == READ_SECRET || this == WRITE_SECRET || this == DELETE;
@@ -94,15 +103,14 @@ public enum VaultOperation {
     return "path \"" + path + "\" { capabilities = [\"" + capabilities + "\"] }";
   }
 
-  /**
-   * Returns the exception for a response of a gateway or another server.
-   *
-   * @param answer what it was, such as "a web page"
-   */
-  public VaultException notFromVault(URI address, String answer) {
+  /** See {@link OpenResponse#notFromVault}. */
+  VaultException notFromVault(URI address, String answer, boolean leadsToVault) {
     return new VaultException(
         "%sthe response (%s) doesn't come from Vault. %s"
-            .formatted(at(address), answer, VaultErrorHints.GATEWAY));
+            .formatted(
+                at(address),
+                answer,
+                leadsToVault ? VaultErrorHints.GATEWAY : VaultErrorHints.ADDRESS));
   }
 
   /** Returns the exception for a response that lacks {@code data}. */

@@ -18,10 +18,18 @@ public record VaultRequest(
     VaultOperation operation,
     String path,
     Optional<Secret> token,
+    TokenOrigin tokenOrigin,
     Optional<JsonObject> body,
     List<Secret> secrets) {
   private static final String REDACTED = "(redacted)";
   private static final Pattern UNICODE_ESCAPE = Pattern.compile("\\\\+u([0-9a-fA-F]{4})");
+
+  /** Decides the advice if Vault rejects the token. */
+  public enum TokenOrigin {
+    USER,
+    SECRET,
+    LOGIN
+  }
 
   /** Returns a request without token and body. */
   public static VaultRequest of(VaultOperation operation) {
@@ -29,21 +37,27 @@ public record VaultRequest(
   }
 
   public static VaultRequest of(VaultOperation operation, String path) {
-    return new VaultRequest(operation, path, Optional.empty(), Optional.empty(), List.of());
+    return new VaultRequest(
+        operation, path, Optional.empty(), TokenOrigin.USER, Optional.empty(), List.of());
   }
 
   public VaultRequest withToken(Secret value) {
-    return new VaultRequest(operation, path, Optional.of(value), body, secrets);
+    return withToken(value, TokenOrigin.USER);
+  }
+
+  public VaultRequest withToken(Secret value, TokenOrigin origin) {
+    return new VaultRequest(operation, path, Optional.of(value), origin, body, secrets);
   }
 
   public VaultRequest withBody(JsonObject json, Secret... bodySecrets) {
-    return new VaultRequest(operation, path, token, Optional.of(json), List.of(bodySecrets));
+    return new VaultRequest(
+        operation, path, token, tokenOrigin, Optional.of(json), List.of(bodySecrets));
   }
 
   /** Returns the same request with more values that no error message may contain. */
   VaultRequest hiding(List<Secret> more) {
     List<Secret> all = Stream.concat(secrets.stream(), more.stream()).toList();
-    return new VaultRequest(operation, path, token, body, all);
+    return new VaultRequest(operation, path, token, tokenOrigin, body, all);
   }
 
   /**

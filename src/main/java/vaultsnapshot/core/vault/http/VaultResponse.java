@@ -26,14 +26,23 @@ public record VaultResponse(
    * Throws if a gateway has answered in Vault's place. Otherwise, its login page could look like a
    * successful write, and its refusal like a missing policy. The message leaves out the body, which
    * can repeat the request's headers.
+   *
+   * @param leadsToVault whether Vault has responded at this address before
    */
-  VaultResponse requireFromVault() throws VaultException {
+  VaultResponse requireFromVault(boolean leadsToVault) throws VaultException {
     boolean isPage = status / 100 == 2 && !body.isBlank() && !body.stripLeading().startsWith("{");
     boolean isRefusal = REFUSALS.contains(status) && !hasErrors() && !isNotFound();
     if ((isPage || isRefusal) && request.operation() != VaultOperation.WEB_PAGE) {
-      throw request.operation().notFromVault(address, isPage ? "a web page" : "status " + status);
+      throw request
+          .operation()
+          .notFromVault(address, isPage ? "a web page" : "status " + status, leadsToVault);
     }
     return this;
+  }
+
+  /** Returns whether this is Vault's usual JSON, which proves that the address is right. */
+  boolean looksLikeVault() {
+    return hasErrors() || (status == 200 && json().isPresent());
   }
 
   /** Throws the error that the response reports, if any. */
@@ -67,7 +76,8 @@ public record VaultResponse(
   public VaultException failure() {
     // A short secret, such as "of", can blot out the words by which a hint is found.
     String unredacted = String.join("; ", Json.texts(json().orElseGet(JsonObject::new), "errors"));
-    return failure(VaultErrorHints.of(request.operation(), status, errors() + unredacted));
+    String hint = VaultErrorHints.of(request.operation(), status, errors() + unredacted);
+    return failure(status == 403 ? VaultErrorHints.forOrigin(hint, request.tokenOrigin()) : hint);
   }
 
   public VaultException failure(String hint) {
@@ -76,6 +86,9 @@ public record VaultResponse(
     String message = hint.isEmpty() ? answer : answer + ". " + hint;
     if (status == 403) {
       return new VaultException.PermissionDenied(message);
+    }
+    if (cannotServe()) {
+      return new VaultException.CannotServe(message, true);
     }
     if (status == 429) {
       return new VaultException.RateLimited(message, retryAfter);
@@ -115,8 +128,14 @@ public record VaultResponse(
     return status == 404 && (hasErrors() || json().filter(json -> json.has("data")).isPresent());
   }
 
-  public boolean isFromSealedNode() {
-    return status == 503 && hasErrors() && body.contains("is sealed");
+  /**
+   * Returns whether Vault itself reports that the node can't serve any request. An uninitialized
+   * node calls itself sealed. A removed one seals itself once the active node has turned it away.
+   */
+  boolean cannotServe() {
+    return ((status == 503 && body.contains("Vault is sealed"))
+            || (status == 500 && body.contains("node is not in HA cluster membership")))
+        && hasErrors();
   }
 
   /** Returns whether the error comes from Vault itself, not from a load balancer. */
@@ -141,7 +160,7 @@ public record VaultResponse(
     if (errors.isEmpty()) {
       return body.contains("HTTP request to an HTTPS server")
           ? "'Client sent an HTTP request to an HTTPS server'"
-          : "no error message from Vault";
+          : VaultErrorHints.NO_MESSAGE;
     }
     return "'%s'"
         .formatted(

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.http.VaultErrorHints;
 
 /**
  * What {@code auth/token/lookup-self} says about a token.
@@ -38,7 +39,8 @@ public record TokenStatus(
   public static final TokenStatus UNKNOWN = read(Json.of());
 
   private static final String ADVICE =
-      "Store a periodic token there instead. You can create one with: vault token create -orphan -period=768h -policy=snapshot";
+      "Store a periodic orphan token there instead. You can create one with: "
+          + VaultErrorHints.CREATE_TOKEN;
 
   public static TokenStatus read(JsonObject data) {
     return new TokenStatus(
@@ -87,10 +89,15 @@ public record TokenStatus(
           "The Vault token in the Secrets Manager secret has a limited number of uses left. Backups will stop when it reaches that limit. "
               + ADVICE);
     }
-    return expires() && !periodic
-        ? Optional.of(
-            "The Vault token in the Secrets Manager secret will expire, which will stop backups. "
-                + ADVICE)
-        : Optional.empty();
+    if (expires() && !periodic) {
+      return Optional.of(
+          "The Vault token in the Secrets Manager secret will expire, which will stop backups. "
+              + ADVICE);
+    }
+    return isOrphan
+        ? Optional.empty()
+        : Optional.of(
+            "The Vault token in the Secrets Manager secret has a parent, usually the login of whoever created it. When the parent expires or is revoked, Vault revokes this token too, which will stop backups. "
+                + ADVICE);
   }
 }

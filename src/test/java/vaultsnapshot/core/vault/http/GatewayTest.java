@@ -68,6 +68,22 @@ final class GatewayTest {
   }
 
   @Test
+  void gatewayIsNamedOnceVaultHasResponded() throws Exception {
+    MockResponse page = text(404, "<html>Not found</html>");
+    gateway.answer("/vault" + DATA, page, FOUND, page, text(429, "Slow down"));
+    DataApi api = api("/vault");
+
+    assertThatThrownBy(() -> api.read("secret/db")).hasMessageContaining("host, port and path");
+    assertThat(api.read("secret/db")).isPresent();
+    assertThatThrownBy(() -> api.read("secret/db"))
+        .is(PERMANENT)
+        .hasMessageContaining("the gateway's custom error pages")
+        .hasMessageNotContaining("host, port and path");
+    assertThatThrownBy(() -> api.read("secret/db"))
+        .hasMessageContaining("the gateway's rate limit");
+  }
+
+  @Test
   void redirectToALoginPageIsNamed() {
     gateway.answer("/vault" + DATA, redirect(307, at("/login?state=canary&next=/vault" + DATA)));
     assertThatThrownBy(() -> api("/vault").read("secret/db"))

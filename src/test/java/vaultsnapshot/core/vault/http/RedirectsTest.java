@@ -12,6 +12,7 @@ import java.net.URI;
 import java.util.Optional;
 import mockwebserver3.MockResponse;
 import mockwebserver3.RecordedRequest;
+import okhttp3.tls.HeldCertificate;
 import okio.Buffer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,7 @@ import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.RecordedResponses;
 import vaultsnapshot.support.fakes.RefusingPort;
+import vaultsnapshot.support.fakes.SharedCertificates;
 
 final class RedirectsTest {
   private static final VaultToken TOKEN = VaultToken.given(new Secret("hvs.a-token"));
@@ -60,6 +62,20 @@ final class RedirectsTest {
       assertThat(download.readAllBytes()).asString().isEqualTo("archive");
     }
     assertThat(standby.requests()).map(RecordedRequest::getConnectionIndex).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void balancerChoosesAgainIfTheLeadersCertificateLacksItsAddress() throws Exception {
+    HeldCertificate forService =
+        SharedCertificates.CA.issue(
+            new HeldCertificate.Builder().addSubjectAlternativeName("vault.example"));
+    FakeVault pod = closeables.add(FakeVault.start(SharedCertificates.CA.sslContext(forService)));
+    standby.answer(SNAPSHOT, redirect(307, pod.address() + SNAPSHOT), archive());
+
+    try (SnapshotDownload download = download(TestVaultClient.settings(standby.address()))) {
+      assertThat(download.nodeAddress()).isEqualTo(standby.address());
+    }
+    assertThat(pod.requests()).isEmpty();
   }
 
   @Test

@@ -1,0 +1,253 @@
+package vaultsnapshot.core.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.core.catalog.Receipt;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.Closeables;
+import vaultsnapshot.core.vault.TestVaultClient;
+import vaultsnapshot.support.fakes.RefusingPort;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.HaProxy;
+import vaultsnapshot.support.servers.HaProxy.Mode;
+import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.Waiting;
+
+/**
+ * Backs up three nodes behind HAProxy without health checks, while one of them can't serve. The
+ * nodes' own addresses can't be reached.
+ *
+ * <p>{@code -Dbackups} sets the number of backups for each state of the node and each route.
+ */
+@Tag("both-products")
+final class NodeOutageIT {
+  private static final int BACKUPS = Integer.getInteger("backups", 2);
+
+  @TempDir private static Path folder;
+  @AutoClose private static final Closeables SERVERS = new Closeables();
+  private static LocalCluster cluster;
+  private static BaoSetup.AppRole role;
+
+  /** VAULT_ADDR by the name of the route. */
+  private static final Map<String, String> ROUTES = new LinkedHashMap<>();
+
+  private static final List<Outcome> WITH_OUTAGE = new ArrayList<>();
+  private static final List<Outcome> DURING_RESTART = new ArrayList<>();
+  private static Result recovery;
+  private static Optional<Integer> recoveredSecret;
+  private static boolean probeNoticedSealedNode;
+
+  /** The result of one invocation. */
+  private record Outcome(String situation, Optional<Receipt> receipt, String failure) {}
+
+  /** A removed node can't easily rejoin, so the states have this order. */
+  @BeforeAll
+  static void takeTheThirdNodeThroughEachState() throws Exception {
+    start();
+    restartEachNodeDuringBackups();
+    // Round-robin sends the download to this node, because the active node has the request before.
+    LocalNode third = cluster.nodes().get((cluster.nodes().indexOf(cluster.leader()) + 1) % 3);
+    backUpOnEachRoute("healthy");
+
+    third.kill();
+    backUpOnEachRoute("stopped");
+
+    third.start();
+    backUpOnEachRoute("sealed");
+    recoverOneSecret();
+    probeBalancerOf(List.of(cluster.leader(), third));
+
+    third.unseal(cluster.keys());
+    third.awaitUnsealed();
+    cluster.removePeer(third);
+    backUpOnEachRoute("removed");
+
+    third.kill();
+    Files.move(third.dataFolder(), third.dataFolder().resolveSibling("old-data"));
+    Files.createDirectory(third.dataFolder());
+    third.start();
+    backUpOnEachRoute("uninitialized");
+  }
+
+  @Test
+  void eachBackupIsStoredByOneInvocation() {
+    assertThat(WITH_OUTAGE)
+        .hasSize(5 * 4 * BACKUPS)
+        .filteredOn(outcome -> outcome.receipt().isEmpty())
+        .isEmpty();
+  }
+
+  @Test
+  void eachTokenIsRevoked() {
+    assertThat(WITH_OUTAGE)
+        .allSatisfy(outcome ->
+            assertThat(outcome.receipt().flatMap(receipt -> receipt.run().tokenRevoked()))
+                .as(outcome.situation())
+                .contains(true));
+  }
+
+  @Test
+  void rollingRestartFailsNoBackup() {
+    assertThat(DURING_RESTART)
+        .isNotEmpty()
+        .filteredOn(outcome -> outcome.receipt().isEmpty())
+        .isEmpty();
+  }
+
+  @Test
+  void secretIsRecoveredDespiteASealedNode() {
+    assertThat(recovery.exitCode()).as(recovery.err()).isZero();
+    assertThat(recoveredSecret).contains(200);
+  }
+
+  /** A pause must be refused there, because the balancer routes each request anew. */
+  @Test
+  void sealedNodeCountsAsAnotherNodeBeforeAPause() {
+    assertThat(probeNoticedSealedNode).isTrue();
+  }
+
+  private static void start() {
+    // Without HAProxy, this skips the tests before the cluster starts.
+    InstalledTools.haproxy();
+    cluster =
+        SERVERS.add(LocalCluster.startAdvertising(SERVERS.add(new RefusingPort()).address(), 3));
+    BaoSetup setup = new BaoSetup(cluster.admin());
+    setup.snapshotPolicy();
+    setup.enableAuth("approle", "approle");
+    role = setup.appRole("approle", "backup", List.of(BaoSetup.SNAPSHOT_POLICY), Map.of());
+    cluster.admin().post("sys/mounts/secret", Json.of("type", "kv"));
+    cluster.admin().post("secret/db", Json.of("password", "first"));
+    ROUTES.put("listed nodes", cluster.vaultAddress());
+    for (Mode mode : List.of(Mode.TCP_ROUND_ROBIN, Mode.HTTP_ROUND_ROBIN, Mode.HTTP_RANDOM)) {
+      HaProxy balancer = SERVERS.add(HaProxy.withoutHealthChecks(cluster, cluster.nodes(), mode));
+      ROUTES.put(mode.name(), balancer.address().toString());
+    }
+  }
+
+  /** As in an upgrade, the active node is the last. Each node stays sealed for one whole backup. */
+  private static void restartEachNodeDuringBackups() throws Exception {
+    List<LocalNode> order = new ArrayList<>(cluster.standbys());
+    order.add(cluster.leader());
+    String address = ROUTES.get(Mode.HTTP_ROUND_ROBIN.name());
+    for (LocalNode node : order) {
+      backUpDuring(
+          "restart of " + node.id(),
+          address,
+          () -> {
+            node.kill();
+            node.start();
+          });
+      DURING_RESTART.add(backUp(node.id() + " is sealed", address));
+      backUpDuring(
+          "unsealing of " + node.id(),
+          address,
+          () -> {
+            node.unseal(cluster.keys());
+            node.awaitUnsealed();
+          });
+    }
+  }
+
+  private static void backUpDuring(String situation, String address, Runnable change)
+      throws Exception {
+    CompletableFuture<Void> running =
+        CompletableFuture.runAsync(change, Thread::startVirtualThread);
+    do {
+      DURING_RESTART.add(backUp(situation, address));
+    } while (!running.isDone());
+    running.get();
+  }
+
+  private static void backUpOnEachRoute(String state) throws Exception {
+    for (Map.Entry<String, String> route : ROUTES.entrySet()) {
+      for (int i = 0; i < BACKUPS; i++) {
+        WITH_OUTAGE.add(backUp(state + ", " + route.getKey(), route.getValue()));
+      }
+    }
+  }
+
+  private static Outcome backUp(String situation, String address)
+      throws IOException, InterruptedException {
+    try (BackupFixture function = new BackupFixture(1, folder)) {
+      function.secret().addProperty("role_id", role.roleId());
+      function.secret().addProperty("secret_id", role.secretId());
+      function.secret().addProperty("ca_cert", cluster.ca().pem());
+      function.with("VAULT_ADDR", address);
+      // A real pause outlasts an election.
+      function.onPause(() -> {
+        cluster.leader();
+        LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+      });
+      Receipt receipt =
+          function.run(
+              BackupFixture.scheduled(Instant.now().toString(), UUID.randomUUID().toString()));
+      return new Outcome(situation, Optional.of(receipt), "");
+    } catch (BackupException failure) {
+      return new Outcome(situation, Optional.empty(), failure.toString());
+    }
+  }
+
+  private static void recoverOneSecret() {
+    Path snapshot = cluster.admin().snapshot(folder.resolve("before.snap"));
+    cluster.admin().delete("secret/db");
+    // An OpenBao standby that lags behind would report that the secret matches the snapshot.
+    for (LocalNode node : cluster.standbys()) {
+      Waiting.until(
+          "the deletion",
+          Duration.ofMinutes(1),
+          () ->
+              !node.api()
+                  .withToken(cluster.keys().rootToken())
+                  .statusOf("secret/db")
+                  .equals(Optional.of(200)));
+    }
+    Map<String, String> variables =
+        Map.of(
+            "VAULT_ADDR", ROUTES.get(Mode.HTTP_ROUND_ROBIN.name()),
+            "VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
+            "VAULT_TOKEN", cluster.keys().rootToken());
+    recovery =
+        new CommandRunner(variables)
+            .answer(
+                cluster.keys().unsealKeys(),
+                "recover",
+                "secret/db",
+                "--snapshot",
+                snapshot.toString(),
+                "--yes");
+    recoveredSecret = cluster.admin().statusOf("secret/db");
+  }
+
+  private static void probeBalancerOf(List<LocalNode> nodes) throws Exception {
+    try (HaProxy balancer = HaProxy.withoutHealthChecks(cluster, nodes, Mode.HTTP_ROUND_ROBIN);
+        TestVaultClient client =
+            new TestVaultClient(
+                TestVaultClient.settings(
+                    List.of(cluster.ca().certificate()), List.of(balancer.address())))) {
+      probeNoticedSealedNode =
+          client.client().alternatesWithStandbys(TestVaultClient.activeNode(balancer.address()));
+    }
+  }
+}
