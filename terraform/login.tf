@@ -4,6 +4,8 @@ locals {
   login_count = var.create_login ? 1 : 0
   region      = data.aws_region.current.region
   vault_role  = "snapshot"
+
+  secret_settings = { for key, value in var.secret_settings : key => value if value != null }
 }
 
 data "aws_region" "current" {}
@@ -25,7 +27,7 @@ resource "aws_secretsmanager_secret_version" "login" {
   count = local.login_count
 
   secret_id = aws_secretsmanager_secret.login[0].arn
-  secret_string = jsonencode(merge(var.secret_settings, {
+  secret_string = jsonencode(merge(local.secret_settings, {
     method     = "aws"
     mount      = var.name
     role       = local.vault_role

@@ -2,13 +2,10 @@
 
 locals {
   # Outside a release archive, the file can be missing. The precondition in package.tf explains that.
-  template = replace(try(file("${path.module}/../template.yaml"), ""), "\r\n", "\n")
+  template_file = replace(try(file("${path.module}/../template.yaml"), ""), "\r\n", "\n")
 
-  # yamldecode rejects CloudFormation's tags, such as !Ref, but this section has none.
-  template_parameters = try(yamldecode(regex("(?s)\nParameters:\n(.*?)\n[A-Z]", local.template)[0]), {})
-  required_parameters = [for name, parameter in local.template_parameters : name if !can(parameter.Default)]
-  unknown_parameters  = setsubtract(keys(var.parameters), keys(local.template_parameters))
-  missing_parameters  = setsubtract(local.required_parameters, concat(keys(var.parameters), ["CredentialsSecretArn"]))
+  # Comments count toward CloudFormation's size limit.
+  template = replace(local.template_file, "/(?m)^ *#.*\n/", "")
 
   # length counts characters, not bytes. The package's location is unknown during the first plan, so 400 bytes are reserved for it.
   template_bytes = length(base64encode(local.template)) * 3 / 4 + 400
@@ -31,29 +28,49 @@ resource "aws_cloudformation_stack" "this" {
   # With template_url, the plan after a rejected update would no longer show the update.
   template_body = replace(local.template, "/(?m)^( +CodeUri:) .*/", "$1 ${local.code_uri}")
 
-  parameters = merge(
-    var.parameters,
-    { for version in aws_secretsmanager_secret_version.login : "CredentialsSecretArn" => version.secret_id },
-  )
+  parameters = local.stack_parameters
+
+  # Deleting a function in a VPC can take longer than the default of 30 minutes. A rollback or an update can delete one too.
+  timeouts {
+    create = "2h"
+    update = "2h"
+    delete = "2h"
+  }
 
   lifecycle {
     precondition {
       condition     = length(local.unknown_parameters) == 0
-      error_message = "The template has no parameter ${join(", ", local.unknown_parameters)}. Its parameters are ${join(", ", keys(local.template_parameters))}."
+      error_message = "The template has no parameter ${join(", ", local.unknown_parameters)}. Its parameters are ${join(", ", keys(local.declarations))}."
+    }
+
+    # The next four repeat the template's Rules, which yamldecode can't read.
+    precondition {
+      condition     = local.values.AlarmEmail != "" || local.values.AlarmTopicArn != ""
+      error_message = "Set AlarmEmail or AlarmTopicArn. Otherwise you won't be alerted when backups stop."
     }
 
     precondition {
-      condition     = length(local.missing_parameters) == 0
-      error_message = "Add ${join(" and ", local.missing_parameters)} to parameters."
+      condition     = (local.values.SubnetIds == "") == (local.values.SecurityGroupIds == "")
+      error_message = "Set both SubnetIds and SecurityGroupIds, or neither."
     }
 
     precondition {
-      condition     = var.create_login != contains(keys(var.parameters), "CredentialsSecretArn")
+      condition     = local.values.ReplicaBucketArn == "" || local.values.ReplicaKeyArn != "" || local.values.EncryptionKey == "sse-s3"
+      error_message = "ReplicaBucketArn needs ReplicaKeyArn, unless EncryptionKey is sse-s3."
+    }
+
+    precondition {
+      condition     = local.values.ExistingBucketName == "" || (local.values.ReplicaBucketArn == "" && local.values.ObjectLockMode == "none")
+      error_message = "The stack can't configure replication or Object Lock on an existing bucket. Configure them yourself."
+    }
+
+    precondition {
+      condition     = !var.create_login || local.configured.CredentialsSecretArn == null
       error_message = "To use your own secret, set both create_login = false and CredentialsSecretArn in parameters. To let the module create the secret, set neither."
     }
 
     precondition {
-      condition     = var.create_login || (length(var.secret_settings) == 0 && var.sts_endpoint == null)
+      condition     = var.create_login || (length(local.secret_settings) == 0 && var.sts_endpoint == null)
       error_message = "With create_login = false, secret_settings and sts_endpoint have no effect. Remove them, and put the settings in your own secret."
     }
 

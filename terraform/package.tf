@@ -62,10 +62,12 @@ resource "aws_s3_bucket_versioning" "package" {
 
 resource "aws_s3_object" "package" {
   # Waits for versioning, or the object would get no version ID.
-  bucket      = aws_s3_bucket_versioning.package.bucket
-  key         = "function.zip"
-  source      = local.package
-  source_hash = local.in_archive ? filesha256(local.package) : null
+  bucket = aws_s3_bucket_versioning.package.bucket
+  key    = "function.zip"
+  source = local.package
+
+  # The provider reads metadata back from S3. source_hash would enter the state even if the upload failed.
+  metadata = { sha256 = local.in_archive ? filesha256(local.package) : "" }
 
   # S3 allows only ten tags on an object, and the provider's default_tags can be more.
   override_provider {

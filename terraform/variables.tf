@@ -10,7 +10,7 @@ variable "name" {
 }
 
 variable "parameters" {
-  description = "The parameters of template.yaml, as listed in docs/reference/configuration.md. Set at least ClusterName, VaultAddr, and AlarmEmail or AlarmTopicArn."
+  description = "The parameters of template.yaml, as listed in docs/reference/configuration.md. Set at least ClusterName, VaultAddr, and AlarmEmail or AlarmTopicArn. A null value means unset."
   type        = map(string)
   nullable    = false
 }
@@ -39,9 +39,10 @@ variable "secret_settings" {
     error_message = "A value contains a private key, which would be stored in the state. Set ca_cert to the CA's certificates only."
   }
 
-  # The plan hides the secret's value, so nobody would notice a file name there.
+  # The plan hides the secret's value, so nobody would notice a file name there. With an attribute instead of
+  # lookup, the error would print the value, which can be a private key.
   validation {
-    condition     = can(regex("BEGIN CERTIFICATE", lookup(var.secret_settings, "ca_cert", "BEGIN CERTIFICATE")))
+    condition     = lookup(var.secret_settings, "ca_cert", null) == null || can(regex("BEGIN CERTIFICATE", lookup(var.secret_settings, "ca_cert", "")))
     error_message = "The ca_cert must be the certificates in PEM format, not a file name. Use file(\"vault-ca.pem\")."
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Checks that the Terraform module explains mistakes before it creates anything. OpenTofu reports
@@ -12,11 +13,27 @@ import java.util.List;
  * @param archive the unpacked archive's directory in the project
  */
 record ModuleRefusals(TerraformProject project, String archive) {
-  private static final String VALID = "ClusterName = \"a\", VaultAddr = \"https://vault.invalid\"";
-  private static final String WITH_SECRET = VALID + ", CredentialsSecretArn = \"arn\"";
+  private static final String WITHOUT_ALERTS =
+      "ClusterName = \"a\", VaultAddr = \"https://vault.invalid\"";
+  private static final String VALID = WITHOUT_ALERTS + ", AlarmEmail = \"you@example.com\"";
+  private static final String WITH_SECRET =
+      VALID
+          + ", CredentialsSecretArn = \"arn:aws:secretsmanager:eu-central-1:123456789012:secret:a-AbCdEf\"";
   private static final String NO_LOGIN = "create_login = false\n";
 
-  private record Mistake(String source, String parameters, String settings, String error) {}
+  /** The topic is unknown in the plan, which must not delay the checks of the other values. */
+  private static final String INVALID_VALUES =
+      """
+      AlarmTopicArn = uuid(), ClusterName = "", VaultAddr = "http://vault.invalid"
+      RetentionDays = sensitive("30"), ObjectLockMode = "compliance", Schedule = ""
+      MemoryMegabytes = 511, MaxAgeHours = 8761, ObjectLockDays = "nine", SubnetIds = "a"
+      """;
+
+  private record Mistake(String source, String parameters, String settings, List<String> errors) {
+    Mistake(String source, String parameters, String settings, String... errors) {
+      this(source, parameters, settings, List.of(errors));
+    }
+  }
 
   void check() throws IOException, InterruptedException {
     checkVariables();
@@ -31,7 +48,7 @@ record ModuleRefusals(TerraformProject project, String archive) {
             new Mistake(
                 archive,
                 VALID,
-                "secret_settings = { ca_cert = \"BEGIN EC PRIVATE KEY\" }",
+                "secret_settings = { ca_cert = \"BEGIN CERTIFICATE, BEGIN EC PRIVATE KEY\" }",
                 "contains a private key"),
             new Mistake(
                 archive, VALID, "secret_settings = { ca_cert = \"ca.pem\" }", "not a file name"),
@@ -47,23 +64,56 @@ record ModuleRefusals(TerraformProject project, String archive) {
         cp -R %1$s/terraform %1$s/function.zip large
         """
             .formatted(archive));
-    // This template is below the limit in characters, but not in bytes.
-    String template = project.read(archive + "/template.yaml");
-    project.write("large/template.yaml", template + "#" + "ä".repeat(50_700 - template.length()));
+    // Without its comments, this template is below the limit in characters, but not in bytes.
+    String template = project.read(archive + "/template.yaml").replaceAll("(?m)^ *#.*\n", "");
+    project.write("large/template.yaml", template + "A: " + "ä".repeat(50_700 - template.length()));
     expectErrors(
         "terraform plan",
         List.of(
             new Mistake("clone", VALID, "", "A git source has no built function"),
             new Mistake("large", VALID, "", "limit of 51,200 bytes"),
             new Mistake(archive, VALID + ", Shedule = 1", "", "has no parameter Shedule."),
-            new Mistake(archive, "ClusterName = \"a\"", "", "Add VaultAddr to parameters."),
+            new Mistake(
+                archive,
+                "ClusterName = null",
+                "",
+                "Add ClusterName to parameters.",
+                "Add VaultAddr to parameters."),
+            new Mistake(
+                archive,
+                INVALID_VALUES,
+                "",
+                "ClusterName can't be empty. Set a value.",
+                "VaultAddr is invalid. Use addresses such as https://",
+                "RetentionDays is invalid. Use four numbers",
+                "ObjectLockMode is invalid. Use one of none, GOVERNANCE, COMPLIANCE.",
+                "Schedule can't be empty. Set a value, or use null for the default, rate(1 hour).",
+                "MemoryMegabytes is invalid. Use a number from 512 to 10240.",
+                "MaxAgeHours is invalid.",
+                "ObjectLockDays is invalid.",
+                "SubnetIds is invalid. Use a value that matches ^(subnet-"),
+            new Mistake(
+                archive,
+                WITHOUT_ALERTS
+                    + ", SubnetIds = \"subnet-1\", ExistingBucketName = \"old\", ReplicaBucketArn = \"arn:aws:s3:::copy\"",
+                "",
+                ruleDescriptions(template)),
             new Mistake(archive, WITH_SECRET, "", "set both create_login = false and"),
-            new Mistake(archive, VALID, NO_LOGIN, "set both create_login = false and"),
+            new Mistake(archive, VALID, NO_LOGIN, "Add CredentialsSecretArn to parameters."),
             new Mistake(
                 archive,
                 WITH_SECRET,
                 NO_LOGIN + "secret_settings = { tls_server_name = \"a\" }",
                 "secret_settings and sts_endpoint have no effect")));
+  }
+
+  /** The module repeats the template's rules, so a new rule must fail this test. */
+  private static List<String> ruleDescriptions(String template) {
+    return Pattern.compile("AssertDescription: (.*)")
+        .matcher(template)
+        .results()
+        .map(rule -> rule.group(1))
+        .toList();
   }
 
   private void expectErrors(String command, List<Mistake> mistakes)
@@ -89,10 +139,10 @@ record ModuleRefusals(TerraformProject project, String archive) {
 
     String output = project.type("cd mistakes; terraform init; " + command, 1);
 
+    List<String> errors = mistakes.stream().flatMap(mistake -> mistake.errors().stream()).toList();
     assertThat(output.lines().filter(line -> line.startsWith("Error: ")))
         .as(output)
-        .hasSameSizeAs(mistakes);
-    assertThat(output.replaceAll("\\s+", " "))
-        .contains(mistakes.stream().map(Mistake::error).toList());
+        .hasSameSizeAs(errors);
+    assertThat(output.replaceAll("\\s+", " ")).contains(errors);
   }
 }

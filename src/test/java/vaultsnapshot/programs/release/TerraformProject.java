@@ -2,19 +2,28 @@ package vaultsnapshot.programs.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.docs.Page;
+import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.WorkFolder;
 
-/** A user's directory outside the checkout, in which {@code terraform} runs OpenTofu. */
+/**
+ * A user's directory outside the checkout. There, {@code terraform} runs OpenTofu, or the program
+ * in the system property {@code terraform}.
+ */
 final class TerraformProject implements AutoCloseable {
   private static final int LIMIT_MINUTES = 10;
 
@@ -31,11 +40,12 @@ final class TerraformProject implements AutoCloseable {
     // resolve. As a proxy, LocalStack gets these requests too.
     environment.put("HTTP_PROXY", endpoint);
     environment.put("VAULT_ADDR", vault.vaultAddress());
-    environment.put("VAULT_TOKEN", vault.keys().rootToken());
+    environment.put("VAULT_TOKEN", limitedToken(vault, "vault-snapshot"));
     environment.put("VAULT_CACERT", vault.ca().writePem(resolve("vault-ca.pem")).toString());
     environment.put("HOME", folder.path().toString());
-    environment.put("PATH", System.getenv("PATH"));
+    environment.put("PATH", Product.VAULT.program().getParent() + ":" + System.getenv("PATH"));
     environment.put("SAM_CLI_TELEMETRY", "0");
+    environment.put("CHECKPOINT_DISABLE", "1");
     // With less garbage collection, OpenTofu and the providers start faster.
     environment.put("GOGC", "400");
     environment.put("TF_CLI_ARGS", "-no-color");
@@ -51,12 +61,31 @@ final class TerraformProject implements AutoCloseable {
     Path installed = InstalledTools.openTofu().resolve("plugins/registry.terraform.io");
     try (Stream<Path> files = Files.walk(installed)) {
       for (Path provider : files.filter(Files::isRegularFile).toList()) {
-        String script = "plugins/registry.opentofu.org/" + installed.relativize(provider);
-        write(script, "#!/bin/sh\nexec '%s' \"$@\"\n".formatted(provider));
-        assertThat(resolve(script).toFile().setExecutable(true)).isTrue();
+        for (String registry : List.of("registry.opentofu.org", "registry.terraform.io")) {
+          String script = "plugins/%s/%s".formatted(registry, installed.relativize(provider));
+          write(script, "#!/bin/sh\nexec '%s' \"$@\"\n".formatted(provider));
+          assertThat(resolve(script).toFile().setExecutable(true)).isTrue();
+        }
       }
     }
     return resolve("plugins");
+  }
+
+  void setVariable(String name, String value) {
+    environment.put(name, value);
+  }
+
+  /** Returns a token that has only the manual's policy for a module with this name. */
+  static String limitedToken(LocalCluster vault, String name) throws IOException {
+    String rules = Page.read("docs/reference/terraform.md").section("Permissions").blocks("hcl");
+    new BaoSetup(vault.admin()).policy("terraform", rules.replace("vault-snapshot", name));
+    JsonObject policies = Json.of("policies", List.of("terraform"));
+    return vault
+        .admin()
+        .post("auth/token/create", policies)
+        .auth()
+        .get("client_token")
+        .getAsString();
   }
 
   Path resolve(String name) {
@@ -79,8 +108,10 @@ final class TerraformProject implements AutoCloseable {
 
   String type(String commands, int exitCode) throws IOException, InterruptedException {
     String programs =
-        "terraform() { '%s/bin/tofu' \"$@\"; }\nsam() { '%s' -m samcli \"$@\"; }\n"
-            .formatted(InstalledTools.openTofu(), InstalledTools.samPython());
+        "terraform() { '%s' \"$@\"; }\nsam() { '%s' -m samcli \"$@\"; }\n"
+            .formatted(
+                System.getProperty("terraform", InstalledTools.openTofu() + "/bin/tofu"),
+                InstalledTools.samPython());
     ProcessBuilder builder =
         new ProcessBuilder("/bin/sh", "-ec", programs + commands)
             .directory(folder.path().toFile())

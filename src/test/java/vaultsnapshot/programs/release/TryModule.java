@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.SimpleFileServer;
 import java.io.IOException;
+import java.io.StringReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.FileSystem;
@@ -15,9 +16,11 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import org.yaml.snakeyaml.Yaml;
 import software.amazon.awssdk.services.cloudformation.CloudFormationClient;
 import software.amazon.awssdk.services.cloudformation.model.Stack;
 import software.amazon.awssdk.services.kms.KmsClient;
@@ -99,13 +102,14 @@ public final class TryModule {
     JsonObject receipt = backUpThroughTheCreatedLogin(outputs);
     assertThat(project.type("terraform plan")).contains("No changes.");
     checkLoginAndTags(outputs);
+    checkOnlyCommentsWereRemoved();
 
     BaoSetup.AppRole role = createOwnSecret();
     writeOldRecipe();
     upgradeWhileVaultIsSealed();
     migrateOldRecipe();
     checkStateHasNoCredential(role);
-    checkDefaultStsEndpoint();
+    checkNextPlan();
 
     destroy(outputs, receipt);
   }
@@ -139,7 +143,7 @@ public final class TryModule {
     project.write("pager.tf", Page.read("docs/setup/pagers.md").section("1.").blocks("hcl"));
     project.write("replica.tf", hcl("Replicate"));
     project.type(
-        "terraform fmt -check -diff %s/terraform; terraform validate; terraform apply"
+        "terraform fmt -check -diff -recursive %s/terraform; terraform validate; terraform apply"
             .formatted(ARCHIVE));
     connectFunctions(STACK);
   }
@@ -170,6 +174,21 @@ public final class TryModule {
     assertThat(stack(STACK).tags().toString()).contains("platform");
     assertThat(aws.secretsManager().listSecrets().secretList().getFirst().tags().toString())
         .contains("platform");
+  }
+
+  /** A line in a block scalar can look like a comment. */
+  private void checkOnlyCommentsWereRemoved() throws IOException {
+    String deployed = stacks.getTemplate(request -> request.stackName(STACK)).templateBody();
+    assertThat(deployed).doesNotContainPattern("(?m)^ *#");
+    assertThat(parse(deployed)).isEqualTo(parse(project.read(ARCHIVE + "/template.yaml")));
+  }
+
+  private static List<String> parse(String template) {
+    List<String> events = new ArrayList<>();
+    new Yaml()
+        .parse(new StringReader(template.replaceAll("CodeUri: .*", "CodeUri: .")))
+        .forEach(event -> events.add(event.toString()));
+    return events;
   }
 
   private BaoSetup.AppRole createOwnSecret() throws IOException {
@@ -223,14 +242,16 @@ public final class TryModule {
         .hasSize(2);
   }
 
-  /** Its function reports another version, and its template has Windows line endings. */
+  /** The function reports another version. The template has CRLF, and a comment above the limit. */
   private void writeNextArchive() throws IOException, InterruptedException {
     project.type("mkdir next; cp -R %1$s/terraform %1$s/function.zip next".formatted(ARCHIVE));
     try (FileSystem zip = FileSystems.newFileSystem(project.resolve("next/function.zip"))) {
       Files.writeString(zip.getPath("vaultsnapshot/core/config/version"), NEXT_VERSION);
     }
     project.write(
-        "next/template.yaml", project.read(ARCHIVE + "/template.yaml").replace("\n", "\r\n"));
+        "next/template.yaml",
+        (project.read(ARCHIVE + "/template.yaml") + "#".repeat(51_200) + "\n")
+            .replace("\n", "\r\n"));
   }
 
   private void migrateOldRecipe() throws IOException, InterruptedException {
@@ -267,13 +288,23 @@ public final class TryModule {
         .containsExactlyInAnyOrder("method", "mount", "role", "sts_region", "ca_cert");
   }
 
-  /** Only plans, so that Vault never calls AWS. Nothing else may differ after the migration. */
-  private void checkDefaultStsEndpoint() throws IOException, InterruptedException {
-    project.write("main.tf", project.read("main.tf").replaceFirst("sts_endpoint = .*", ""));
+  /**
+   * Only plans, so that Vault never calls the default STS endpoint. Only that endpoint, the stack
+   * and the role may change. {@link TryModuleChanges} applies such changes.
+   */
+  private void checkNextPlan() throws IOException, InterruptedException {
+    project.write(
+        "main.tf",
+        project
+            .read("main.tf")
+            .replaceFirst("sts_endpoint = .*", "")
+            .replaceFirst("AlarmEmail = .*", "AlarmEmail = \"\""));
     assertThat(project.type("terraform plan"))
         .contains(
             "-> \"https://sts.eu-central-1.amazonaws.com\"",
-            "Plan: 0 to add, 1 to change, 0 to destroy.");
+            "Plan: 0 to add, 3 to change, 0 to destroy.")
+        .containsPattern("- \"AlarmEmail\" .* -> null")
+        .doesNotContainPattern("~ (bucket_name|kms_key_arn|function_name|function_role_arn) ");
   }
 
   private void destroy(JsonObject outputs, JsonObject receipt)
@@ -294,16 +325,26 @@ public final class TryModule {
     }
   }
 
-  /** Writes the page's first example, with a topic whose ARN is unknown in the first plan. */
+  /** Writes the page's first example, with unset and sensitive values, and an unknown topic. */
   private void writeModule(String source) throws IOException {
     String settings =
-        "tags = { team = \"platform\" }\nsts_endpoint = \"http://127.0.0.1:%d\"\n"
+        "tags = { team = \"platform\", owner = null }\nsts_endpoint = \"http://127.0.0.1:%d\"\n"
             .formatted(aws.endpoint().getPort());
     project.write(
         "main.tf",
         hcl("1.")
             .replaceFirst("source = .*\n", source + settings)
-            .replaceFirst("AlarmEmail .*", "AlarmTopicArn = aws_sns_topic.pager.arn"));
+            .replace("{ ca_cert", "{ tls_server_name = null, ca_cert")
+            .replaceFirst(
+                "AlarmEmail .*",
+                """
+                AlarmEmail = "you@example.com"
+                AlarmTopicArn = aws_sns_topic.pager.arn
+                MaxAgeHours = sensitive(4)
+                CredentialsSecretArn = null
+                RetentionDays = null
+                SubnetIds = join(",", [])
+                """));
   }
 
   private String hcl(String heading) {
