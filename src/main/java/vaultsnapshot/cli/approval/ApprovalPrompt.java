@@ -355,8 +355,8 @@ public final class ApprovalPrompt {
         report.plan().changes().isEmpty()
             ? "Saved the plan, which has no changes."
             : "Saved the plan, without any secret values. To review it, run:"
-                + report.suggestions().show(file)
+                + report.suggestions().commands().show(file)
                 + "\nTo apply it later, run:"
-                + report.suggestions().apply(report.operation(), file));
+                + report.suggestions().commands().apply(report.operation(), file));
   }
 }

@@ -7,8 +7,8 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.options.ClusterLogin;
+import vaultsnapshot.cli.plan.CommandRenderer;
 import vaultsnapshot.cli.plan.PlanReport;
-import vaultsnapshot.cli.plan.Suggestions;
 import vaultsnapshot.cli.restore.CurrentData;
 import vaultsnapshot.cli.selection.DamageWarning;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -22,7 +22,6 @@ import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.SealStatus;
 import vaultsnapshot.recovery.pause.ClusterConnection;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
@@ -34,7 +33,7 @@ public record ClusterAccess(
     ScriptInput input,
     VaultClient vault,
     SnapshotUnsealer unsealer,
-    List<String> arguments)
+    Optional<Path> spareKey)
     implements ClusterConnection {
 
   /** Returns the API in the namespace in which the user types paths. */
@@ -59,18 +58,8 @@ public record ClusterAccess(
         context.namespace());
   }
 
-  public Suggestions suggestions(
-      String from, Optional<String> to, List<FullPath> differing, Suggestions.Request request) {
-    return new Suggestions(
-        CommandContext.program(),
-        context.namespace(),
-        from,
-        to,
-        context.sharedOptions(),
-        vault.parallelism(),
-        differing,
-        arguments,
-        request);
+  public CommandRenderer commands() {
+    return CommandRenderer.of(context, vault.parallelism(), spareKey);
   }
 
   @Override

@@ -13,13 +13,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.plan.CommandRenderer;
 import vaultsnapshot.cli.plan.IntervalSummary;
 import vaultsnapshot.cli.plan.Line;
 import vaultsnapshot.cli.plan.PolicyDiff;
 import vaultsnapshot.cli.plan.SafeText;
-import vaultsnapshot.cli.plan.Suggestions;
+import vaultsnapshot.cli.plan.SuggestedCommand;
+import vaultsnapshot.cli.plan.SuggestedCommand.Flag;
+import vaultsnapshot.cli.plan.SuggestedRecover;
+import vaultsnapshot.cli.plan.SuggestedUndo;
 import vaultsnapshot.cli.selection.UncoveredTime;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.DisplayNames;
@@ -28,6 +31,7 @@ import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
@@ -123,13 +127,16 @@ record DiffTexts(
                     "The next snapshot is from %s. To compare with that snapshot"
                         .formatted(next.time()))
                 .orElse("There is no later snapshot yet. To compare with the running cluster"),
-            Suggestions.between(
-                    context, typedFrom, time.next().map(UncoveredTime.Next::key), spareKey)
-                .diff((pathOptions() + (patch ? " --patch" : "")).strip()));
+            commands()
+                .diff(
+                    typedFrom,
+                    time.next().map(UncoveredTime.Next::key),
+                    Stream.concat(pathOptions().stream(), Stream.of("--patch").filter(_ -> patch))
+                        .toList()));
   }
 
-  private Suggestions suggestions(Interval interval) {
-    return Suggestions.between(context, interval.from(), Optional.of(interval.to()), spareKey);
+  private CommandRenderer commands() {
+    return CommandRenderer.of(context, ParallelCalls.DEFAULT_THREADS, spareKey);
   }
 
   /** Scripts read this table, so it has every interval. */
@@ -204,7 +211,9 @@ record DiffTexts(
         .ifPresent(worst ->
             context.note(
                 "To list the changes in the interval ending %s, run:%s"
-                    .formatted(worst.until(), suggestions(worst).diff(pathOptions().strip()))));
+                    .formatted(
+                        worst.until(),
+                        commands().diff(worst.from(), Optional.of(worst.to()), pathOptions()))));
     if (!leftOut.isEmpty()) {
       context.note(
           "Warning: Some changes may be missing, because %s couldn't be read. The lines above say why."
@@ -228,34 +237,29 @@ record DiffTexts(
     if (paths.isEmpty()) {
       return Optional.empty();
     }
-    List<FullPath> typed =
-        (paths.size() <= MAX_TYPED ? paths : typedPathsFor(reverted, paths))
-            .stream().map(path -> FullPath.of(context.namespace(), path)).toList();
-    return Optional.of(
-        "To revert the last change (in the interval ending %s), run:%s"
-            .formatted(interval.until(), suggestions(interval).recover(typed, "--overwrite")));
+    // For a folder or a mount, --overwrite would also revert later work.
+    boolean areFewItems =
+        paths.size() <= MAX_TYPED && paths.stream().noneMatch(path -> path.endsWith("/"));
+    SuggestedCommand command =
+        areFewItems
+            ? SuggestedRecover.of(interval.from(), complete(paths), Flag.OVERWRITE)
+            : SuggestedUndo.of(
+                interval.from(),
+                Optional.of(interval.to()),
+                complete(scope.pathsTouching(reverted)));
+    return commands()
+        .render(command)
+        .map(line ->
+            "To revert the last change (in the interval ending %s), run:%s"
+                .formatted(interval.until(), line));
   }
 
-  /** Unlike {@code --path}, {@code recover} needs a slash to select everything under a path. */
-  private List<String> typedPathsFor(List<ChangedItem> items, List<String> changed) {
-    List<String> typed = new ArrayList<>();
-    for (String path : scope.pathsTouching(items)) {
-      String folder = path.replaceFirst("/?$", "/");
-      boolean isItem = !path.equals(folder) && changed.contains(path);
-      if (isItem) {
-        typed.add(path);
-      }
-      if (!isItem || changed.stream().anyMatch(item -> item.startsWith(folder))) {
-        typed.add(folder);
-      }
-    }
-    return typed;
+  private List<FullPath> complete(List<String> paths) {
+    return paths.stream().map(path -> FullPath.of(context.namespace(), path)).toList();
   }
 
-  private String pathOptions() {
-    return scope.paths().stream()
-        .map(path -> " --path " + Printable.shellWord(path))
-        .collect(Collectors.joining());
+  private List<String> pathOptions() {
+    return scope.paths().stream().flatMap(path -> Stream.of("--path", path)).toList();
   }
 
   private static List<String> fieldLines(Interval interval, ChangedItem item) {

@@ -2,6 +2,7 @@ package vaultsnapshot.cli.plan;
 
 import java.util.List;
 import java.util.stream.Collectors;
+import vaultsnapshot.cli.plan.SuggestedCommand.Flag;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
@@ -51,13 +52,33 @@ public record NoteText(
     return note.keepsCredentials() ? "keeps its current " + unquoted() : text();
   }
 
-  String recover(String options) {
-    return suggest.recover(peers, options);
+  /** Ends a sentence with the way to recover the note's own items. */
+  String recover(Flag... flags) {
+    return suggest.recoverItems(peers, flags);
   }
 
-  /** Returns the command that also recovers the paths that the note refers to. */
-  String includingOthers(String options) {
-    return suggest.including(note.paths(), options);
+  /** Like {@link #recover}, for the paths that the note refers to. */
+  String recoverOthers(Flag... flags) {
+    return suggest.recover(own -> own.recoverOnly(note.paths(), flags), flags);
+  }
+
+  /** Ends a sentence with the command that also recovers the paths that the note refers to. */
+  String includingOthers() {
+    return suggest.recover(own -> own.including(note.paths()));
+  }
+
+  /** Ends a sentence with the way to recover a transit key under another name. */
+  String copy(String suffix) {
+    return suggest.isCopy()
+        ? "choose a new name with --to."
+        : suggest
+            .command(own -> own.copyTo(item, item.resolve(suffix)))
+            .map("run:"::concat)
+            .orElse("run 'recover' for that key with --to NEW_PATH " + suggest.snapshotOption());
+  }
+
+  String vault(String subcommand, String arguments) {
+    return suggest.commands().vault(subcommand, arguments);
   }
 
   boolean isUndo() {

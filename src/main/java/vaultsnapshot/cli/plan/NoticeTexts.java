@@ -4,11 +4,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.plan.SuggestedCommand.Flag;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.snapshot.FullPath;
 
 /** The wording for caveats about a mount, or about a whole plan or result. */
 final class NoticeTexts {
@@ -29,10 +31,12 @@ final class NoticeTexts {
           "Warning: The snapshot is from another cluster, %s (ID %s). That is expected if you have rebuilt the cluster. Otherwise, check that VAULT_ADDR and the snapshot are the ones you meant."
               .formatted(note.value(1), note.value(0));
       case NEWER_SNAPSHOT ->
-          "This plan recovers an outdated copy of %s. A later snapshot has a more recent copy. To use that copy, skip the path now with --exclude, then run:%s"
+          "This plan recovers an outdated copy of %s. A later snapshot has a more recent copy. To use that copy, skip the path now with --exclude, then %s"
               .formatted(
                   note.paths(),
-                  note.suggest().undoFrom(note.note().text(0), "--path " + note.otherPath()));
+                  note.suggest()
+                      .undo(
+                          note.note().paths(), own -> own.between(note.note().text(0), own.to())));
       case OVERWRITE_ASSUMED -> "This plan overwrites current values with those from the snapshot.";
       case VERSION_CHOSEN_BY_DATE ->
           "This plan uses version %s (written %s) from the secret's history in Vault. That version already existed when the snapshot was taken, but its value hasn't been compared with the snapshot. Without the keys, the CLI also can't check the secret's metadata, or that this is the same mount."
@@ -41,7 +45,7 @@ final class NoticeTexts {
           "The entities, groups and CAs that this plan recreates get new IDs. Policies, MFA enforcements and OIDC assignments that use the old IDs won't apply to them.";
       case EXACT_KEEPS_IDS ->
           "To keep the original IDs, which needs brief downtime and an administrator's token, "
-              + note.suggest().adding("--exact");
+              + note.suggest().adding(Flag.EXACT);
       case ENABLES_ENGINE ->
           "No secrets engine was found at %s, so this plan enables one. That is equivalent to:%s"
               .formatted(note.paths(), "\n  " + note.unquoted());
@@ -64,7 +68,10 @@ final class NoticeTexts {
       case ADDED_SINCE ->
           "Kept %s that didn't exist in the older snapshot. To list all remaining differences, run:%s"
               .formatted(
-                  Amounts.count(note.note().paths().size(), "item"), note.suggest().diffUpToNow());
+                  Amounts.count(note.note().paths().size(), "item"),
+                  note.suggest()
+                      .commands()
+                      .diff(note.suggest().snapshot(), Optional.empty(), List.of()));
       case CREDENTIALS_CHANGED_SINCE ->
           "These items keep their current passwords or keys, which differ from those in the snapshot that you reverted to: "
               + Problems.firstOf(
@@ -79,8 +86,8 @@ final class NoticeTexts {
           "%s is already mounted, so --whole doesn't replace it. This plan compares its items one by one instead."
               .formatted(note.paths());
       case POLICIES_MISSING ->
-          "Warning: This plan can lock users out, because it replaces their current policies with ones that don't exist: %s. To recover them too, run:%s"
-              .formatted(note.paths(), note.includingOthers(""));
+          "Warning: This plan can lock users out, because it replaces their current policies with ones that don't exist: %s. To recover them too, %s"
+              .formatted(note.paths(), note.includingOthers());
       case AFFECTS_OWN_TOKEN ->
           "Warning: These changes could take access away from your own token: %s. The CLI can't tell which policy you depend on, so you could be locked out before the command finishes. To be safe, use a token with a POLICY that allows these writes, and that this plan doesn't change. An administrator with 'sudo' on auth/token/create can create it with 'vault token create -orphan -policy=POLICY -ttl=1h'."
               .formatted(note.paths());
@@ -125,15 +132,17 @@ final class NoticeTexts {
 
   private static String recoveredWithout(String lost, NoteText note) {
     String loss = "%s will be recovered without %s.".formatted(note.paths(), lost);
-    return note.suggest().isCopy()
+    return note.suggest().isCopy() || !note.note().values().isEmpty()
         ? loss
         : loss
-            + "\nFor a complete recovery, cancel and rerun with --whole (brief downtime; works only in the cluster that took the snapshot). --whole needs the mount to be missing or empty, so you can't use it after this plan:"
-            + note.suggest().recover(note.other(), "--whole");
+            + "\nA complete recovery needs --whole (brief downtime; works only in the cluster that took the snapshot). The mount must be missing or empty for that, so cancel this plan, and "
+            + note.recoverOthers(Flag.WHOLE);
   }
 
   private static String excluding(NoteText note) {
-    String options = note.suggest().each("--exclude", note.note().paths());
-    return note.suggest().again(options).orElse("\n  " + options);
+    List<FullPath> failed = note.note().paths();
+    return note.suggest()
+        .command(own -> own.excluding(failed))
+        .orElse("\n  " + note.suggest().each("--exclude", failed));
   }
 }

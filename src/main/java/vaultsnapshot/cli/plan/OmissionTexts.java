@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.plan;
 
+import vaultsnapshot.cli.plan.SuggestedCommand.Flag;
 import vaultsnapshot.recovery.plan.Omission;
 
 /** The wording for what a plan leaves out by design. */
@@ -11,8 +12,10 @@ final class OmissionTexts {
       case ADDED -> "created after the snapshot that you are reverting to";
       case DIFFERS -> "differs from the snapshot; add --overwrite to revert it";
       case UNCOMPARED ->
-          "skipped, because it can't be recovered through Vault's API. To recover it with brief downtime, run:"
-              + note.recover("");
+          note.suggest().isCopy()
+              ? "not copied, because Vault's API can't write it"
+              : "not compared, because Vault's API can't recover it. If it is damaged, pass this path to 'recover' with "
+                  + note.suggest().snapshotOption();
       case SCHEDULED_DELETION ->
           "matches the snapshot, but Vault will delete it at %s (delete_version_after)"
               .formatted(note.values());
@@ -31,26 +34,25 @@ final class OmissionTexts {
           "refers to %s by ID or accessor; check that this reference still works, because your token can't read that path"
               .formatted(note.paths());
       case ID_OF_COPY ->
-          "was deleted and recreated, so its ID has changed. To recover the original ID, run:"
-              + note.recover("--exact --overwrite");
+          "was deleted and recreated, so its ID has changed. To recover the original ID, "
+              + note.recover(Flag.EXACT, Flag.OVERWRITE);
       case ID_IN_OTHER_CLUSTER ->
           "keeps its current ID instead of the snapshot's, because the snapshot is from another cluster";
       case ALIAS_IDS ->
-          "its alias IDs will differ from the snapshot's. To recover the original IDs, run:"
-              + note.recover("--exact --overwrite");
+          "its alias IDs will differ from the snapshot's. To recover the original IDs, "
+              + note.recover(Flag.EXACT, Flag.OVERWRITE);
       case MFA_SECRETS ->
-          "its MFA secrets aren't compared or recovered. If one was destroyed, run:"
-              + note.recover("--exact --overwrite --old-credentials");
+          "its MFA secrets aren't compared or recovered. Reverting them takes --exact --overwrite --old-credentials "
+              + note.suggest().snapshotOption();
       case ISSUER_ID ->
-          "gets a new issuer ID. These roles still use the old ID, and can't issue certificates until you recover them too: "
-              + note.paths()
-              + note.includingOthers("");
+          "gets a new issuer ID. These roles still use the old ID, and can't issue certificates: %s. To recover them too, %s"
+              .formatted(note.paths(), note.includingOthers());
       case ISSUER_REPLACED ->
           "this role's certificates will be signed by a different CA, which has taken over the name %s. To use the original CA, rename the new one, then recover the original"
               .formatted(note.values());
       case ISSUER_NOT_RECOVERED ->
-          "its CA no longer exists, so certificate requests will fail or use the current default CA. To fix that, also recover %s:%s"
-              .formatted(note.paths(), note.includingOthers(""));
+          "its CA no longer exists, so certificate requests will fail or use the current default CA. To recover %s too, %s"
+              .formatted(note.paths(), note.includingOthers());
     };
   }
 }

@@ -9,9 +9,12 @@ import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.core.config.TextDecoder;
@@ -73,8 +76,7 @@ public record PlanFile(
     if (header.snapshots().isEmpty()) {
       throw new JsonParseException("the snapshots are missing");
     }
-    List<String> snapshots =
-        header.snapshots().stream().map(PlanReport.Snapshot::location).toList();
+
     Plan plan = PlanReader.plan(json);
     PlanReport report =
         new PlanReport(
@@ -92,15 +94,16 @@ public record PlanFile(
                 .map(downtime -> new PlanReport.Downtime(downtime.seconds(), List.of())),
             header.excluded().stream().map(FullPath::new).toList(),
             new Suggestions(
-                CommandContext.program(),
-                header.cluster().namespace(),
-                snapshots.getFirst(),
-                snapshots.stream().skip(1).findFirst(),
-                "",
-                ParallelCalls.DEFAULT_THREADS,
+                new CommandRenderer(
+                    CommandContext.program(),
+                    header.cluster().namespace(),
+                    "",
+                    ParallelCalls.DEFAULT_THREADS,
+                    Optional.empty()),
+                header.snapshots().getFirst().location(),
+                Json.object(json, "request").map(request -> commandOf(header, request)),
                 plan.paths().sorted().toList(),
-                List.of(),
-                Suggestions.Request.unknown(header.command())));
+                /* canPick= */ false));
     Optional<JsonObject> run = json.has("request") ? Optional.empty() : Json.object(json, "result");
     PlanFile file =
         new PlanFile(
@@ -113,6 +116,27 @@ public record PlanFile(
     // A file that can't be shown must not be applied either.
     file.render(Layout.PLAIN, Instant.EPOCH);
     return file;
+  }
+
+  private static SuggestedCommand commandOf(Header header, JsonObject request) {
+    List<String> snapshots =
+        header.snapshots().stream().map(PlanReport.Snapshot::location).toList();
+    Set<FullPath> withheld =
+        header.excluded().stream()
+            .map(FullPath::new)
+            .collect(Collectors.toCollection(HashSet::new));
+    Json.texts(request, "exclude").forEach(typed -> withheld.remove(new FullPath(typed)));
+    return switch (header.command()) {
+      case RECOVER ->
+          SuggestedRecover.of(
+              RecordJson.read(request, RecoverArguments.class), snapshots.getFirst(), withheld);
+      case UNDO ->
+          SuggestedUndo.of(
+              RecordJson.read(request, UndoArguments.class),
+              snapshots.getFirst(),
+              snapshots.stream().skip(1).findFirst(),
+              new Exclusions(Set.of(), withheld));
+    };
   }
 
   /** Returns the request of a saved plan, as {@code --plan} reads it. */

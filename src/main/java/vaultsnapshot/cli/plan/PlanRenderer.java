@@ -128,11 +128,7 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
       return List.of();
     }
     Suggestions suggest = report.suggestions();
-    // Unlike recover, undo can revert them in the same pause as all else.
-    Optional<String> withAll =
-        suggest
-            .again(suggest.each("--old-credentials", paths))
-            .filter(_ -> report.operation() == PlanReport.Operation.UNDO);
+    Optional<String> withAll = suggest.undoWithOldCredentials(paths).map("run:"::concat);
     String command = withAll.orElseGet(() -> suggest.oldCredentials(paths));
     boolean replacesPlan =
         withAll.isPresent() || report.plan().paths().allMatch(Set.copyOf(paths)::contains);
@@ -143,8 +139,9 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
             .formatted(
                 Amounts.count(paths.size(), "item"),
                 fits
-                    ? "To revert them, run this %s:%s"
-                        .formatted(replacesPlan ? "instead" : "too", command)
+                    ? "To revert them, "
+                        + command.replaceFirst(
+                            "^run:", replacesPlan ? "run this instead:" : "run this too:")
                     : "The full plan has the command for that."),
         Colour.NONE,
         layout);

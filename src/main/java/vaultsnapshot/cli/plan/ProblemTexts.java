@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.plan;
 
 import java.util.stream.Collectors;
+import vaultsnapshot.cli.plan.SuggestedCommand.Flag;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.compare.IdOwner;
 import vaultsnapshot.recovery.plan.Problem;
@@ -50,14 +51,14 @@ final class ProblemTexts {
           "Nothing under this path can be recovered on its own. Use 'recover --whole' for the entire mount, or 'restore' for the entire cluster.";
       case NEEDS_OVERWRITE ->
           "The current value differs from the snapshot. To replace it, "
-              + note.suggest().adding("--overwrite");
+              + note.recover(Flag.OVERWRITE);
       case VERSION_STILL_HELD -> kvCommands(note);
       case MOUNT_MISSING ->
-          "Nothing is mounted at %s. To recover the mount too, run:%s"
-              .formatted(note.paths(), note.includingOthers(""));
+          "Nothing is mounted at %s. To recover the mount too, %s"
+              .formatted(note.paths(), note.includingOthers());
       case MOUNT_REPLACED ->
-          "This item can't be recovered on its own, because its original mount isn't in this cluster. A new mount at the same path won't work, since it has different internal keys. Recover the entire mount instead:"
-              + note.suggest().recover(note.other(), "--whole");
+          "This item can't be recovered on its own, because its original mount isn't in this cluster. A new mount at the same path won't work, since it has different internal keys. To recover the entire mount instead, "
+              + note.recoverOthers(Flag.WHOLE);
       case MOUNT_IN_OTHER_NAMESPACE ->
           "This item's mount has moved to another namespace since the snapshot. Move the mount back, then retry.";
       case MOUNT_PATH_TAKEN ->
@@ -76,31 +77,24 @@ final class ProblemTexts {
           """
           This quota can't be recovered automatically, because its mount is no longer at %s. To recover it:
           1. Create a quota with the same name, the mount's current path, and a temporary high rate.
-          2. Recover the original rate and settings:%s\
+          2. To recover the original rate and settings, %s\
           """
-              .formatted(note.paths(), note.recover("--overwrite"));
+              .formatted(note.paths(), note.recover(Flag.OVERWRITE));
       case NEEDS_OPENBAO -> "Only OpenBao has workflows.";
       case NEEDS_EXACT ->
           "Vault's API can't unset %s. To revert the change in Vault's storage instead, which needs downtime, %s"
               .formatted(
                   note.values(),
                   note.isUndo()
-                      ? note.suggest().adding("--exact")
-                      : "run:" + note.recover("--exact --overwrite"));
-      case DIFFERENT_KEY ->
-          "The snapshot's key conflicts with the current key of the same name, which was recreated, trimmed or restored later. To get the old key under a new name, run:%s\nOr put the old key back under this name. %s:%s"
-              .formatted(
-                  copy(note, "-recovered"),
-                  note.isUndo()
-                      ? "The current key is renamed and kept"
-                      : "This permanently deletes the current key",
-                  note.suggest().oldCredentials(note.peers()));
+                      ? note.suggest().adding(Flag.EXACT)
+                      : note.recover(Flag.EXACT, Flag.OVERWRITE));
+      case DIFFERENT_KEY -> keyConflict(note);
       case KEY_TRIMMED ->
-          "This key's versions before %s were trimmed after the snapshot, so their ciphertexts can't be decrypted. To recover those versions under another name, run:%s"
-              .formatted(note.values(), copy(note, "-untrimmed"));
+          "This key's versions before %s were trimmed after the snapshot, so their ciphertexts can't be decrypted. To recover those versions under another name, %s"
+              .formatted(note.values(), note.copy("-untrimmed"));
       case ACCOUNT_KEPT ->
-          "The change to %s isn't reverted, because the old settings may not work with the current password or key. To revert both the settings and the password or key, run:%s"
-              .formatted(note.values(), note.recover("--overwrite --old-credentials"));
+          "The change to %s isn't reverted, because the old settings may not work with the current password or key. To revert both the settings and the password or key, %s"
+              .formatted(note.values(), note.suggest().oldCredentials(note.peers()));
       case ROLE_ID_TAKEN ->
           "This role's original role_id now belongs to another role. Give that role a new role_id, then retry.";
       case LIBRARY_ACCOUNT_TAKEN ->
@@ -110,18 +104,18 @@ final class ProblemTexts {
           "This item's original name is taken. Rename the item that has the name now, then retry. If both items were renamed by mistake, recover both in one command instead.";
       case ISSUER_NAME_IN_USE ->
           "A different CA in the cluster now has this name. Rename that CA with this command, then retry:"
-              + note.suggest().vault("patch", note.ownPath() + " issuer_name=NEW_NAME");
+              + note.vault("patch", note.ownPath() + " issuer_name=NEW_NAME");
       case ISSUER_MISSING ->
-          "The cluster no longer has the CA that this item uses. To recover %s too, run:%s"
-              .formatted(note.paths(), note.includingOthers(""));
+          "The cluster no longer has the CA that this item uses. To recover %s too, %s"
+              .formatted(note.paths(), note.includingOthers());
       case ISSUER_REVOKED ->
           "This CA was revoked after the snapshot, and revocations are never reverted. Issue a new CA certificate instead.";
       case REVOKED_BY_PARENT ->
           "The parent CA in %s revoked this CA after the snapshot, and revocations are never reverted. Clients that check the CRL will reject this CA's certificates, so issue a new CA certificate."
               .formatted(note.paths());
       case IDENTITY_RECREATED ->
-          "The original was deleted, and a different entity or group now has its name. To keep both, rename the new one first. To replace the new one with the original, run:"
-              + note.recover("--exact --overwrite");
+          "The original was deleted, and a different entity or group now has its name. To keep both, rename the new one first. To replace the new one with the original, "
+              + note.recover(Flag.EXACT, Flag.OVERWRITE);
       case ENTITY_MISSING ->
           "This alias belongs to an entity that no longer exists. Recover the entity, which includes this alias.";
       case ALIAS_IN_USE -> aliasConflict(note);
@@ -129,14 +123,14 @@ final class ProblemTexts {
           "Adding this group back to its former parent %s would create a membership cycle. Remove the former parent from this group's subgroups, then retry."
               .formatted(note.paths());
       case BREAKS_REFERENCE ->
-          "This item won't work if you recover it alone, because it refers to %1$s by an ID that no longer exists. In the same command, also recover %1$s %2$s"
-              .formatted(note.paths(), withOldId(note));
+          "This item won't work if you recover it alone, because it refers to %s by an ID that no longer exists. %s"
+              .formatted(note.paths(), withOldId(note, "both in one command"));
       case DEAD_REFERENCE ->
-          "This item refers to %s by an ID that no longer exists, so the reference won't work. Recover the referenced item %s"
-              .formatted(note.paths(), withOldId(note));
+          "This item refers to %s by an ID that no longer exists, so the reference won't work. %s"
+              .formatted(note.paths(), withOldId(note, "the referenced item"));
       case DEPENDENCY_MISSING ->
-          "This item doesn't work without %s, which no longer exists. To recover that path too, run:%s"
-              .formatted(note.paths(), note.includingOthers(""));
+          "This item doesn't work without %s, which no longer exists. To recover that path too, %s"
+              .formatted(note.paths(), note.includingOthers());
       case ID_IN_USE ->
           "Recovery would change this item's ID back to the original, and break the references to it in %s. Recover them together in one command, or remove those references first."
               .formatted(note.paths());
@@ -171,19 +165,17 @@ final class ProblemTexts {
       case STATE_UNKNOWN -> "The item's state is unknown: it may have been written.";
       case DELETE_AND_RETRY ->
           "This run created the item but couldn't finish it, and a second run would skip it. Delete the item, then run 'recover' again:"
-              + note.suggest().vault("delete", note.paths())
-              + note.suggest().repeat();
+              + note.vault("delete", note.paths())
+              + note.suggest().command(SuggestedCommand::again).orElse("");
       case UNDELETE_MANUALLY ->
           "Run 'undo' again first. Only if that succeeds and the version is still scheduled for deletion, cancel the deletion with:"
-              + note.suggest()
-                  .vault(
-                      "write",
-                      note.paths()
-                          + " versions="
-                          + SafeText.word(String.join(",", note.note().values())));
+              + note.vault(
+                  "write",
+                  note.paths()
+                      + " versions="
+                      + SafeText.word(String.join(",", note.note().values())));
       case RETRY_WITH_OVERWRITE ->
-          "If a second run skips this path, recover it with --overwrite:"
-              + note.recover("--overwrite");
+          "If a second run skips this path, " + note.recover(Flag.OVERWRITE);
       case CHANGED_SINCE_SAVED -> "no longer matches the saved plan";
       case NOT_IN_SAVED_PLAN -> "also needs to be recovered now, but isn't in the saved plan";
       case NEEDS_UNLISTED_CHANGE -> "now depends on a change that isn't in the saved plan";
@@ -191,9 +183,17 @@ final class ProblemTexts {
     };
   }
 
-  static String copy(NoteText note, String suffix) {
-    return note.suggest()
-        .recover(note.item(), "--to " + note.suggest().path(note.item().resolve(suffix)));
+  private static String keyConflict(NoteText note) {
+    if (note.suggest().isCopy()) {
+      return "A different key already has this name. Choose a new name with --to.";
+    }
+    return "The snapshot's key conflicts with the current key of the same name, which was recreated, trimmed or restored later. To get the old key under a new name, %s\nOr put the old key back under this name. %s. To do that, %s"
+        .formatted(
+            note.copy("-recovered"),
+            note.isUndo()
+                ? "The current key is renamed and kept"
+                : "This permanently deletes the current key",
+            note.suggest().oldCredentials(note.peers()));
   }
 
   private static String aliasConflict(NoteText note) {
@@ -201,22 +201,36 @@ final class ProblemTexts {
         .formatted(
             note.otherPath(),
             note.lastPath(),
-            note.suggest().deleteAlias(note.other()),
+            note.suggest().commands().deleteAlias(note.other()),
             ALIAS_WARNING);
   }
 
-  private static String withOldId(NoteText note) {
+  private static String withOldId(NoteText note, String what) {
     if (note.isUndo()) {
-      return "with its original ID.";
+      return "Recover %s, with the original ID.".formatted(what);
     }
-    return switch (note.note().constant(0, IdOwner.Kind.class)) {
-      case IDENTITY, OTHER ->
-          "with --exact --overwrite:" + note.includingOthers("--exact --overwrite");
-      case LOGIN_METHOD -> "with --whole:" + note.includingOthers("--whole");
-      case ROLE ->
-          "with its original role ID (if the role exists, add --overwrite --old-credentials):"
-              + note.includingOthers("");
-    };
+    IdOwner.Kind kind = note.note().constant(0, IdOwner.Kind.class);
+    if (kind == IdOwner.Kind.ROLE) {
+      // The options depend on whether the role exists, which the plan doesn't know.
+      return "Recover %s, with %s. If the role exists with another role ID, that also takes --overwrite --old-credentials."
+          .formatted(what, note.suggest().snapshotOption());
+    }
+    Flag keepsId = kind == IdOwner.Kind.LOGIN_METHOD ? Flag.WHOLE : Flag.EXACT;
+    String advice = "To recover %s, with the original ID, ".formatted(what);
+    if (note.note().is(Problem.DEAD_REFERENCE)) {
+      return advice
+          + (keepsId == Flag.WHOLE
+              ? note.recoverOthers(keepsId)
+              : note.recoverOthers(keepsId, Flag.OVERWRITE));
+    }
+    return advice
+        + note.suggest()
+            .recover(
+                own ->
+                    own.recoverItems(note.peers(), keepsId, Flag.OVERWRITE)
+                        .flatMap(items -> items.including(note.note().paths())),
+                keepsId,
+                Flag.OVERWRITE);
   }
 
   private static String kvCommands(NoteText note) {
@@ -224,10 +238,10 @@ final class ProblemTexts {
         .formatted(
             note.value(0),
             note.note().flag(1)
-                ? note.suggest().vault("kv undelete -versions=" + note.value(0), note.ownPath())
+                ? note.vault("kv undelete -versions=" + note.value(0), note.ownPath())
                 : "",
             note.note().flag(2)
-                ? note.suggest().vault("kv rollback -version=" + note.value(0), note.ownPath())
+                ? note.vault("kv rollback -version=" + note.value(0), note.ownPath())
                 : "");
   }
 }

@@ -4,6 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.plan.SuggestedCommand.Flag;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
@@ -58,7 +59,7 @@ final class ReasonTexts {
       case AUDIT_DEVICE ->
           "A broken audit device can block all requests, so audit devices are never recovered automatically. Run 'vault audit enable' with the options from your own configuration.";
       case NAMESPACE_DELETED ->
-          "Only 'restore' recovers an entire namespace. If you only need its secrets, transit keys, CAs and policies, recreate the namespace with 'bao namespace create', then pass their paths to 'recover'.";
+          "Only 'restore' recovers a deleted namespace, its auth methods and its entire mounts. A new namespace with the same name ('bao namespace create') can take its secrets, transit keys, CAs and policies: pass their paths to 'recover', without --whole.";
       case NAMESPACE_CHANGED -> "Namespace settings must be reverted manually.";
       case NAMESPACE_LOCKED ->
           "The namespace is locked. Unlock it, then retry:\n  bao namespace unlock "
@@ -77,11 +78,11 @@ final class ReasonTexts {
           "This CA was revoked, and revocations are never reverted. Clients that check the CRL will reject its certificates, so issue a new CA certificate.";
       case KEPT_CREDENTIALS ->
           note.note().keepsCredentials()
-              ? "keeps its current %s, unless you run:%s"
+              ? "keeps its current %s. To revert that too, %s"
                   .formatted(note.unquoted(), withOldCredentials(note))
               : "was rotated, and keeps its new key versions so that recent data stays readable";
       case KEPT_SIGNING_KEYS ->
-          "keeps its current signing keys, because the old ones may have leaked. To trust the old keys again, run:"
+          "keeps its current signing keys, because the old ones may have leaked. To trust the old keys again, "
               + withOldCredentials(note);
       case LINK_LEFT_OUT ->
           "its link to %s (an alias or group membership) isn't recovered, because that path no longer exists or you excluded it"
@@ -90,15 +91,14 @@ final class ReasonTexts {
           "recovers the group membership for %s, which has a new ID but the original's name, settings and aliases; if that is really a different user or group, pass its path to --exclude"
               .formatted(note.paths());
       case ALREADY_DELETED ->
-          "was already soft-deleted in the snapshot. To make the deleted value its current version anyway, run:"
-              + note.recover("");
+          "was already soft-deleted in the snapshot, so it is left as it is now. Passing its own path to 'recover' would replace any current value with the deleted one";
       case EXPIRED ->
           "not recovered, because it expired as scheduled (for example, through delete_version_after)";
       case DESTROYED_VERSIONS ->
-          "its history isn't recovered (destroyed: version %s). To read an old version from the snapshot, run:%s"
+          "its history isn't recovered (destroyed: version %s). To read an old version from the snapshot, %s"
               .formatted(note.values(), readVersion(note));
       case REMOVED_VERSIONS ->
-          "lowering max_versions removed older versions (%s). To read one from the snapshot, run:%s"
+          "lowering max_versions removed older versions (%s). To read one from the snapshot, %s"
               .formatted(note.values(), readVersion(note));
     };
   }
@@ -129,45 +129,41 @@ final class ReasonTexts {
 
   private static String revert(MergeSkipReason reason, NoteText note) {
     Suggestions suggest = note.suggest();
-    String only =
-        suggest.hasChangesBelow(note.item())
-            ? suggest.only(note.item())
-            : suggest.each("--path", note.peers());
+    List<FullPath> items = note.peers();
     return switch (reason) {
       case LINK_TO_NAMESAKE ->
           "To add the membership anyway, run this afterwards:" + addMember(note);
       case UNKNOWN_RECORD ->
-          "To revert it anyway, run:"
-              + (note.isUndo() ? suggest.undoUpToNow(only) : note.recover("--overwrite"));
+          "To revert it anyway, "
+              + (note.isUndo() ? suggest.undoUpToNow(items) : note.recover(Flag.OVERWRITE));
       case BOUND_TO_PASSWORD ->
-          "To revert both the settings and the password or key, run:" + withOldCredentials(note);
+          "To revert both the settings and the password or key, " + withOldCredentials(note);
       case LIFTS_REVOCATION ->
-          "To revert it anyway, and let those certificates log in again, run:"
-              + note.recover("--overwrite");
-      case TRIMMED ->
-          "To recover those versions as a separate key, run:"
-              + ProblemTexts.copy(note, "-untrimmed");
+          "To revert it anyway, and let those certificates log in again, "
+              + note.recover(Flag.OVERWRITE);
+      case TRIMMED -> "To recover those versions as a separate key, " + note.copy("-untrimmed");
       case ENGINE_DISABLED ->
-          "To recover the mount anyway, run:" + suggest.undoUpToNow("--path " + note.paths());
+          "To recover the mount anyway, " + suggest.undoUpToNow(note.note().paths());
       // Once the name is free, later edits of the item can stay.
       case NAME_TAKEN ->
           note.other().isFolder()
-              ? "To revert it anyway, move or disable %s, and run:%s"
-                  .formatted(note.paths(), suggest.undoUpToNow(only))
-              : "To revert it anyway, rename or delete %s, and run:%s"
-                  .formatted(note.paths(), suggest.undo(only));
+              ? "To revert it anyway, move or disable %s, and %s"
+                  .formatted(note.paths(), suggest.undoUpToNow(items))
+              : "To revert it anyway, rename or delete %s, and %s"
+                  .formatted(note.paths(), suggest.undo(items, own -> own));
       case ALIAS_TAKEN ->
-          "To revert it anyway, look up the conflicting alias's ID, delete that alias, and retry:"
-              + suggest.deleteAlias(note.other())
-              + suggest.undo(only)
-              + ProblemTexts.ALIAS_WARNING;
+          "To revert it anyway, look up the conflicting alias's ID, and delete that alias:%s\nThen %s%s"
+              .formatted(
+                  suggest.commands().deleteAlias(note.other()),
+                  suggest.undo(items, own -> own),
+                  ProblemTexts.ALIAS_WARNING);
       case CYCLE ->
-          "To revert it anyway, remove the subgroup membership that causes the cycle, and run:"
-              + suggest.undoUpToNow(only);
+          "To revert it anyway, remove the subgroup membership that causes the cycle, and "
+              + suggest.undoUpToNow(items);
       case ENGINE_ELSEWHERE ->
-          "To revert it anyway, move the mount back to its original path, and run:"
-              + suggest.undoUpToNow(only);
-      default -> "To revert it anyway, run:" + suggest.undoUpToNow(only);
+          "To revert it anyway, move the mount back to its original path, and "
+              + suggest.undoUpToNow(items);
+      default -> "To revert it anyway, " + suggest.undoUpToNow(items);
     };
   }
 
@@ -191,6 +187,11 @@ final class ReasonTexts {
   }
 
   private static String readVersion(NoteText note) {
-    return note.suggest().readVersion(note.item(), SafeText.word(note.note().lastText()));
+    Suggestions suggest = note.suggest();
+    return suggest
+        .commands()
+        .readVersion(note.item(), note.note().lastText(), suggest.snapshot())
+        .map("run:"::concat)
+        .orElse("use 'kv get' with --secret-version and " + suggest.snapshotOption());
   }
 }

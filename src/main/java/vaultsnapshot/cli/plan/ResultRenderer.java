@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.plan.SuggestedCommand.Flag;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
@@ -95,7 +96,7 @@ public record ResultRenderer(
     if (!isUndo && !withCurrentCredentials.isEmpty()) {
       lines.addAll(
           text(
-              "The passwords, keys or IDs of %s weren't reverted, so clients with the old ones can still fail. To revert them too, run:%s"
+              "The passwords, keys or IDs of %s weren't reverted, so clients with the old ones can still fail. To revert them too, %s"
                   .formatted(
                       Amounts.count(withCurrentCredentials.size(), "item"),
                       report.suggestions().oldCredentials(withCurrentCredentials)),
@@ -132,7 +133,7 @@ public record ResultRenderer(
             Amounts.count(countNeedingOverwrite(), "item"),
             undoAdvice()
                 .orElseGet(
-                    () -> "To replace it anyway, " + report.suggestions().adding("--overwrite")));
+                    () -> "To replace it anyway, " + report.suggestions().adding(Flag.OVERWRITE)));
   }
 
   private Optional<String> undoAdvice() {
@@ -321,7 +322,7 @@ public record ResultRenderer(
                 .formatted(
                     Amounts.count(credentials.size(), "item"),
                     report.plan().canApply()
-                        ? "To revert them, run:" + report.suggestions().oldCredentials(credentials)
+                        ? "To revert them, " + report.suggestions().oldCredentials(credentials)
                         : "The plan above shows how to revert them."));
   }
 

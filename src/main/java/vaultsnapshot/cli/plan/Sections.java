@@ -220,7 +220,10 @@ record Sections(PlanReport report) {
     if (skip.category() == Category.BLOCKER
         && skip.path().isFolder()
         && (skip.has(Problem.ERROR) || skip.has(Problem.PLUGIN_MISSING))) {
-      report.suggestions().again("").ifPresent(command -> notes.add("Then run:" + command));
+      report
+          .suggestions()
+          .command(SuggestedCommand::again)
+          .ifPresent(command -> notes.add("Then run:" + command));
     }
     return notes;
   }

@@ -1,10 +1,7 @@
 package vaultsnapshot.cli.plan;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.inspect.diff.Scope;
@@ -34,22 +31,6 @@ public record UndoArguments(
         oldCredentials,
         exact,
         window);
-  }
-
-  /** Returns the options as they are typed, or nothing if some paths came from a file. */
-  public Optional<List<String>> words(String namespace) {
-    List<String> words = new ArrayList<>();
-    BiConsumer<String, List<String>> add =
-        (option, values) ->
-            values.forEach(
-                path -> words.addAll(List.of(option, new FullPath(path).typedIn(namespace))));
-    add.accept("--path", paths);
-    add.accept("--exclude", exclude);
-    add.accept("--old-credentials", oldCredentials);
-    if (exact) {
-      words.add("--exact");
-    }
-    return lines.isEmpty() ? Optional.of(words) : Optional.empty();
   }
 
   /** Returns the part of the cluster whose changes can be selected. */

@@ -4,11 +4,14 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import vaultsnapshot.cli.approval.OlderOption;
 import vaultsnapshot.cli.plan.Line;
 import vaultsnapshot.cli.plan.NoteText;
 import vaultsnapshot.cli.plan.PlanRenderer;
 import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.RecoverArguments;
+import vaultsnapshot.cli.plan.SuggestedRecover;
 import vaultsnapshot.cli.plan.Suggestions;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -96,7 +99,11 @@ record HeldVersionOffer(
   }
 
   private Suggestions suggestions() {
-    return recovery.suggestions(request, file.location(), false);
+    return Suggestions.of(
+        recovery.access().commands(),
+        SuggestedRecover.of(RecoverArguments.of(request), file.location(), Set.of()),
+        List.of(),
+        /* canPick= */ false);
   }
 
   private PlanReport report(Plan plan) {

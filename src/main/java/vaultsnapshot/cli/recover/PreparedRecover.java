@@ -5,10 +5,13 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.cli.approval.ClusterAccess;
 import vaultsnapshot.cli.approval.PauseOptions;
 import vaultsnapshot.cli.approval.PreparedRun;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.RecoverArguments;
+import vaultsnapshot.cli.plan.SuggestedRecover;
+import vaultsnapshot.cli.plan.Suggestions;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.cluster.TargetCluster;
@@ -22,10 +25,11 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 record PreparedRecover(Inputs inputs, RecoverRun planned) implements PreparedRun {
 
   /**
-   * @param hasHistory see {@link SnapshotRecovery#suggestions}
+   * @param hasHistory whether the user is on a terminal, and the bucket has other snapshots
    */
   record Inputs(
-      SnapshotRecovery recovery,
+      ClusterAccess access,
+      PlanReport.Cluster target,
       TemporarySnapshot file,
       Instant takenAt,
       Optional<String> clusterName,
@@ -36,14 +40,21 @@ record PreparedRecover(Inputs inputs, RecoverRun planned) implements PreparedRun
     TemporarySnapshot file = inputs.file();
     return new PlanReport(
         PlanReport.Operation.RECOVER,
-        inputs.recovery().target(),
+        inputs.target(),
         inputs.clusterName(),
         List.of(new PlanReport.Snapshot(file.location(), file.sha256(), inputs.takenAt())),
         TimeWindow.UNLIMITED,
         plan(),
         downtime,
         planned.request().selection().excluded().stream().map(FullPath::new).sorted().toList(),
-        inputs.recovery().suggestions(planned.request(), file.location(), inputs.hasHistory()));
+        Suggestions.of(
+            inputs.access().commands(),
+            SuggestedRecover.of(
+                RecoverArguments.of(planned.details().request()),
+                file.location(),
+                planned.withheld().all()),
+            List.of(),
+            inputs.hasHistory()));
   }
 
   @Override
@@ -63,7 +74,7 @@ record PreparedRecover(Inputs inputs, RecoverRun planned) implements PreparedRun
     }
     // Only repairs are left. A script that repeats an interrupted pause has only --confirm.
     return options.confirmed().isPresent()
-        ? new Approval(false, Optional.of(TargetCluster.read(inputs.recovery().access().logIn())))
+        ? new Approval(false, Optional.of(TargetCluster.read(inputs.access().logIn())))
         : new Approval(true, Optional.empty());
   }
 
@@ -79,7 +90,8 @@ record PreparedRecover(Inputs inputs, RecoverRun planned) implements PreparedRun
 
   @Override
   public PreparedRun excluding(FullPath path) throws IOException, InterruptedException {
-    RecoverCommand.requireWithin(planned.request().selection().paths(), WantedPath.of(path.text()));
+    RecoverArguments.requireWithin(
+        planned.request().selection().paths(), WantedPath.of(path.text()));
     return new PreparedRecover(inputs, planned.excluding(path));
   }
 }

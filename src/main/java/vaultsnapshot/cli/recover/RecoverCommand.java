@@ -154,13 +154,7 @@ public final class RecoverCommand implements Callable<Integer> {
       CommandContext text = runRecord.textContext();
       try (VaultClient vault = planOptions.connect(text);
           SnapshotUnsealer unsealer = snapshot.unsealer(text)) {
-        ClusterAccess access =
-            new ClusterAccess(
-                text,
-                input,
-                vault,
-                unsealer,
-                Objects.requireNonNull(spec).commandLine().getParseResult().originalArgs());
+        ClusterAccess access = new ClusterAccess(text, input, vault, unsealer, snapshot.file());
         return recover(
                 arguments,
                 new PlanExecution(access, planOptions, pause, yes.isGiven(), saved, runRecord))
@@ -185,13 +179,13 @@ public final class RecoverCommand implements Callable<Integer> {
             .orElse(snapshot.argument());
     try (CurrentClusterReader reader = new CurrentClusterReader(access);
         SnapshotOpener opener = new SnapshotOpener(execution, request.may(Permission.WHOLE))) {
-      return new SnapshotWalk(
-              new SnapshotRecovery(execution, cluster, reader, snapshot.file()), opener)
+      return new SnapshotWalk(new SnapshotRecovery(execution, cluster, reader), opener)
           .recover(request, source);
     }
   }
 
-  private RecoverArguments readArguments() throws InvalidInputException {
+  /** Validates the parsed options. */
+  public RecoverArguments readArguments() throws InvalidInputException {
     snapshot.warnAboutFiles(context, paths);
     List<WantedPath> typed =
         SecretPath.readAll(paths).stream().map(path -> WantedPath.of(path, target)).toList();
@@ -255,15 +249,7 @@ public final class RecoverCommand implements Callable<Integer> {
           "--to can't be used for auth methods, whose items can only be recovered at their original paths");
     }
     for (WantedPath exclusion : exclusions) {
-      requireWithin(all, exclusion);
-    }
-  }
-
-  static void requireWithin(List<WantedPath> paths, WantedPath exclusion)
-      throws InvalidInputException {
-    if (paths.stream().noneMatch(path -> path.contains(exclusion) || path.mayLinkTo(exclusion))) {
-      throw new InvalidInputException(
-          "--exclude needs a full path under one of the PATH arguments. For example, to skip web when you recover secret/app/, use --exclude secret/app/web");
+      RecoverArguments.requireWithin(all, exclusion);
     }
   }
 

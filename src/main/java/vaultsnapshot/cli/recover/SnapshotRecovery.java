@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -11,8 +10,6 @@ import vaultsnapshot.cli.approval.ClusterAccess;
 import vaultsnapshot.cli.approval.OlderOption;
 import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.plan.PlanReport;
-import vaultsnapshot.cli.plan.RecoverArguments;
-import vaultsnapshot.cli.plan.Suggestions;
 import vaultsnapshot.cli.selection.OpenedSnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.Problems;
@@ -38,13 +35,9 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
  * the user has left out.
  *
  * @param cluster keeps its fresh snapshot from one plan to the next
- * @param spareKey the value of {@code --spare-key}
  */
 record SnapshotRecovery(
-    PlanExecution execution,
-    PlanReport.Cluster target,
-    CurrentClusterReader cluster,
-    Optional<Path> spareKey) {
+    PlanExecution execution, PlanReport.Cluster target, CurrentClusterReader cluster) {
   /** What became of a plan that the user has seen, after any changes at the prompt. */
   record Outcome(RecoverRun run, PlanReport report, RunResult result) {
     /** Returns whether the user has declined, or the plan is blocked. No search is offered then. */
@@ -127,7 +120,8 @@ record SnapshotRecovery(
     OpenedSnapshot opened = planned.opened();
     return new PreparedRecover(
         new PreparedRecover.Inputs(
-            this,
+            access(),
+            target,
             opened.file(),
             opened.takenAt(),
             target.nameIn(opened),
@@ -151,29 +145,6 @@ record SnapshotRecovery(
       run = run.allowing(Permission.EXACT);
     }
     return run;
-  }
-
-  /**
-   * @param hasHistory whether the user is on a terminal, and the bucket has other snapshots
-   */
-  Suggestions suggestions(RecoveryRequest request, String location, boolean hasHistory) {
-    String namespace = context().namespace();
-    return access()
-        .suggestions(
-            location,
-            Optional.empty(),
-            List.of(),
-            new Suggestions.Request(
-                PlanReport.Operation.RECOVER,
-                execution.saved().isPresent()
-                    ? Optional.empty()
-                    : RecoverArguments.of(request).words(namespace),
-                spareKey,
-                request.selection().paths().stream()
-                    .filter(path ->
-                        hasHistory && path.isFolder() && !path.isCopy() && !request.overwrite())
-                    .map(path -> new FullPath(path.path()))
-                    .toList()));
   }
 
   /**

@@ -312,7 +312,7 @@ record SnapshotWalk(SnapshotRecovery recovery, SnapshotOpener opener) {
             "If data is still missing or wrong, the damage predates this snapshot. Choose an older one with --snapshot."
                 + (plan.opened().file().clusterName().isPresent()
                     ? " To see when the data changed, run:"
-                        + outcome.report().suggestions().history(paths)
+                        + outcome.report().suggestions().commands().history(paths)
                     : ""));
   }
 

@@ -4,10 +4,13 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import vaultsnapshot.cli.approval.ClusterAccess;
 import vaultsnapshot.cli.approval.PauseOptions;
 import vaultsnapshot.cli.approval.PreparedRun;
+import vaultsnapshot.cli.plan.Exclusions;
 import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.SuggestedUndo;
 import vaultsnapshot.cli.plan.Suggestions;
 import vaultsnapshot.cli.plan.UndoArguments;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
@@ -23,14 +26,16 @@ record PreparedUndo(Inputs inputs, UndoArguments arguments, UndoRun planned)
 
   /**
    * @param file the first snapshot
-   * @param fromArgument selects that snapshot in a suggested command
+   * @param from FROM in a suggested command
+   * @param to TO in a suggested command
    */
   record Inputs(
       ClusterAccess access,
       PlanReport.Cluster target,
       Optional<String> clusterName,
       TemporarySnapshot file,
-      String fromArgument,
+      String from,
+      Optional<String> to,
       List<PlanReport.Snapshot> snapshots) {}
 
   @Override
@@ -44,17 +49,18 @@ record PreparedUndo(Inputs inputs, UndoArguments arguments, UndoRun planned)
         plan(),
         downtime,
         planned.selection().excluded().stream().sorted().toList(),
-        inputs
-            .access()
-            .suggestions(
-                inputs.fromArgument(),
-                inputs.snapshots().stream().skip(1).map(PlanReport.Snapshot::location).findFirst(),
-                planned.differingPaths(),
-                new Suggestions.Request(
-                    PlanReport.Operation.UNDO,
-                    arguments.words(inputs.target().namespace()),
-                    Optional.empty(),
-                    List.of())));
+        Suggestions.of(
+            inputs.access().commands(),
+            SuggestedUndo.of(arguments, inputs.from(), inputs.to(), exclusionsAtPrompt()),
+            planned.differingPaths(),
+            /* canPick= */ false));
+  }
+
+  private Exclusions exclusionsAtPrompt() throws IOException {
+    Set<FullPath> withheld = planned.selection().withheld().all();
+    return planned.canExclude(withheld)
+        ? new Exclusions(withheld, Set.of())
+        : new Exclusions(Set.of(), withheld);
   }
 
   @Override

@@ -152,13 +152,7 @@ public final class UndoCommand implements Callable<Integer> {
       CommandContext text = runRecord.textContext();
       try (VaultClient vault = planOptions.connect(text);
           SnapshotUnsealer unsealer = new SpareKeyOption().unsealer(text)) {
-        ClusterAccess access =
-            new ClusterAccess(
-                text,
-                input,
-                vault,
-                unsealer,
-                Objects.requireNonNull(spec).commandLine().getParseResult().originalArgs());
+        ClusterAccess access = new ClusterAccess(text, input, vault, unsealer, Optional.empty());
         PlanExecution execution =
             new PlanExecution(access, planOptions, pause, false, saved, runRecord);
         RunResult result =
@@ -218,7 +212,8 @@ public final class UndoCommand implements Callable<Integer> {
     }
   }
 
-  private UndoArguments readArguments() throws InvalidInputException {
+  /** Validates the parsed options. */
+  public UndoArguments readArguments() throws InvalidInputException {
     if (from.isEmpty()
         && (to.isPresent() || !context.terminal() || pause.confirmed().isPresent())) {
       throw new InvalidInputException(

@@ -74,11 +74,15 @@ record UndoPreparation(
     }
     // Colleagues went on working while the keys were entered.
     reader.forgetIfOutdated();
-    // In an hour, 'newest' is another snapshot.
-    String fromArgument =
-        SnapshotSelector.until(times.typedFrom()).isPresent()
-            ? start.takenAt().toString()
-            : times.typedFrom();
+    // Only typed times mark the writes outside them. In an hour, 'newest' is another snapshot.
+    boolean mayDrift =
+        arguments.window().start().isEmpty()
+            && SnapshotSelector.until(times.typedFrom()).isPresent();
+    String from = mayDrift ? start.takenAt().toString() : times.typedFrom();
+    Optional<String> to =
+        arguments.window().end().isPresent()
+            ? times.typedTo()
+            : span.end().map(PlanReport.Snapshot::location);
     LaterSnapshots later =
         new LaterSnapshots(
             access(),
@@ -100,7 +104,7 @@ record UndoPreparation(
             arguments.toSelection(target.namespace()));
     PreparedUndo.Inputs shown =
         new PreparedUndo.Inputs(
-            access(), target, target.nameIn(first), first.file(), fromArgument, snapshots);
+            access(), target, target.nameIn(first), first.file(), from, to, snapshots);
     return new PreparedUndo(shown, arguments, run);
   }
 

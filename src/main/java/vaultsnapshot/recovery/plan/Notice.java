@@ -21,11 +21,13 @@ public enum Notice implements Note.Code {
   ENABLES_ENGINE,
   /** Path: the mount. */
   DIFFERENT_ENGINE,
-  /** Path: the mount. */
+  /**
+   * Path: the mount. Value: {@code other-namespace} if {@code --whole} can't help for that reason.
+   */
   WITHOUT_KV_HISTORY,
-  /** Path: the mount. */
+  /** Like {@link #WITHOUT_KV_HISTORY}. */
   WITHOUT_PKI_HISTORY,
-  /** Path: the mount. */
+  /** Like {@link #WITHOUT_KV_HISTORY}. */
   WITHOUT_WRAPPING_KEY,
   /** Values: their types, but only if none of them stores credentials. */
   WHOLE_MOUNTS,

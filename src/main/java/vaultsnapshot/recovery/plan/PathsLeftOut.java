@@ -22,6 +22,10 @@ public record PathsLeftOut(Set<FullPath> excluded, Set<FullPath> unlisted) {
     return excluded.contains(path) || unlisted.contains(path);
   }
 
+  public Set<FullPath> all() {
+    return union(excluded, unlisted);
+  }
+
   public PathsLeftOut and(PathsLeftOut other) {
     return new PathsLeftOut(union(excluded, other.excluded), union(unlisted, other.unlisted));
   }

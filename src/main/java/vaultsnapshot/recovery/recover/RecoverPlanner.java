@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.recover;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -304,7 +305,10 @@ public final class RecoverPlanner {
 
   /** After a typing error, the command would replace exactly what the user wants to keep. */
   private void requireUsedExclusions(Set<String> known) throws InvalidInputException {
-    Optional<String> unused = findings.findUnusedExclusion(request.selection(), known);
+    Optional<String> unused =
+        findings.findUnusedExclusions(request.selection()).stream()
+            .filter(path -> !known.contains(path))
+            .findFirst();
     if (unused.isPresent()) {
       throw new InvalidInputException(
           "--exclude",
@@ -389,10 +393,12 @@ public final class RecoverPlanner {
         request.selection().paths().size() == 1
             ? List.of()
             : new MatchingPaths(older, liveMounts, writes.plan(), withheld).in(request);
+    Set<String> excluded = new HashSet<>(request.selection().excluded());
+    findings.findUnusedExclusions(request.selection()).forEach(excluded::remove);
     return new RecoveryPlan(
         writes,
         all,
-        request.selection().paths(),
+        request.with(new Selection(request.selection().paths(), excluded)),
         List.copyOf(absent.keySet()),
         matching,
         apiPlanner.coverage());

@@ -23,17 +23,22 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 /**
  * What a recovery will do with one snapshot.
  *
- * @param selected the requested paths, as the snapshot spells them
+ * @param request with its paths as the snapshot spells them, and without the exclusions that the
+ *     snapshot lacks
  * @param absent the paths that the snapshot doesn't have
  * @param matching of several paths, the typed ones at which the cluster matches the snapshot
  */
 public record RecoveryPlan(
     WritePlan writes,
     Findings findings,
-    List<WantedPath> selected,
+    RecoveryRequest request,
     List<WantedPath> absent,
     List<WantedPath> matching,
     ComparedPaths coverage) {
+
+  public List<WantedPath> selected() {
+    return request.selection().paths();
+  }
 
   /**
    * Returns whether it has items that never need a pause by themselves, other than roles and
@@ -86,7 +91,7 @@ public record RecoveryPlan(
                 .filter(skip -> skip.category() == Skip.Category.KEPT)
                 .map(Skip::path));
     kept.removeAll(repaired);
-    return selected.stream()
+    return selected().stream()
         .filter(path -> path.isFolder() && kept.contains(new FullPath(path.target())))
         .toList();
   }

@@ -2,10 +2,14 @@ package vaultsnapshot.recovery.undo;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.apply.PlannedRun;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
@@ -173,6 +177,27 @@ public final class UndoRun implements PlannedRun<UndoRun> {
   @Override
   public UndoRun withholding(PathsLeftOut paths) throws IOException, InterruptedException {
     return planFor(inputs, selection.withholding(selection.withheld().and(paths)));
+  }
+
+  /**
+   * Returns whether {@code --exclude} accepts these paths, and would drop no other change with
+   * them.
+   */
+  public boolean canExclude(Set<FullPath> paths) throws IOException {
+    Set<FullPath> folders = paths.stream().map(FullPath::asFolder).collect(Collectors.toSet());
+    if (plan.paths()
+        .anyMatch(
+            path -> !paths.contains(path) && !Collections.disjoint(folders, path.withFolders()))) {
+      return false;
+    }
+    try {
+      SelectionCheck.require(
+          new UndoSelection(selection.namespace(), Set.of(), Set.of(), paths, Set.of(), Set.of()),
+          inputs.incident());
+      return true;
+    } catch (InvalidInputException unknownPath) {
+      return false;
+    }
   }
 
   /** Checks another selection, and plans again for it. Withheld paths stay withheld. */

@@ -68,20 +68,14 @@ final class SamplePlans {
         Optional.of(new PlanReport.Downtime(5, List.of()))
             .filter(_ -> plan.changes().stream().anyMatch(PlannedChange::pause)),
         List.of(),
-        new Suggestions(
-            "./vault-snapshot",
-            "",
-            "before.snap",
-            Optional.of("after.snap"),
-            "",
-            ParallelCalls.DEFAULT_THREADS,
+        Suggestions.of(
+            new CommandRenderer(
+                "./vault-snapshot", "", "", ParallelCalls.DEFAULT_THREADS, Optional.empty()),
+            operation == Operation.UNDO
+                ? SuggestedUndo.of("before.snap", Optional.of("after.snap"), List.of())
+                : SuggestedRecover.of("before.snap", List.of(new FullPath("ITEM"))),
             List.of(),
-            List.of("undo", "before.snap", "after.snap"),
-            new Suggestions.Request(
-                operation,
-                Optional.of(operation == Operation.UNDO ? List.of() : List.of("PATH")),
-                Optional.empty(),
-                List.of())));
+            /* canPick= */ false));
   }
 
   static PlanReport policy() {

@@ -25,12 +25,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.PlannedChange.Action;
 import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.saved.PlanMacs;
 import vaultsnapshot.recovery.saved.SavedPlanCheck;
 
@@ -41,7 +42,10 @@ final class SavedPlanTest {
 
   private Path save(Plan plan) throws IOException {
     Path file = directory.resolve("plan.json");
-    SavedPlan.write(file, report(Operation.UNDO, plan), Json.of(), MACS, SamplePlans.NOW);
+    UndoArguments request =
+        new UndoArguments(List.of(), List.of(), List.of(), List.of(), false, TimeWindow.UNLIMITED);
+    SavedPlan.write(
+        file, report(Operation.UNDO, plan), RecordJson.tree(request), MACS, SamplePlans.NOW);
     return file;
   }
 

@@ -430,7 +430,7 @@ public final class ApiPlanner {
       action.run(pathOf(item), () -> item.comparer().compare(source.targetOf(item.name())));
     }
 
-    private void noteMount() throws IOException {
+    private void noteMount() throws IOException, InterruptedException {
       FullPath mountPath = new FullPath(live.fullPath());
       boolean isItself = live.uuid().equals(mount.uuid()) && live.exists();
       if (!live.exists()) {
@@ -446,7 +446,12 @@ public final class ApiPlanner {
         notices.add(Notice.DIFFERENT_ENGINE.about(mountPath));
       }
       if (isSuccessor || !live.exists()) {
-        items.lostWithEngine().ifPresent(loss -> notices.add(loss.about(mountPath)));
+        boolean canBeWhole = liveMounts.isOriginalNamespace(older, mount.namespace());
+        items
+            .lostWithEngine()
+            .ifPresent(loss ->
+                notices.add(
+                    canBeWhole ? loss.about(mountPath) : loss.about(mountPath, "other-namespace")));
       }
       if (kind != ApiKind.KV && selection.paths().stream().anyMatch(WantedPath::isFolder)) {
         Set<String> uncompared =

@@ -7,7 +7,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -268,17 +267,17 @@ public final class Findings {
   }
 
   /**
-   * Returns an exclusion that matches nothing, although the snapshot has its folder. The other end
-   * of a membership lies in no typed folder.
+   * Returns the exclusions that match nothing, although the snapshot has their folder. The other
+   * end of a membership lies in no typed folder.
    */
-  public Optional<String> findUnusedExclusion(Selection selection, Set<String> known) {
+  public List<String> findUnusedExclusions(Selection selection) {
     return selection.excluded().stream()
-        .filter(path -> !usedExclusions.contains(path) && !known.contains(path))
+        .filter(path -> !usedExclusions.contains(path))
         .filter(path ->
             Folders.upFrom(path).stream().anyMatch(found::contains)
                 || found.stream()
                     .anyMatch(typed -> WantedPath.of(typed).mayLinkTo(WantedPath.of(path))))
         .sorted()
-        .findFirst();
+        .toList();
   }
 }

@@ -5,7 +5,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * A path that the user has asked for.
@@ -70,8 +69,11 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
 
   /** Returns whether both are entities or groups, so that a membership can link them. */
   public boolean mayLinkTo(WantedPath other) {
-    return Stream.of(path, other.path)
-        .allMatch(each -> each.matches("(?s)(.+/)?identity/(entity|group)/.*"));
+    return isIdentity() && other.isIdentity();
+  }
+
+  public boolean isIdentity() {
+    return path.matches("(?s)(.+/)?identity/(entity|group)/.*");
   }
 
   /** Returns it with the namespace in front in which the user has typed it. */

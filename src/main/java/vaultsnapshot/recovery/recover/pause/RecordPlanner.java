@@ -32,6 +32,7 @@ import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
@@ -302,6 +303,11 @@ final class RecordPlanner {
     String path = item.path();
     NamespacedMount mount = mountOf(item);
     Optional<NamespacedMount> live = pause.currentMounts().byUuid(mount.uuid());
+    if (live.isEmpty()
+        && !MountConflicts.hasNamespaceOf(mount, pause.older, pause.currentMounts())) {
+      refuse(path, MergeSkipReason.NAMESPACE_DELETED.note());
+      return;
+    }
     if (live.isEmpty() || !live.get().namespace().equals(mount.namespace())) {
       refuse(
           path,

@@ -13,6 +13,7 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /**
  * Finds the mounts of a snapshot in the live cluster, as far as the token may see them. It
@@ -63,6 +64,15 @@ public final class LiveMounts {
   /** Returns whether the cluster has a namespace, and the token may use it. */
   public boolean hasNamespace(String namespace) throws IOException, InterruptedException {
     return !list(namespace).isEmpty();
+  }
+
+  /** A namespace that was deleted and created again has built-in mounts with new UUIDs. */
+  public boolean isOriginalNamespace(SnapshotMounts older, String namespace)
+      throws IOException, InterruptedException {
+    return namespace.isEmpty()
+        || list(namespace).stream()
+            .flatMap(live -> older.byUuid(live.uuid()).stream())
+            .anyMatch(mount -> mount.entry().isPermanent());
   }
 
   /** Returns whether the cluster has an auth method, or the token can't tell. */

@@ -199,7 +199,7 @@ final class ApiStepsTest {
             0,
             request.api()::ping),
         findings,
-        List.of(),
+        request,
         List.of(),
         List.of(),
         _ -> true);

@@ -46,7 +46,7 @@ final class SelectionTest {
       }
     }
 
-    assertThat(matches.findUnusedExclusion(selection, Set.of())).contains("kv/app/web");
+    assertThat(matches.findUnusedExclusions(selection)).contains("kv/app/web");
     assertThat(matches.isFolder(WantedPath.of("kv/db"))).isTrue();
   }
 
