@@ -11,13 +11,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import vaultsnapshot.cli.approval.Interaction.Question;
 import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.cli.pause.PauseTexts;
+import vaultsnapshot.cli.pause.RunRecord;
 import vaultsnapshot.cli.plan.Line;
 import vaultsnapshot.cli.plan.PlanRenderer;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.SavedPlan;
-import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
@@ -43,24 +44,25 @@ public final class ApprovalPrompt {
   /** A typo shouldn't send for the key holders again. */
   private static final int ATTEMPTS = 3;
 
-  private final PlanExecution execution;
+  private final Inputs inputs;
   private final CommandContext context;
   private final Set<FullPath> excluded;
   private final OlderOption older;
   private PreparedRun run;
   private PlanReport report;
 
-  public ApprovalPrompt(PlanExecution execution, PreparedRun run, Collection<FullPath> excluded)
-      throws IOException, InterruptedException {
-    this(execution, run, excluded, new OlderOption(OlderSnapshots.none(execution.context())));
-  }
+  record Inputs(
+      CommandContext context,
+      PlanOptions options,
+      PauseOptions pauseOptions,
+      Interaction interaction,
+      RunRecord runRecord) {}
 
-  public ApprovalPrompt(
-      PlanExecution execution, PreparedRun run, Collection<FullPath> excluded, OlderOption older)
+  ApprovalPrompt(Inputs inputs, PreparedRun run, Collection<FullPath> excluded, OlderOption older)
       throws IOException, InterruptedException {
     this.older = older;
-    this.execution = execution;
-    this.context = execution.context();
+    this.inputs = inputs;
+    this.context = inputs.context();
     this.excluded = new HashSet<>(excluded);
     this.run = run;
     this.report = reportOf(run);
@@ -71,7 +73,7 @@ public final class ApprovalPrompt {
     Optional<PlanReport.Downtime> downtime =
         planned
             .pause()
-            .map(execution.pauseOptions()::applyTo)
+            .map(inputs.pauseOptions()::applyTo)
             .map(pause -> PauseTexts.downtime(pause, planned.source().isAuthentic()));
     return prepared.report(downtime).excluding(excluded);
   }
@@ -80,12 +82,12 @@ public final class ApprovalPrompt {
     return run;
   }
 
-  public PlanReport report() {
+  PlanReport report() {
     return report;
   }
 
-  public void show() throws IOException, InterruptedException {
-    execution.runRecord().planned(report);
+  void show() throws IOException, InterruptedException {
+    inputs.runRecord().planned(report);
     Plan plan = report.plan();
     boolean foundNothing =
         plan.changes().isEmpty()
@@ -93,16 +95,16 @@ public final class ApprovalPrompt {
             && !plan.skipped().isEmpty()
             && plan.skipped().stream().allMatch(skip -> skip.category() == Skip.Category.ABSENT)
             && plan.notices().isEmpty();
-    if (!foundNothing && (!execution.options().json() || asks())) {
+    if (!foundNothing && (!inputs.options().json() || asks())) {
       print(firstView());
     }
   }
 
   private List<Line> firstView() throws IOException, InterruptedException {
-    if (execution.options().all()) {
+    if (inputs.options().all()) {
       return renderer().details();
     }
-    return execution.options().listsAll(context)
+    return inputs.options().listsAll(context)
         ? renderer().complete()
         : renderer().folded(prompts() ? "type d" : "add --all");
   }
@@ -117,7 +119,7 @@ public final class ApprovalPrompt {
 
   /** A person can be answering even if the output is redirected. */
   private boolean asks() throws IOException, InterruptedException {
-    return !execution.options().dryRun()
+    return !inputs.interaction().dryRun()
         && run.plan().canApply()
         && (needsYes() || (context.terminal() && hostToType().isPresent()));
   }
@@ -127,19 +129,17 @@ public final class ApprovalPrompt {
   }
 
   private boolean needsYes() throws IOException, InterruptedException {
-    return run.approval(execution.pauseOptions()).needsYes() && !execution.hasYes();
+    return run.approval(inputs.pauseOptions()).needsYes() && allows(Question.APPLY);
   }
 
   private Optional<TargetCluster> hostToType() throws IOException, InterruptedException {
-    return run.approval(execution.pauseOptions())
-        .host()
-        .filter(_ -> execution.pauseOptions().confirmed().isEmpty());
+    return run.approval(inputs.pauseOptions()).host().filter(_ -> allows(Question.HOST_NAME));
   }
 
   void requireFeasiblePause() throws IOException, InterruptedException {
     Optional<PausePlan> pause = run.planned().pause();
     if (pause.isPresent()) {
-      execution.pauseOptions().requireFeasible(pause.get());
+      inputs.pauseOptions().requireFeasible(pause.get());
     }
   }
 
@@ -160,12 +160,12 @@ public final class ApprovalPrompt {
     if (needsYes() && !context.confirmsWithYesHint("Apply?")) {
       return false;
     }
-    confirmHost(execution.pauseOptions().confirmed());
+    confirmHost(inputs.pauseOptions().confirmed());
     return true;
   }
 
   private void confirmHost(Optional<String> answer) throws IOException, InterruptedException {
-    Optional<TargetCluster> host = run.approval(execution.pauseOptions()).host();
+    Optional<TargetCluster> host = run.approval(inputs.pauseOptions()).host();
     if (host.isPresent()) {
       HostConfirmation.require(context, host.get(), answer, "apply this plan", Optional.empty());
     }
@@ -189,7 +189,7 @@ public final class ApprovalPrompt {
               "an answer");
       if (host.map(TargetCluster::hostNames).orElse(List.of("y", "yes")).stream()
           .anyMatch(answer::equalsIgnoreCase)) {
-        confirmHost(execution.pauseOptions().confirmed().or(() -> Optional.of(answer)));
+        confirmHost(inputs.pauseOptions().confirmed().or(() -> Optional.of(answer)));
         return true;
       }
       if (answer.matches("(?i)q|quit|n|no") || (answer.isEmpty() && host.isEmpty())) {
@@ -208,16 +208,15 @@ public final class ApprovalPrompt {
                 ? "That doesn't match. Type the host name shown in the prompt, or q to quit."
                 : "Type y, n, or one of the options.");
       } else {
-        confirmHost(execution.pauseOptions().confirmed().or(() -> Optional.of(answer)));
+        confirmHost(inputs.pauseOptions().confirmed().or(() -> Optional.of(answer)));
         return false;
       }
     }
     return true;
   }
 
-  /** A narrower plan can write other things than the saved one, such as an entity with a new ID. */
-  private boolean mayExclude() {
-    return execution.saved().isEmpty();
+  private boolean allows(Question question) {
+    return inputs.interaction().allows(question);
   }
 
   private String options() {
@@ -226,7 +225,7 @@ public final class ApprovalPrompt {
   }
 
   private String exclusionOptions() {
-    if (!mayExclude()) {
+    if (!allows(Question.EXCLUDE)) {
       return "";
     }
     return "[e]xclude, " + (writtenOutside().isEmpty() ? "" : "exclude [o]utside your times, ");
@@ -250,9 +249,11 @@ public final class ApprovalPrompt {
     try {
       if (option.matches("d|details")) {
         showDetails(pathsIn(argument));
-      } else if (option.matches("e|exclude") && mayExclude()) {
+      } else if (option.matches("e|exclude") && allows(Question.EXCLUDE)) {
         exclude(pathsIn(orAsk(argument, "Paths to exclude, separated by spaces: ")));
-      } else if (option.matches("o|outside") && mayExclude() && !writtenOutside().isEmpty()) {
+      } else if (option.matches("o|outside")
+          && allows(Question.EXCLUDE)
+          && !writtenOutside().isEmpty()) {
         narrow(run.withholding(PathsLeftOut.excluding(writtenOutside())), writtenOutside());
       } else if (option.matches("s|save")) {
         saveAs(orAsk(argument, "Save the plan as [plan.json]: "));

@@ -6,45 +6,67 @@ import picocli.CommandLine.TypeConversionException;
 import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.RelativeTime;
 import vaultsnapshot.cli.selection.TimeConverter;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.SnapshotName;
 
 /** The option {@code [o]lder} at one prompt, and what the user has chosen with it. */
 public final class OlderOption {
+  private final OlderSnapshots all;
   private final OlderSnapshots older;
   private Optional<OlderSnapshots> chosen = Optional.empty();
+  private boolean hasTime;
 
-  public OlderOption(OlderSnapshots older) {
+  /**
+   * @param all the snapshots that a time can select, including those newer than the plan's
+   * @param older the snapshots that {@code o} alone searches
+   */
+  public OlderOption(OlderSnapshots all, OlderSnapshots older) {
+    this.all = all;
     this.older = older;
   }
 
+  public static OlderOption none(CommandContext context) {
+    return new OlderOption(OlderSnapshots.none(context), OlderSnapshots.none(context));
+  }
+
   public boolean isOffered() {
-    return !older.isEmpty();
+    return all.newestFirst().size() > 1;
   }
 
   public boolean matches(String answer) {
     return isOffered() && answer.matches("(?is)(o|older)(\\s.*)?");
   }
 
-  /** Takes an answer such as {@code o 6h}. Returns false after explaining why its time is wrong. */
+  /**
+   * Takes an answer such as {@code o 6h}. Returns false after explaining why it selects nothing.
+   */
   public boolean choose(String answer) {
     String time = answer.replaceFirst("\\S+", "").strip();
-    Optional<Instant> end = time.isEmpty() ? Optional.of(Instant.MAX) : parse(time);
-    chosen = end.map(older::upTo).filter(snapshots -> !snapshots.isEmpty());
+    hasTime = !time.isEmpty();
+    Optional<OlderSnapshots> selected = hasTime ? parse(time).map(all::upTo) : Optional.of(older);
+    chosen = selected.filter(snapshots -> !snapshots.isEmpty());
     if (chosen.isEmpty()) {
       // The answer can be an unseal key, so it isn't repeated.
-      older
-          .context()
+      all.context()
           .warn(
-              end.isEmpty()
+              selected.isEmpty()
                   ? "Type o alone, or followed by a time in the past: " + TimeConverter.FORMS
-                  : "No snapshot is that old. The oldest is from %s."
-                      .formatted(older.newestFirst().getLast().name().scheduledAt()));
+                  : whyNothingIsLeft());
     }
     return chosen.isPresent();
   }
 
+  private String whyNothingIsLeft() {
+    return hasTime
+        ? "No snapshot is that old. The oldest is from %s."
+            .formatted(all.newestFirst().getLast().name().scheduledAt())
+        : "No older snapshot is left to search. To return to a newer one, add its time, as in o 2h.";
+  }
+
   private Optional<Instant> parse(String time) {
     try {
-      return TimeConverter.endOf(new RelativeTime(older.context().clock()).convert(time));
+      return TimeConverter.endOf(new RelativeTime(all.context().clock()).convert(time));
     } catch (TypeConversionException inTheFuture) {
       return Optional.empty();
     }
@@ -53,5 +75,14 @@ public final class OlderOption {
   /** Returns the snapshots to search, if the user has asked for that. */
   public Optional<OlderSnapshots> chosen() {
     return chosen;
+  }
+
+  /** Returns the snapshot that {@code --snapshot} would select for the user's time. */
+  public Optional<SnapshotName> atChosenTime() {
+    return chosen.filter(_ -> hasTime).stream()
+        .flatMap(snapshots -> snapshots.newestFirst().stream())
+        .map(ListedSnapshot::name)
+        .filter(name -> !name.beforeRestore())
+        .findFirst();
   }
 }

@@ -1,10 +1,12 @@
 package vaultsnapshot.cli.approval;
 
 import java.io.IOException;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import vaultsnapshot.cli.approval.Interaction.Question;
 import vaultsnapshot.cli.pause.PauseReport;
 import vaultsnapshot.cli.pause.RunRecord;
 import vaultsnapshot.cli.plan.Line;
@@ -32,14 +34,12 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 /**
  * Takes a plan of {@code recover} or {@code undo} to its result: limits it to a saved plan, shows
  * it, asks, and writes.
- *
- * @param hasYes whether {@code --yes} was given
  */
 public record PlanExecution(
     ClusterAccess access,
     PlanOptions options,
     PauseOptions pauseOptions,
-    boolean hasYes,
+    Interaction interaction,
     Optional<SavedPlan> saved,
     RunRecord runRecord) {
 
@@ -47,9 +47,23 @@ public record PlanExecution(
     return access.context();
   }
 
-  /** Returns whether somebody can review another plan, and so save entering the keys again. */
-  public boolean isInteractive() {
-    return context().terminal() && !options.dryRun() && !hasYes && saved.isEmpty();
+  public boolean allows(Question question) {
+    return interaction.allows(question);
+  }
+
+  public ApprovalPrompt promptFor(PreparedRun planned, OlderOption older)
+      throws IOException, InterruptedException {
+    return promptFor(planned, List.of(), older);
+  }
+
+  private ApprovalPrompt promptFor(
+      PreparedRun planned, Collection<FullPath> excluded, OlderOption older)
+      throws IOException, InterruptedException {
+    return new ApprovalPrompt(
+        new ApprovalPrompt.Inputs(context(), options, pauseOptions, interaction, runRecord),
+        planned,
+        excluded,
+        older);
   }
 
   /**
@@ -69,7 +83,7 @@ public record PlanExecution(
   /** For a dry run, the result says whether the real run would be complete. */
   public RunResult run(PreparedRun planned) throws IOException, InterruptedException {
     if (saved.isEmpty()) {
-      return run(new ApprovalPrompt(this, planned, List.of()));
+      return run(promptFor(planned, OlderOption.none(context())));
     }
     PlanReport fresh = planned.report(Optional.empty());
     saved.get().requireSnapshots(fresh.snapshots());
@@ -93,7 +107,8 @@ public record PlanExecution(
     }
     Set<FullPath> excluded = new HashSet<>(limited.unlisted());
     excluded.addAll(approved.excluded());
-    return askAndWrite(new ApprovalPrompt(this, limited.run(), excluded), limited.unresolved());
+    return askAndWrite(
+        promptFor(limited.run(), excluded, OlderOption.none(context())), limited.unresolved());
   }
 
   /** Like {@link #run(PreparedRun)}, without a saved plan. */
@@ -101,9 +116,11 @@ public record PlanExecution(
     return askAndWrite(prompt, List.of());
   }
 
-  /** Shows a plan that the command then refuses. The run's record stays as not started. */
-  public void showOnly(PreparedRun planned) throws IOException, InterruptedException {
-    new ApprovalPrompt(this, planned, List.of()).show();
+  /** Shows a plan without asking. The run's record stays as not started. */
+  public PlanReport showOnly(PreparedRun planned) throws IOException, InterruptedException {
+    ApprovalPrompt prompt = promptFor(planned, OlderOption.none(context()));
+    prompt.show();
+    return prompt.report();
   }
 
   /**
@@ -112,7 +129,7 @@ public record PlanExecution(
   private RunResult askAndWrite(ApprovalPrompt prompt, List<Skip> unresolved)
       throws IOException, InterruptedException {
     prompt.show();
-    if (options.dryRun()) {
+    if (interaction.dryRun()) {
       return endDryRun(prompt, unresolved);
     }
     if (!prompt.approve()) {

@@ -55,10 +55,6 @@ public final class PlanOptions {
     return ClusterLogin.connectWithRetries(context, parallelism);
   }
 
-  public boolean dryRun() {
-    return dryRun || out.isPresent();
-  }
-
   boolean all() {
     return all;
   }
@@ -71,9 +67,15 @@ public final class PlanOptions {
     return out;
   }
 
-  /** Returns whether the run must consist of one plan, so that one document describes it. */
-  public boolean needsSinglePlan() {
-    return json || out.isPresent() || plan.isPresent();
+  public Interaction interaction(CommandContext context, boolean yes, PauseOptions pause) {
+    return new Interaction(
+        context.terminal(),
+        dryRun || out.isPresent(),
+        yes,
+        pause.confirmed().isPresent(),
+        json,
+        out.isPresent(),
+        plan.isPresent());
   }
 
   /** Returns whether the output is for a script, or the user has asked for every item. */

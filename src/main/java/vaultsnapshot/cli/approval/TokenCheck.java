@@ -21,6 +21,7 @@ import vaultsnapshot.recovery.recover.api.ApiKind;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.snapshot.Folders;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.write.api.LiveMount;
@@ -75,13 +76,17 @@ public record TokenCheck(ClusterAccess access) {
 
   /** Only warns, because the mount may have moved to a path that the token can use. */
   private void warnAboutMounts(List<String> paths) throws IOException, InterruptedException {
-    Set<String> listed = access.api().readIfAllowed("sys/mounts").keySet();
-    String namespace = FullPath.prefixOf(access.context().namespace());
     Map<String, Set<String>> needed = new LinkedHashMap<>();
     for (String path : paths) {
+      String inner = namespacePrefixOf(path);
+      String namespace = FullPath.prefixOf(access.context().namespace()) + inner;
+      String rest = path.substring(inner.length());
       // Only the snapshot shows where an unlisted mount ends, and most have one segment.
-      String first = path.split("/", 2)[0];
-      Optional<String> mount = listed.stream().filter((path + "/")::startsWith).findFirst();
+      String first = rest.split("/", 2)[0];
+      Optional<String> mount =
+          access.api().readIfAllowed(inner + "sys/mounts").keySet().stream()
+              .filter((rest + "/")::startsWith)
+              .findFirst();
       needed.put(namespace + mount.orElse(first + "/") + "*", RequiredCapabilities.inMount());
       if (mount.isEmpty()) {
         needed.put(namespace + "sys/mounts/" + first, new TreeSet<>(List.of("read", "update")));
@@ -99,6 +104,21 @@ public record TokenCheck(ClusterAccess access) {
                       Problems.firstOf(paths.stream().map(Printable::line).toList(), ", "),
                       RequiredCapabilities.policy(missing).indent(2).stripTrailing()));
     }
+  }
+
+  /**
+   * Returns the namespaces at the start of a typed path. Every token may list its mounts in one.
+   */
+  private String namespacePrefixOf(String path) throws IOException, InterruptedException {
+    String prefix = "";
+    for (String folder : Folders.upFrom(path).reversed()) {
+      if (folder.equals(path)
+          || access.api().readIfAllowed(folder + "sys/internal/ui/mounts").isEmpty()) {
+        break;
+      }
+      prefix = folder;
+    }
+    return prefix;
   }
 
   private static RateLimits requireReading(PermissionCheck check)

@@ -37,6 +37,12 @@ final class NoticeTexts {
                   note.suggest()
                       .undo(
                           note.note().paths(), own -> own.between(note.note().text(0), own.to())));
+      case OUTDATED_ITEMS ->
+          "Warning: This plan recreates %s with older values than a plan that you skipped. To get the newer values, exclude those paths here, and then %s"
+              .formatted(firstPaths(note), recoverFromSkippedPlan(note));
+      case ITEMS_LEFT_BEHIND ->
+          "Warning: Unlike a plan that you skipped, this plan doesn't recreate %s. To recover that too, %s"
+              .formatted(firstPaths(note), recoverFromSkippedPlan(note));
       case OVERWRITE_ASSUMED -> "This plan overwrites current values with those from the snapshot.";
       case VERSION_CHOSEN_BY_DATE ->
           "This plan uses version %s (written %s) from the secret's history in Vault. That version already existed when the snapshot was taken, but its value hasn't been compared with the snapshot. Without the keys, the CLI also can't check the secret's metadata, or that this is the same mount."
@@ -74,8 +80,7 @@ final class NoticeTexts {
                       .diff(note.suggest().snapshot(), Optional.empty(), List.of()));
       case CREDENTIALS_CHANGED_SINCE ->
           "These items keep their current passwords or keys, which differ from those in the snapshot that you reverted to: "
-              + Problems.firstOf(
-                  note.note().paths().stream().map(note.suggest()::path).toList(), ", ");
+              + firstPaths(note);
       case ISSUED_SINCE ->
           "'undo' didn't revoke the %s issued since the snapshot. After an attack, do that yourself."
               .formatted(issued(note));
@@ -120,6 +125,14 @@ final class NoticeTexts {
               "Databases get the snapshot's root passwords, and static roles are rotated.";
           default -> null;
         });
+  }
+
+  private static String firstPaths(NoteText note) {
+    return Problems.firstOf(note.note().paths().stream().map(note.suggest()::path).toList(), ", ");
+  }
+
+  private static String recoverFromSkippedPlan(NoteText note) {
+    return note.suggest().recoverFrom(note.note().text(0), note.note().paths());
   }
 
   private static String issued(NoteText note) {

@@ -49,6 +49,9 @@ final class ProblemTexts {
           "This storage entry belongs to no mount, so only a full cluster 'restore' can recover it.";
       case NO_SINGLE_ITEMS ->
           "Nothing under this path can be recovered on its own. Use 'recover --whole' for the entire mount, or 'restore' for the entire cluster.";
+      case SSH_CA_IS_ISSUER ->
+          "OpenBao stores this CA as an issuer, so 'recover' can't select it by this path. To revert the change to the CA, "
+              + note.suggest().pickIncident(note.other());
       case NEEDS_OVERWRITE ->
           "The current value differs from the snapshot. To replace it, "
               + note.recover(Flag.OVERWRITE);

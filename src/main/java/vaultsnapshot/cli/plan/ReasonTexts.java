@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.SuggestedCommand.Flag;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /** The wording for why a change isn't reverted, and for how to resolve a conflict. */
@@ -157,6 +158,12 @@ final class ReasonTexts {
                   suggest.commands().deleteAlias(note.other()),
                   suggest.undo(items, own -> own),
                   ProblemTexts.ALIAS_WARNING);
+      // A new entity or group can't give way while a later membership or policy has its ID.
+      case CREATED_AGAIN, SUCCESSOR_EDITED ->
+          (WantedPath.of(note.item().text()).isIdentity()
+                  ? "To revert it anyway, remove any references to the new one, and "
+                  : "To revert it anyway, ")
+              + suggest.undoUpToNow(items);
       case CYCLE ->
           "To revert it anyway, remove the subgroup membership that causes the cycle, and "
               + suggest.undoUpToNow(items);

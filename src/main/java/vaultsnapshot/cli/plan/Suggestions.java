@@ -143,6 +143,15 @@ public record Suggestions(
         .flatMap(commands::render);
   }
 
+  /** Reverts a change in a folder, whose time only the user knows. */
+  String pickIncident(FullPath folder) {
+    return commands
+        .render(SuggestedUndo.of("", Optional.empty(), List.of(folder)))
+        .filter(_ -> canPick)
+        .map("run:"::concat)
+        .orElse("run 'undo' with --path %s and a time before that change.".formatted(path(folder)));
+  }
+
   boolean hasChangesBelow(FullPath path) {
     FullPath folder = path.asFolder();
     // No path has this character, so the search ends at the first path in the folder.

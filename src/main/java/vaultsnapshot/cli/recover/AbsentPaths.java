@@ -32,8 +32,15 @@ final class AbsentPaths {
     this.mayLackNamespace = hasNamespaces && execution.context().namespace().isEmpty();
   }
 
-  /** Names them before a search. They were probably deleted, so guesses at a typo can wait. */
-  void name() {
+  /**
+   * Names the paths before a search. They were probably deleted, so on a terminal, guesses at a
+   * typo can wait.
+   */
+  void introduce(Collection<WantedPath> paths) {
+    if (!execution.interaction().terminal()) {
+      explain(paths);
+      return;
+    }
     print(note -> !note.isSpellingHint(), _ -> true);
     areNamed = true;
   }

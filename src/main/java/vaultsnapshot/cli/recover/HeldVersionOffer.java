@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import vaultsnapshot.cli.approval.Interaction.Question;
 import vaultsnapshot.cli.approval.OlderOption;
 import vaultsnapshot.cli.plan.Line;
 import vaultsnapshot.cli.plan.NoteText;
@@ -35,9 +36,7 @@ record HeldVersionOffer(
 
   /** Returns the result if the user accepts the version that Vault still holds. */
   Optional<RunResult> offer(OlderOption older) throws IOException, InterruptedException {
-    if (!recovery.execution().isInteractive()
-        || recovery.execution().options().needsSinglePlan()
-        || request.typed().paths().isEmpty()) {
+    if (!recovery.execution().allows(Question.HELD_VERSION) || request.typed().paths().isEmpty()) {
       return Optional.empty();
     }
     Optional<HeldVersion> held = find();

@@ -33,7 +33,8 @@ record PreparedRecover(Inputs inputs, RecoverRun planned) implements PreparedRun
       TemporarySnapshot file,
       Instant takenAt,
       Optional<String> clusterName,
-      boolean hasHistory) {}
+      boolean hasHistory,
+      DeclinedPlans declined) {}
 
   @Override
   public PlanReport report(Optional<PlanReport.Downtime> downtime) {
@@ -44,7 +45,7 @@ record PreparedRecover(Inputs inputs, RecoverRun planned) implements PreparedRun
         inputs.clusterName(),
         List.of(new PlanReport.Snapshot(file.location(), file.sha256(), inputs.takenAt())),
         TimeWindow.UNLIMITED,
-        plan(),
+        plan().withNotices(inputs.declined().noticesFor(plan(), file.location(), inputs.takenAt())),
         downtime,
         planned.request().selection().excluded().stream().map(FullPath::new).sorted().toList(),
         Suggestions.of(

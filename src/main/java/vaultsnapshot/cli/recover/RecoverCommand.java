@@ -157,7 +157,13 @@ public final class RecoverCommand implements Callable<Integer> {
         ClusterAccess access = new ClusterAccess(text, input, vault, unsealer, snapshot.file());
         return recover(
                 arguments,
-                new PlanExecution(access, planOptions, pause, yes.isGiven(), saved, runRecord))
+                new PlanExecution(
+                    access,
+                    planOptions,
+                    pause,
+                    planOptions.interaction(context, yes.isGiven(), pause),
+                    saved,
+                    runRecord))
             ? ExitCode.SUCCESS
             : ExitCode.FAILED;
       } catch (ExplainedException refusal) {
@@ -178,9 +184,11 @@ public final class RecoverCommand implements Callable<Integer> {
             .map(plan -> plan.snapshots().getFirst().location())
             .orElse(snapshot.argument());
     try (CurrentClusterReader reader = new CurrentClusterReader(access);
-        SnapshotOpener opener = new SnapshotOpener(execution, request.may(Permission.WHOLE))) {
-      return new SnapshotWalk(new SnapshotRecovery(execution, cluster, reader), opener)
-          .recover(request, source);
+        SnapshotOpener opener = new SnapshotOpener(execution, request.may(Permission.WHOLE));
+        SnapshotWalk walk =
+            new SnapshotWalk(
+                new SnapshotRecovery(execution, cluster, reader), opener, request, source)) {
+      return walk.recover();
     }
   }
 

@@ -1,17 +1,23 @@
 package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.cli.approval.Interaction.Question;
 import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.selection.SealKeyChange;
+import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /** Decrypts the snapshots of one {@code recover}. */
 final class SnapshotOpener implements AutoCloseable {
   private final PlanExecution execution;
   private final boolean usesCurrentKeys;
+  private final List<Seal> acceptedSeals = new ArrayList<>();
   private Optional<OpenSnapshot> currentKeys = Optional.empty();
 
   /**
@@ -30,15 +36,21 @@ final class SnapshotOpener implements AutoCloseable {
     if (currentKeys.isPresent()) {
       return execution.access().unsealer().unsealWith(sealed, currentKeys.get());
     }
-    Optional<String> otherKey =
-        SealKeyChange.describe(execution.context(), sealed.location(), sealed.seal());
-    if (otherKey.isPresent() && execution.options().dryRun()) {
-      execution.context().print(otherKey.get());
-    } else if (otherKey.isPresent()
-        && !execution.context().confirms(otherKey.get() + "\nUse this snapshot?")) {
-      throw new ExplainedException("The snapshot wasn't used. Choose another one with --snapshot.");
+    if (acceptedSeals.stream().noneMatch(sealed.seal()::hasKeyOf)) {
+      requireTrustedKey(sealed);
+      acceptedSeals.add(sealed.seal());
     }
     return execution.access().unsealer().unseal(sealed);
+  }
+
+  private void requireTrustedKey(SealedSnapshot sealed) throws IOException, InterruptedException {
+    CommandContext context = execution.context();
+    Optional<String> otherKey = SealKeyChange.describe(context, sealed.location(), sealed.seal());
+    if (otherKey.isPresent() && !execution.allows(Question.OTHER_SEAL_KEY)) {
+      context.print(otherKey.get());
+    } else if (otherKey.isPresent() && !context.confirms(otherKey.get() + "\nUse this snapshot?")) {
+      throw new ExplainedException("The snapshot wasn't used. Choose another one with --snapshot.");
+    }
   }
 
   @Override

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.OpenedSnapshot;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.recovery.inspect.diff.Change;
@@ -22,16 +21,15 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.undo.SecretFields;
 
-/**
- * An open snapshot with its plan for {@code recover}.
- *
- * @param older the snapshots that a search can continue with
- */
-record SnapshotPlan(OpenedSnapshot opened, Origin origin, RecoverRun run, OlderSnapshots older)
-    implements AutoCloseable {
+/** An open snapshot with its plan for {@code recover}. */
+record SnapshotPlan(OpenedSnapshot opened, Origin origin, RecoverRun run) implements AutoCloseable {
 
   SnapshotPlan with(RecoverRun other) {
-    return new SnapshotPlan(opened, origin, other, older);
+    return new SnapshotPlan(opened, origin, other);
+  }
+
+  String location() {
+    return opened.file().location();
   }
 
   /**
@@ -63,17 +61,14 @@ record SnapshotPlan(OpenedSnapshot opened, Origin origin, RecoverRun run, OlderS
   private boolean hasOtherValues(RecoverRun newer, Set<FullPath> damaged)
       throws IOException, InterruptedException {
     Selection selection = run.request().selection();
-    Scope scope = new Scope("", run.details().selected().stream().map(WantedPath::path).toList());
-    SnapshotDiff diff = SnapshotDiff.between(run.source(), newer.source(), scope);
-    Map<String, List<FieldDiff>> secretFields =
-        SecretFields.between(run.source(), newer.source(), diff);
+
     Set<FullPath> leftAlone =
         Stream.of(run, newer)
             .flatMap(each -> each.plan().skipped().stream())
             .filter(skip -> skip.category() == Skip.Category.KEPT)
             .map(Skip::path)
             .collect(Collectors.toSet());
-    for (Change change : diff.changes()) {
+    for (Change change : changesUntil(newer)) {
       FullPath path = new FullPath(change.path());
       // The plans list the same paths, so an added or deleted item matters only inside a whole
       // mount.
@@ -81,11 +76,20 @@ record SnapshotPlan(OpenedSnapshot opened, Origin origin, RecoverRun run, OlderS
           change.kind() == Change.Kind.CHANGED
               ? !leftAlone.contains(path)
               : change.isMount() || !Collections.disjoint(damaged, path.withFolders());
-      if (isWritten && !selection.excludes(change.path()) && !isRewrite(change, secretFields)) {
+      if (isWritten && !selection.excludes(change.path())) {
         return true;
       }
     }
     return false;
+  }
+
+  /** Returns how the selected paths differ between this snapshot and that of another plan. */
+  List<Change> changesUntil(RecoverRun other) throws IOException, InterruptedException {
+    Scope scope = new Scope("", run.details().selected().stream().map(WantedPath::path).toList());
+    SnapshotDiff diff = SnapshotDiff.between(run.source(), other.source(), scope);
+    Map<String, List<FieldDiff>> secretFields =
+        SecretFields.between(run.source(), other.source(), diff);
+    return diff.changes().stream().filter(change -> !isRewrite(change, secretFields)).toList();
   }
 
   /** A job that writes the same value every hour adds a KV version each time. */

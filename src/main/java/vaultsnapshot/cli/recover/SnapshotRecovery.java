@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.approval.ApprovalPrompt;
 import vaultsnapshot.cli.approval.ClusterAccess;
+import vaultsnapshot.cli.approval.Interaction.Question;
 import vaultsnapshot.cli.approval.OlderOption;
 import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.plan.PlanReport;
@@ -74,29 +75,32 @@ record SnapshotRecovery(
     return execution.context();
   }
 
-  RecoverRun plan(
+  SnapshotPlan plan(
       RecoveryRequest request, PathsLeftOut withheld, OpenedSnapshot opened, Origin origin)
       throws IOException, InterruptedException {
-    return RecoverRun.planFor(
-        new RecoverRun.Inputs(
-            opened.snapshot(),
-            cluster,
-            origin,
-            new RecoverProgress(context(), opened.file(), origin.isChosen())),
-        request,
-        withheld,
-        otherCluster(opened.snapshot()));
+    RecoverRun run =
+        RecoverRun.planFor(
+            new RecoverRun.Inputs(
+                opened.snapshot(),
+                cluster,
+                origin,
+                new RecoverProgress(context(), opened.file(), origin.isChosen())),
+            request,
+            withheld,
+            otherCluster(opened.snapshot()));
+    return new SnapshotPlan(opened, origin, run);
   }
 
   /** Shows a plan, asks, and writes. */
-  Outcome recover(SnapshotPlan planned, OlderOption older)
+  Outcome recover(SnapshotPlan planned, OlderOption older, DeclinedPlans declined)
       throws IOException, InterruptedException {
-    PreparedRecover prepared = prepare(planned.with(withOptions(planned.run())));
+    PreparedRecover prepared =
+        prepare(planned.with(withOptions(planned.run())), older.isOffered(), declined);
     RunResult result;
     if (execution.saved().isPresent()) {
       result = execution.run(prepared);
     } else {
-      ApprovalPrompt prompt = new ApprovalPrompt(execution, prepared, List.of(), older);
+      ApprovalPrompt prompt = execution.promptFor(prepared, older);
       result = execution.run(prompt);
       prepared = (PreparedRecover) prompt.run();
     }
@@ -108,15 +112,14 @@ record SnapshotRecovery(
 
   /** Shows an empty plan without its result, which a search may still change. */
   Outcome show(SnapshotPlan empty) throws IOException, InterruptedException {
-    ApprovalPrompt shown = new ApprovalPrompt(execution, prepare(empty), List.of());
-    shown.show();
     return new Outcome(
         empty.run(),
-        shown.report(),
+        execution.showOnly(prepare(empty, true, new DeclinedPlans())),
         RunResult.of(List.of(), empty.run().plan().skipped(), List.of()));
   }
 
-  private PreparedRecover prepare(SnapshotPlan planned) throws IOException, InterruptedException {
+  private PreparedRecover prepare(SnapshotPlan planned, boolean hasHistory, DeclinedPlans declined)
+      throws IOException, InterruptedException {
     OpenedSnapshot opened = planned.opened();
     return new PreparedRecover(
         new PreparedRecover.Inputs(
@@ -125,23 +128,19 @@ record SnapshotRecovery(
             opened.file(),
             opened.takenAt(),
             target.nameIn(opened),
-            execution.isInteractive()
-                && !(planned.origin().isChosen() && planned.older().isEmpty())),
+            hasHistory,
+            declined),
         planned.run());
   }
 
   private RecoverRun withOptions(RecoverRun typed) throws IOException, InterruptedException {
     RecoverRun run = typed;
-    if (execution.isInteractive() && run.details().needsOverwrite()) {
+    if (execution.allows(Question.ASSUME_OVERWRITE) && run.details().needsOverwrite()) {
       RecoverRun overwriting =
           run.allowing(Permission.OVERWRITE_NAMED, Notice.OVERWRITE_ASSUMED.note());
       run = overwriting.plan().changes().equals(run.plan().changes()) ? run : overwriting;
     }
-    if (run.couldKeepIds()
-        && context().terminal()
-        && !execution.options().dryRun()
-        && execution.saved().isEmpty()
-        && wantsOldIds(run)) {
+    if (run.couldKeepIds() && execution.allows(Question.KEEP_IDS) && wantsOldIds(run)) {
       run = run.allowing(Permission.EXACT);
     }
     return run;

@@ -76,12 +76,8 @@ final class SnapshotSearch {
 
   private SnapshotPlan plan(Query query, OpenedSnapshot opened)
       throws IOException, InterruptedException {
-    Origin origin = Origin.searched(query.knownExclusions());
-    return new SnapshotPlan(
-        opened,
-        origin,
-        recovery.plan(query.request(), query.withheld(), opened, origin),
-        older.before(opened.file().location()));
+    return recovery.plan(
+        query.request(), query.withheld(), opened, Origin.searched(query.knownExclusions()));
   }
 
   /**

@@ -1,13 +1,27 @@
 package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import vaultsnapshot.cli.approval.Interaction;
+import vaultsnapshot.cli.approval.Interaction.Question;
 import vaultsnapshot.cli.approval.OlderOption;
+import vaultsnapshot.cli.recover.SearchPolicy.Answered;
+import vaultsnapshot.cli.recover.SearchPolicy.Declined;
+import vaultsnapshot.cli.recover.SearchPolicy.Event;
+import vaultsnapshot.cli.recover.SearchPolicy.Exhausted;
+import vaultsnapshot.cli.recover.SearchPolicy.Planned;
+import vaultsnapshot.cli.recover.SearchPolicy.Reason;
+import vaultsnapshot.cli.recover.SearchPolicy.Remark;
+import vaultsnapshot.cli.recover.SearchPolicy.Result;
+import vaultsnapshot.cli.recover.SearchPolicy.Reviewed;
+import vaultsnapshot.cli.recover.SearchPolicy.Search;
+import vaultsnapshot.cli.recover.SearchPolicy.State;
+import vaultsnapshot.cli.recover.SearchPolicy.Step;
+import vaultsnapshot.cli.recover.SearchPolicy.Transition;
 import vaultsnapshot.cli.recover.SnapshotRecovery.Outcome;
+import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.OpenedSnapshot;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
@@ -16,99 +30,92 @@ import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.InputEndedException;
-import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.recover.Origin;
 import vaultsnapshot.recovery.recover.RecoverRun;
+import vaultsnapshot.recovery.recover.RecoveryPlan;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
-import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
 
 /**
- * Takes {@code recover} from the chosen snapshot to older ones. Backups go on after an incident, so
- * the chosen one often has the damage too: it lacks a path, matches the cluster, or has another bad
- * value.
+ * Takes {@code recover} from the chosen snapshot to older ones. {@link SearchPolicy} decides each
+ * step, and this class performs it. One snapshot is open at a time, and a second during a search.
  */
-record SnapshotWalk(SnapshotRecovery recovery, SnapshotOpener opener) {
-  /**
-   * What is left after the plan of one snapshot.
-   *
-   * @param absent the paths that still need a snapshot
-   * @param unchanged the paths at which there was nothing to recover, and no search was offered yet
-   * @param older the snapshots before it
-   */
-  private record Rest(
-      Outcome outcome, List<WantedPath> absent, List<WantedPath> unchanged, OlderSnapshots older) {
-    RecoveryRequest only(RecoveryRequest request, List<WantedPath> paths) {
-      return request.with(outcome.run().request().selection().with(paths));
-    }
-  }
+final class SnapshotWalk implements AutoCloseable {
+  private final SnapshotRecovery recovery;
+  private final SnapshotOpener opener;
+  private final CommandContext context;
+  private final Interaction mode;
+  private final String argument;
+  private final SearchTexts texts;
+  private final Task<OlderSnapshots> history = Task.once(this::listHistory);
+  private final DeclinedPlans declined = new DeclinedPlans();
+
+  /** The typed request, with the exclusions from all prompts. */
+  private RecoveryRequest request;
+
+  private Optional<SnapshotPlan> plan = Optional.empty();
+  private Optional<Outcome> outcome = Optional.empty();
+  private Optional<AbsentPaths> absentPaths = Optional.empty();
+  private OlderOption option;
+  private boolean hasNamespaces;
+
+  /** Whether {@code o} has searched all snapshots before the plan's in vain. */
+  private boolean isExhausted;
 
   /**
-   * Returns whether everything was recovered.
-   *
    * @param argument selects the first snapshot
    */
-  boolean recover(RecoveryRequest typed, String argument) throws IOException, InterruptedException {
-    RecoveryRequest request = typed;
-    Rest rest;
-    boolean hasNamespaces;
-    try (TemporarySnapshot file = fetch(argument)) {
+  SnapshotWalk(
+      SnapshotRecovery recovery, SnapshotOpener opener, RecoveryRequest request, String argument) {
+    this.recovery = recovery;
+    this.opener = opener;
+    this.context = recovery.context();
+    this.mode = recovery.execution().interaction();
+    this.request = request;
+    this.argument = argument;
+    this.texts =
+        new SearchTexts(context, request, recovery.execution().options().listsAll(context));
+    this.option = OlderOption.none(context);
+  }
+
+  /** Returns whether everything was recovered. */
+  boolean recover() throws IOException, InterruptedException {
+    try (TemporarySnapshot file = fetch()) {
       SealedSnapshot sealed = file.read();
-      Task<OlderSnapshots> older = Task.once(() -> olderThan(argument, file.location()));
-      // A script only lists the bucket if it needs to.
-      OlderSnapshots offered = isInteractive() ? older.run() : OlderSnapshots.none(context());
       HeldVersionOffer held = new HeldVersionOffer(recovery, request, file, sealed.takenAt());
-      OlderOption atShortcut = new OlderOption(offered);
-      Optional<RunResult> shortcut = held.offer(atShortcut);
+      option = optionAt(file);
+      Optional<RunResult> shortcut = held.offer(option);
       if (shortcut.isPresent()) {
         return shortcut.get().status() == RunResult.Status.COMPLETE;
       }
       try (OpenSnapshot snapshot = unsealOrAdvise(sealed, held)) {
-        if (context().terminal() && recovery.execution().saved().isEmpty()) {
-          request = ApiPathOffer.ask(context(), typed, snapshot).orElse(typed);
-        }
         hasNamespaces = !snapshot.namespaces().isEmpty();
-        OpenedSnapshot opened = new OpenedSnapshot(file, snapshot);
-        RecoverRun run = recovery.plan(request, PathsLeftOut.NOTHING, opened, Origin.CHOSEN);
-        SnapshotPlan plan = new SnapshotPlan(opened, Origin.CHOSEN, run, offered);
-        if (atShortcut.chosen().isPresent()) {
-          plan = goBack(request, plan, atShortcut.chosen().get());
+        if (mode.allows(Question.FIX_PATH)) {
+          request = ApiPathOffer.ask(context, request, snapshot).orElse(request);
         }
-        rest = review(request, plan, false);
-      }
-      if (!isInteractive() && !rest.absent().isEmpty()) {
-        rest = new Rest(rest.outcome(), rest.absent(), rest.unchanged(), older.run());
+        // A plan that was saved during a search has exclusions that only a newer snapshot shows.
+        Origin origin = new Origin(true, mode.saved() ? request.selection().excluded() : Set.of());
+        plan =
+            Optional.of(
+                recovery.plan(
+                    request, PathsLeftOut.NOTHING, new OpenedSnapshot(file, snapshot), origin));
+        return walk(option.chosen().isPresent() ? declined() : planned());
       }
     }
-    AbsentPaths explanations =
-        new AbsentPaths(recovery.execution(), rest.outcome().report(), hasNamespaces);
-    if (rest.outcome().isStopped()) {
-      explanations.explain(rest.absent());
-      return false;
-    }
-    boolean foundAbsent = rest.absent().isEmpty() || searchAbsent(request, rest, explanations);
-    return searchUnchanged(request, rest) && foundAbsent && rest.outcome().isComplete();
   }
 
-  private CommandContext context() {
-    return recovery.context();
-  }
-
-  private boolean isInteractive() {
-    return recovery.execution().isInteractive();
-  }
-
-  private TemporarySnapshot fetch(String snapshot) throws IOException, InterruptedException {
-    try (SelectedSnapshot selected = SnapshotSelector.select(context(), snapshot)) {
-      context().note("Reading " + selected.location());
-      return TemporarySnapshot.copyAndHash(context(), selected);
+  private TemporarySnapshot fetch() throws IOException, InterruptedException {
+    try (SelectedSnapshot selected = SnapshotSelector.select(context, argument)) {
+      context.note("Reading " + selected.location());
+      return TemporarySnapshot.copyAndHash(context, selected);
     }
   }
 
@@ -122,287 +129,213 @@ record SnapshotWalk(SnapshotRecovery recovery, SnapshotOpener opener) {
     }
   }
 
-  /** A file, or a snapshot that the user has named, has none. */
-  private OlderSnapshots olderThan(String argument, String location)
-      throws IOException, InterruptedException {
-    return recovery.execution().options().needsSinglePlan()
-            || SnapshotFile.find(argument).isPresent()
-            || SnapshotSelector.until(argument).isEmpty()
-        ? OlderSnapshots.none(context())
-        : OlderSnapshots.before(context(), location);
-  }
-
-  /**
-   * Shows a plan, and those of older snapshots for as long as the user asks for them. Closes the
-   * plan.
-   *
-   * @param hasMatched whether the cluster has matched a newer snapshot at all paths of the plan
-   */
-  private Rest review(RecoveryRequest request, SnapshotPlan first, boolean hasMatched)
-      throws IOException, InterruptedException {
-    Set<WantedPath> matched =
-        new HashSet<>(
-            hasMatched || first.isEmpty()
-                ? first.run().details().selected()
-                : first.run().details().matching());
-    SnapshotPlan plan = first;
-    try {
-      while (true) {
-        OlderSnapshots offered = isInteractive() ? plan.older() : OlderSnapshots.none(context());
-        if (plan.isEmpty() && !offered.isEmpty()) {
-          Outcome shown = recovery.show(plan);
-          Optional<SnapshotPlan> next = offerSearch(request, plan, shown);
-          if (next.isEmpty()) {
-            return new Rest(shown, List.of(), List.of(), offered);
-          }
-          plan.close();
-          plan = next.get();
-          continue;
-        }
-        OlderOption option = new OlderOption(offered);
-        Outcome outcome = recovery.recover(plan, option);
-        if (option.chosen().isEmpty()) {
-          hintAtOlderSnapshots(plan, outcome);
-          Rest rest = restOf(outcome, matched, plan.older());
-          hintAtEarlierDeletions(request, rest, offered);
-          return rest;
-        }
-        plan = goBack(request, plan.with(outcome.run()), option.chosen().get());
-      }
-    } finally {
-      plan.close();
-    }
-  }
-
-  /** Prints the result of an empty plan, unless a search finds a better one. */
-  private Optional<SnapshotPlan> offerSearch(
-      RecoveryRequest request, SnapshotPlan empty, Outcome shown)
-      throws IOException, InterruptedException {
-    RecoveryRequest same = request.with(empty.run().request().selection());
-    List<WantedPath> paths = empty.run().details().selected();
-    Optional<SnapshotPlan> found = Optional.empty();
-    String finding =
-        empty.run().damaged().isEmpty()
-            ? "The damage may be older than this snapshot."
-            : "If these are the right credentials, answer no, and run the command above.";
-    if (confirmsSearch(finding, request, paths, empty.older())) {
-      if (empty.run().damaged().isEmpty()) {
-        // It has no values to compare with, so its disk space is free for the search.
-        empty.close();
-      }
-      SnapshotSearch search = new SnapshotSearch(recovery, opener, empty.older());
-      found = search.findOther(same, empty);
-      if (found.isEmpty()) {
-        reportNoDamage(search, request, paths);
+  private boolean walk(Event first) throws IOException, InterruptedException {
+    Transition next = SearchPolicy.next(State.START, first, mode);
+    while (next.step() != Step.FINISH) {
+      List<Search> queue = next.state().queue();
+      Event event =
+          switch (next.step()) {
+            case ASK -> ask(queue.getFirst());
+            case SEARCH -> search(queue.getFirst());
+            case REPEAT -> repeat();
+            default -> review();
+          };
+      next = SearchPolicy.next(next.state(), event, mode);
+      for (Remark remark : next.remarks()) {
+        say(remark);
       }
     }
+    return next.state().isComplete();
+  }
+
+  private Event planned() throws IOException, InterruptedException {
+    RecoveryPlan details = plan().run().details();
+    return new Planned(
+        plan().isEmpty(),
+        details.selected(),
+        details.matching(),
+        countOlder(mode.allows(Question.SEARCH_OTHER)));
+  }
+
+  private Event declined() {
+    return new Declined(
+        plan().run().request().selection().paths(),
+        option.chosen().orElseThrow().newestFirst().size());
+  }
+
+  private Event review() throws IOException, InterruptedException {
+    option = optionAt(plan().opened().file());
+    Outcome result = recovery.recover(plan(), option, declined);
+    outcome = Optional.of(result);
+    plan = Optional.of(plan().with(result.run()));
+    request = request.with(result.run().request().selection().with(request.selection().paths()));
+    if (option.chosen().isPresent()) {
+      return declined();
+    }
+    plan().close();
+    declined.clear();
+    if (absentPaths.isEmpty()) {
+      absentPaths =
+          Optional.of(new AbsentPaths(recovery.execution(), result.report(), hasNamespaces));
+    }
+    // The result of a plan without changes and failures already says that everything matches.
+    boolean isSaid = result.run().plan().paths().findAny().isEmpty();
+    RecoveryPlan details = result.run().details();
+    return new Reviewed(
+        judge(result),
+        result.absent(),
+        isSaid ? List.of() : details.matching(),
+        isSaid ? List.of() : details.onlyOverwritten(),
+        countOlder(mode.allows(Question.SEARCH_OTHER) || !result.absent().isEmpty()));
+  }
+
+  private Result judge(Outcome result) {
+    if (!result.isComplete()) {
+      return result.isStopped() ? Result.STOPPED : Result.PARTIAL;
+    }
+    if (plan().isEmpty() && result.run().damaged().isEmpty()) {
+      return Result.NOTHING_TO_DO;
+    }
+    return isSelectedByTime()
+            && !result.result().written().isEmpty()
+            && request.onlyRefills(result.run().details().selected())
+        ? Result.FOLDERS_REFILLED
+        : Result.COMPLETE;
+  }
+
+  private Event ask(Search search) throws IOException, InterruptedException {
+    if (search.reason() == Reason.EMPTY_PLAN) {
+      outcome = Optional.of(recovery.show(plan()));
+    } else if (search.reason() == Reason.ABSENT) {
+      absentPaths.orElseThrow().introduce(search.paths());
+    }
+    return new Answered(
+        context.confirms(
+            texts.question(
+                search, oldest(search.candidates()), !plan().run().damaged().isEmpty())));
+  }
+
+  private Event search(Search search) throws IOException, InterruptedException {
+    SnapshotPlan seen = plan();
+    if (search.reason() != Reason.DECLINED && seen.run().damaged().isEmpty()) {
+      // An empty plan has no values to compare with, so its disk space is free for the search.
+      seen.close();
+    }
+    SnapshotSearch pass = new SnapshotSearch(recovery, opener, oldest(search.candidates()));
+    RecoveryRequest narrowed = request.with(request.selection().with(search.paths()));
+    Optional<SnapshotPlan> found =
+        switch (search.reason()) {
+          case ABSENT -> pass.findPresent(narrowed);
+          case MATCHING -> pass.findDamage(narrowed);
+          case EMPTY_PLAN, DECLINED ->
+              pass.findOther(request.with(seen.run().request().selection()), seen);
+        };
     if (found.isEmpty()) {
-      recovery.execution().finish(shown.report(), shown.result());
+      texts.notFound(search, pass.extent());
+      isExhausted |= search.reason() == Reason.DECLINED && search.candidates() >= countOlder(true);
+      return new Exhausted();
     }
-    return found;
-  }
-
-  private boolean confirmsSearch(
-      String finding, RecoveryRequest request, List<WantedPath> paths, OlderSnapshots older)
-      throws IOException, InterruptedException {
-    return context()
-        .confirms(
-            "%s Search %s for %s?"
-                .formatted(
-                    finding,
-                    older.describe(),
-                    findsOnlyMissing(request, paths)
-                        ? "items that are missing now"
-                        : "the most recent one that differs"));
-  }
-
-  /**
-   * In a folder, another value can be a colleague's later work, so a search never assumes {@code
-   * --overwrite}.
-   */
-  private static boolean findsOnlyMissing(RecoveryRequest request, List<WantedPath> paths) {
-    return !request.overwrite() && paths.stream().allMatch(WantedPath::isFolder);
-  }
-
-  private void reportNoDamage(
-      SnapshotSearch search, RecoveryRequest request, List<WantedPath> paths) {
-    context()
-        .print(
-            "Searched %s, and found %s at %s."
-                .formatted(
-                    search.extent(),
-                    findsOnlyMissing(request, paths)
-                        ? "no missing items"
-                        : "nothing else to recover",
-                    show(request, paths)));
-  }
-
-  /**
-   * Returns the next plan that differs, and closes the declined one. Without any, returns that
-   * again.
-   */
-  private SnapshotPlan goBack(RecoveryRequest request, SnapshotPlan declined, OlderSnapshots older)
-      throws IOException, InterruptedException {
-    // The user can have excluded paths at the prompt.
-    RecoveryRequest narrowed = request.with(declined.run().request().selection());
-    SnapshotSearch search = new SnapshotSearch(recovery, opener, older);
-    Optional<SnapshotPlan> found = search.findOther(narrowed, declined);
-    if (found.isPresent()) {
-      declined.close();
-      return found.get();
+    try (seen) {
+      plan = found;
+      isExhausted = false;
+      if (search.reason() == Reason.DECLINED) {
+        compareWithDeclined(seen);
+      }
     }
-    context()
-        .print(
-            "Searched %s, and found no other plan. This is the last one again:"
-                .formatted(search.extent()));
+    return planned();
+  }
+
+  private void compareWithDeclined(SnapshotPlan seen) throws IOException, InterruptedException {
+    declined.add(seen, plan());
+    Optional<SnapshotName> requested = option.atChosenTime();
+    if (requested.isPresent() && !plan().location().endsWith("/" + requested.get().key())) {
+      texts.wentFurtherBack(requested.get(), plan().opened().takenAt());
+    }
+  }
+
+  private Event repeat() throws IOException, InterruptedException {
     recovery.cluster().forget();
-    return new SnapshotPlan(
-        declined.opened(),
-        declined.origin(),
-        recovery.plan(narrowed, declined.run().withheld(), declined.opened(), declined.origin()),
-        // After a jump to a time, the snapshots in between are still unread.
-        older.equals(declined.older()) ? OlderSnapshots.none(context()) : declined.older());
+    RecoverRun run = plan().run();
+    plan =
+        Optional.of(
+            recovery.plan(
+                request.with(run.request().selection()),
+                run.withheld(),
+                plan().opened(),
+                plan().origin()));
+    return planned();
   }
 
-  /**
-   * @param matched where the cluster has matched a newer snapshot. If an older one lacks such a
-   *     path, nothing is lost
-   */
-  private Rest restOf(Outcome outcome, Set<WantedPath> matched, OlderSnapshots older) {
-    List<WantedPath> unchanged = new ArrayList<>(outcome.run().details().matching());
-    outcome.absent().stream().filter(matched::contains).forEach(unchanged::add);
-    if (isInteractive() && !older.isEmpty() && outcome.isComplete()) {
-      unchanged.addAll(outcome.run().details().onlyOverwritten());
-    }
-    boolean isReported =
-        outcome.run().plan().changes().isEmpty() && outcome.run().plan().failures().isEmpty();
-    return new Rest(
-        outcome,
-        outcome.absent().stream().filter(path -> !matched.contains(path)).toList(),
-        isReported ? List.of() : unchanged,
-        older);
-  }
-
-  /** "Recovered" mustn't be read as "this folder is whole again". */
-  private void hintAtEarlierDeletions(RecoveryRequest request, Rest rest, OlderSnapshots offered) {
-    Outcome outcome = rest.outcome();
-    boolean offersSearch = !rest.absent().isEmpty() || !rest.unchanged().isEmpty();
-    if (!offered.isEmpty()
-        && !offersSearch
-        && outcome.isComplete()
-        && !outcome.result().written().isEmpty()
-        && findsOnlyMissing(request, outcome.run().details().selected())) {
-      context()
-          .note(
-              "Older snapshots may have more items that were deleted earlier. To search for those, run the command again.");
+  private void say(Remark remark) throws IOException, InterruptedException {
+    switch (remark.hint()) {
+      case EXPLAIN_ABSENT -> absentPaths.orElseThrow().explain(remark.paths());
+      case NO_SEARCH_IN_DRY_RUN -> texts.noSearchInDryRun(oldest(countOlder(true)));
+      case RESULT_OF_EMPTY_PLAN ->
+          recovery
+              .execution()
+              .finish(outcome.orElseThrow().report(), outcome.orElseThrow().result());
+      case NOTHING_AT_PATHS -> texts.nothingAtPaths(remark.paths());
+      case DAMAGE_MAY_BE_OLDER ->
+          texts.damageMayBeOlder(plan().opened().file().clusterName().map(_ -> historyCommand()));
+      case RUN_AGAIN_FOR_DELETIONS -> texts.runAgainForDeletions();
+      case CHOOSE_SNAPSHOT_FOR_DELETIONS -> texts.chooseSnapshotForDeletions();
     }
   }
 
-  /** For an empty plan, where no search is offered. */
-  private void hintAtOlderSnapshots(SnapshotPlan plan, Outcome outcome) {
-    if (!plan.isEmpty()
-        || !plan.run().damaged().isEmpty()
-        || recovery.execution().saved().isPresent()) {
-      return;
-    }
-    List<FullPath> paths =
-        plan.run().details().selected().stream().map(path -> new FullPath(path.path())).toList();
-    context()
-        .note(
-            "If data is still missing or wrong, the damage predates this snapshot. Choose an older one with --snapshot."
-                + (plan.opened().file().clusterName().isPresent()
-                    ? " To see when the data changed, run:"
-                        + outcome.report().suggestions().commands().history(paths)
-                    : ""));
+  private String historyCommand() {
+    return recovery
+        .access()
+        .commands()
+        .history(
+            plan().run().details().selected().stream()
+                .map(path -> new FullPath(path.path()))
+                .toList());
   }
 
-  /**
-   * Returns whether all absent paths were recovered. A script answers one question for all of them.
-   */
-  private boolean searchAbsent(RecoveryRequest request, Rest first, AbsentPaths explanations)
-      throws IOException, InterruptedException {
-    boolean asks = !first.older().isEmpty() && !recovery.execution().options().dryRun();
-    if (asks && context().terminal()) {
-      explanations.name();
-    } else {
-      explanations.explain(first.absent());
-    }
-    if (!asks && !first.older().isEmpty()) {
-      context()
-          .note(
-              "Without --dry-run, the command offers to search %s."
-                  .formatted(first.older().describe()));
-    }
-    if (!asks
-        || !context()
-            .confirms("Search %s, the newest first?".formatted(first.older().describe()))) {
-      explanations.explain(first.absent());
-      return false;
-    }
-    Rest rest = first;
-    boolean isComplete = true;
-    while (!rest.absent().isEmpty()) {
-      SnapshotSearch search = new SnapshotSearch(recovery, opener, rest.older());
-      Optional<SnapshotPlan> found = search.findPresent(rest.only(request, rest.absent()));
-      if (found.isEmpty()) {
-        reportAbsent(request, rest.absent());
-        explanations.explain(rest.absent());
-        return false;
-      }
-      rest = review(request, found.get(), false);
-      if (rest.outcome().isStopped()) {
-        return false;
-      }
-      isComplete &= rest.outcome().isComplete();
-    }
-    return isComplete;
+  private SnapshotPlan plan() {
+    return plan.orElseThrow();
   }
 
-  private void reportAbsent(RecoveryRequest request, List<WantedPath> absent) {
-    for (WantedPath each : absent) {
-      String path = request.show(each.path());
-      String hint =
-          path.matches("[^/]+/?") ? ". For an auth method, start the path with auth/." : "";
-      context().note("None of the searched snapshots has " + Printable.shellWord(path) + hint);
+  /** A file, or a snapshot that the user has named, is never followed by a search. */
+  private boolean isSelectedByTime() {
+    return SnapshotFile.find(argument).isEmpty() && SnapshotSelector.until(argument).isPresent();
+  }
+
+  private OlderSnapshots listHistory() throws IOException, InterruptedException {
+    if (mode.needsSinglePlan() || !isSelectedByTime()) {
+      return OlderSnapshots.none(context);
+    }
+    try (CatalogConnection store = CatalogConnection.open(context)) {
+      return new OlderSnapshots(context, store.catalog().list());
     }
   }
 
   /**
-   * Of several paths, those with nothing to recover were probably damaged earlier. Returns false
-   * only if such damage was found, and wasn't repaired.
+   * @param isNeeded false saves a script the listing of the bucket
    */
-  private boolean searchUnchanged(RecoveryRequest request, Rest rest)
-      throws IOException, InterruptedException {
-    List<WantedPath> paths = rest.unchanged();
-    if (paths.isEmpty()) {
-      return true;
-    }
-    String finding = "This snapshot has nothing to recover at %s.".formatted(show(request, paths));
-    if (!isInteractive() || rest.older().isEmpty()) {
-      context()
-          .print(finding + " If that data is wrong, choose an earlier snapshot with --snapshot.");
-      return true;
-    }
-    if (!confirmsSearch(finding, request, paths, rest.older())) {
-      return true;
-    }
-    SnapshotSearch search = new SnapshotSearch(recovery, opener, rest.older());
-    Optional<SnapshotPlan> found = search.findDamage(rest.only(request, paths));
-    if (found.isEmpty()) {
-      reportNoDamage(search, request, paths);
-      return true;
-    }
-    Rest next = review(request, found.get(), true);
-    return !next.outcome().isStopped()
-        && searchUnchanged(request, next)
-        && next.outcome().isComplete();
+  private int countOlder(boolean isNeeded) throws IOException, InterruptedException {
+    return isNeeded && !isExhausted
+        ? history.run().before(plan().location()).newestFirst().size()
+        : 0;
   }
 
-  private String show(RecoveryRequest request, List<WantedPath> paths) {
-    List<String> shown =
-        paths.stream().map(path -> Printable.shellWord(request.show(path.path()))).toList();
-    return recovery.execution().options().listsAll(context())
-        ? String.join(", ", shown)
-        : Problems.firstOf(shown, ", ");
+  private OlderSnapshots oldest(int count) throws IOException, InterruptedException {
+    List<ListedSnapshot> all = history.run().newestFirst();
+    return new OlderSnapshots(context, all.subList(all.size() - count, all.size()));
+  }
+
+  private OlderOption optionAt(TemporarySnapshot file) throws IOException, InterruptedException {
+    return mode.allows(Question.SEARCH_OTHER)
+        ? new OlderOption(
+            history.run(),
+            isExhausted ? OlderSnapshots.none(context) : history.run().before(file.location()))
+        : OlderOption.none(context);
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (plan.isPresent()) {
+      plan.get().close();
+    }
   }
 }

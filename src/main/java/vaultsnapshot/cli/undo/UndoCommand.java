@@ -18,6 +18,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 import vaultsnapshot.cli.approval.ClusterAccess;
+import vaultsnapshot.cli.approval.Interaction;
+import vaultsnapshot.cli.approval.Interaction.Question;
 import vaultsnapshot.cli.approval.PathList;
 import vaultsnapshot.cli.approval.PauseOptions;
 import vaultsnapshot.cli.approval.PlanExecution;
@@ -154,7 +156,7 @@ public final class UndoCommand implements Callable<Integer> {
           SnapshotUnsealer unsealer = new SpareKeyOption().unsealer(text)) {
         ClusterAccess access = new ClusterAccess(text, input, vault, unsealer, Optional.empty());
         PlanExecution execution =
-            new PlanExecution(access, planOptions, pause, false, saved, runRecord);
+            new PlanExecution(access, planOptions, pause, interaction(), saved, runRecord);
         RunResult result =
             from.isEmpty() ? pickAndUndo(arguments, execution) : undo(arguments, execution);
         return result.status() == RunResult.Status.COMPLETE ? ExitCode.SUCCESS : ExitCode.FAILED;
@@ -185,7 +187,7 @@ public final class UndoCommand implements Callable<Integer> {
       from = range.get().from();
       to = range.get().to();
       RunResult result = undo(arguments, execution);
-      if (planOptions.dryRun() || execution.runRecord().hasStarted()) {
+      if (interaction().dryRun() || execution.runRecord().hasStarted()) {
         return result;
       }
     }
@@ -214,8 +216,7 @@ public final class UndoCommand implements Callable<Integer> {
 
   /** Validates the parsed options. */
   public UndoArguments readArguments() throws InvalidInputException {
-    if (from.isEmpty()
-        && (to.isPresent() || !context.terminal() || pause.confirmed().isPresent())) {
+    if (from.isEmpty() && (to.isPresent() || !interaction().allows(Question.PICK_INCIDENT))) {
       throw new InvalidInputException(
           "FROM is missing. Specify a time just before the incident, or a saved plan with --plan FILE");
     }
@@ -237,6 +238,10 @@ public final class UndoCommand implements Callable<Integer> {
         new TimeWindow(TimeConverter.timeOfDay(from), to.flatMap(TimeConverter::timeOfDay)));
   }
 
+  private Interaction interaction() {
+    return planOptions.interaction(context, /* yes= */ false, pause);
+  }
+
   private List<String> complete(List<String> typed) {
     String namespace = context.namespace();
     return typed.stream()
@@ -244,7 +249,7 @@ public final class UndoCommand implements Callable<Integer> {
         .toList();
   }
 
-  private UndoTimes.TypedCommand typedCommand() {
+  private List<String> typedCommand() {
     ParseResult parsed = Objects.requireNonNull(spec).commandLine().getParseResult();
     List<String> words = new ArrayList<>(parsed.originalArgs());
     // An age such as 2h would select another snapshot when a suggested command is run.
@@ -254,6 +259,6 @@ public final class UndoCommand implements Callable<Integer> {
           end.originalStringValues().getFirst(),
           end.index().contains(0) ? from : to.orElseThrow());
     }
-    return new UndoTimes.TypedCommand(words, parsed.hasMatchedOption("--confirm"));
+    return words;
   }
 }

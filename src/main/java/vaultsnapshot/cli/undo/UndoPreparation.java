@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.approval.ClusterAccess;
+import vaultsnapshot.cli.approval.Interaction.Question;
 import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.UndoArguments;
@@ -178,13 +179,13 @@ record UndoPreparation(
   private boolean checkLaterEnd(
       OpenSnapshot end, OpenSnapshot from, Instant start, OpenSnapshot keys)
       throws IOException, InterruptedException {
-    boolean isReviewed =
-        execution.options().out().isPresent()
-            || (context().terminal() && !times.command().isConfirmed());
-    if (times.uncovered().isEmpty() || isReviewed || isSameAsSelected(end, from, keys)) {
+
+    if (times.uncovered().isEmpty()
+        || execution.allows(Question.WIDER_PERIOD)
+        || isSameAsSelected(end, from, keys)) {
       return false;
     }
-    if (!execution.options().dryRun()) {
+    if (!execution.interaction().dryRun()) {
       throw refusalOfLaterEnd(start);
     }
     return true;
@@ -192,7 +193,7 @@ record UndoPreparation(
 
   private InvalidInputException refusalOfLaterEnd(Instant start) {
     String review =
-        execution.options().dryRun()
+        execution.interaction().dryRun()
             ? ""
             : " To review these changes first, repeat your command with --dry-run. To keep a change, add --exclude PATH.";
     return new InvalidInputException(

@@ -19,6 +19,7 @@ import vaultsnapshot.core.text.Printable;
  * @param second nothing means the running cluster
  * @param uncovered present if the end time lies after that snapshot, which then may not show the
  *     incident
+ * @param command the whole command line
  */
 record UndoTimes(
     String typedFrom,
@@ -26,14 +27,7 @@ record UndoTimes(
     Optional<String> typedTo,
     Optional<SelectedSnapshot> second,
     Optional<UncoveredTime> uncovered,
-    TypedCommand command) {
-
-  /**
-   * The whole command line.
-   *
-   * @param isConfirmed whether it has {@code --confirm}, so that it may ask nothing
-   */
-  record TypedCommand(List<String> arguments, boolean isConfirmed) {}
+    List<String> command) {
 
   /** Checks the arguments, before the user enters any key. */
   static UndoTimes of(
@@ -41,7 +35,7 @@ record UndoTimes(
       SelectedSnapshot first,
       Optional<String> typedTo,
       Optional<SelectedSnapshot> second,
-      TypedCommand command)
+      List<String> command)
       throws IOException, InterruptedException {
     Optional<UncoveredTime> uncovered =
         second.isEmpty() ? Optional.empty() : UncoveredTime.of(typedTo.orElseThrow(), second.get());
@@ -99,7 +93,7 @@ record UndoTimes(
   }
 
   private String commandEndingAt(Optional<String> end) {
-    List<String> words = new ArrayList<>(command.arguments());
+    List<String> words = new ArrayList<>(command);
     int index = words.lastIndexOf(typedTo.orElseThrow());
     words.remove(index);
     end.ifPresent(word -> words.add(index, word));

@@ -12,6 +12,10 @@ public enum Notice implements Note.Code {
   OTHER_CLUSTER,
   /** Path: a deleted mount or key. Value: the last snapshot that has it. */
   NEWER_SNAPSHOT,
+  /** Paths: items that a newer snapshot has with other values. Value: that snapshot. */
+  OUTDATED_ITEMS,
+  /** Paths: items that only a declined plan would have recreated. Value: that plan's snapshot. */
+  ITEMS_LEFT_BEHIND,
   OVERWRITE_ASSUMED,
   /** Values: the number of a KV version, and when it was written. */
   VERSION_CHOSEN_BY_DATE,

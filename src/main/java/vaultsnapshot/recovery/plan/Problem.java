@@ -23,6 +23,8 @@ public enum Problem implements Note.Code {
   NAMESPACE_UNAVAILABLE,
   OUTSIDE_MOUNTS,
   NO_SINGLE_ITEMS,
+  /** Path: the SSH mount. */
+  SSH_CA_IS_ISSUER,
   NEEDS_OVERWRITE,
   /** Values: the version, and whether it must be undeleted and rolled back. */
   VERSION_STILL_HELD,

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
@@ -17,6 +18,7 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.write.api.StoredIssuers;
 
@@ -98,6 +100,9 @@ final class Router {
     if (kind.isPresent() && goesThroughApi(wanted, mount, kind.get())) {
       return throughApi(wanted, mount, kind.get());
     }
+    if (isSshCaOfOpenBao(wanted, mount)) {
+      return new Route.Refused(Problem.SSH_CA_IS_ISSUER.about(mount.path()));
+    }
     requireOldPath(wanted);
     if (isMount && !mount.entry().isPermanent()) {
       Optional<Route> empty = absentIfEmpty(mount);
@@ -109,6 +114,17 @@ final class Router {
       }
     }
     return new Route.Records(mount);
+  }
+
+  /** OpenBao serves {@code config/ca} from its default issuer, and has no record of that name. */
+  private boolean isSshCaOfOpenBao(WantedPath wanted, NamespacedMount mount) throws IOException {
+    return mount.entry().rootType().equals("ssh")
+        && wanted.path().equals(mount.pathText() + "config/ca")
+        && ServerVersion.of(older.snapshot()).openBao()
+        && older
+            .snapshot()
+            .getAll(Set.of(older.folderOf(mount) + "config/ca_private_key"))
+            .isEmpty();
   }
 
   /** After an interrupted run, comparing the mount's items finds what is still to do. */

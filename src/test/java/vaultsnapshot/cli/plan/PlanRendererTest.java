@@ -206,7 +206,12 @@ final class PlanRendererTest {
                 sample.values());
         NoteText words =
             new NoteText(
-                Set.of(Problem.NEEDS_OVERWRITE, Problem.DELETE_AND_RETRY, Notice.EXACT_KEEPS_IDS)
+                Set.of(
+                            Problem.NEEDS_OVERWRITE,
+                            Problem.DELETE_AND_RETRY,
+                            Notice.EXACT_KEEPS_IDS,
+                            Notice.OUTDATED_ITEMS,
+                            Notice.ITEMS_LEFT_BEHIND)
                         .contains(code)
                     ? SamplePlans.policy()
                     : incident(0),

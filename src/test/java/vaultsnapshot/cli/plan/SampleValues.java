@@ -69,7 +69,7 @@ record SampleValues(List<String> names) {
           case "token-policy-changes", "token-loses-policy", "token-gains-denial" -> "POLICY";
           case "server-upgraded" -> "OLD_VERSION NEW_VERSION";
           case "other-cluster" -> "CLUSTER_ID CLUSTER_NAME";
-          case "newer-snapshot" -> "SNAPSHOT";
+          case "newer-snapshot", "outdated-items", "items-left-behind" -> "SNAPSHOT";
           case "version-chosen-by-date" -> "VERSION TIME";
           case "enables-engine" -> "COMMAND";
           case "issued-since" -> "SECRET_ID_COUNT TOKEN_COUNT";

@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.recover.model;
 
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.vault.DataApi;
@@ -44,6 +45,14 @@ public record RecoveryRequest(
 
   public boolean overwrites(String item) {
     return overwrite() || (may(Permission.OVERWRITE_NAMED) && selection.names(item));
+  }
+
+  /**
+   * Without {@code --overwrite}, a folder only gets its missing items, because another value can be
+   * later work.
+   */
+  public boolean onlyRefills(List<WantedPath> paths) {
+    return !overwrite() && paths.stream().allMatch(WantedPath::isFolder);
   }
 
   public RecoveryRequest with(Selection other) {

@@ -66,13 +66,16 @@ final class KmsSnapshotsIT {
       Buckets.put(bucket, "kms/20261102T000000Z.snap", OpenableSnapshots.file("awskms.snap"));
     }
 
-    /** Only a process can have its own address of KMS. */
     private Result recoverWithKms(String... answers) throws IOException {
+      return runWithKms(List.of(answers), "recover", "secret/a/b");
+    }
+
+    /** Only a process can have its own address of KMS. */
+    private Result runWithKms(List<String> answers, String... arguments) throws IOException {
       try (FakeKms kms = new FakeKms("awskms-keys.json")) {
         Map<String, String> variables = new HashMap<>(cli.variables());
         variables.putAll(kms.environment());
-        return new CommandLineProcess(folder, variables)
-            .answer(List.of(answers), "recover", "secret/a/b");
+        return new CommandLineProcess(folder, variables).answer(answers, arguments);
       }
     }
 
@@ -97,6 +100,18 @@ final class KmsSnapshotsIT {
     @Test
     void consentLeadsToThePlan() throws IOException {
       assertThat(recoverWithKms("yes", "no").out()).contains("+ secret/a/b", "Apply?");
+    }
+
+    @Test
+    void searchDoesNotDoubtAKeyThatItHasAccepted() throws IOException {
+      Buckets.put(bucket, "kms/20261101T000000Z.snap", OpenableSnapshots.file("awskms.snap"));
+      Buckets.put(bucket, "kms/20261103T000000Z.snap", OpenableSnapshots.file("awskms.snap"));
+
+      Result result = runWithKms(List.of("yes"), "recover", "secret/typo");
+
+      assertThat(result.err())
+          .contains("20261101T000000Z.snap", "None of the searched")
+          .doesNotContain("forged");
     }
 
     @Test

@@ -1,0 +1,120 @@
+package vaultsnapshot.cli.recover;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.cli.plan.Times;
+import vaultsnapshot.cli.recover.SearchPolicy.Reason;
+import vaultsnapshot.cli.recover.SearchPolicy.Search;
+import vaultsnapshot.cli.selection.OlderSnapshots;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+
+/**
+ * The questions and hints of the search through older snapshots.
+ *
+ * @param listsAll whether a long list of paths is printed in full
+ */
+record SearchTexts(CommandContext context, RecoveryRequest request, boolean listsAll) {
+  private static final String EARLIER_DELETIONS =
+      "Older snapshots may have more items that were deleted earlier. ";
+
+  /**
+   * @param keepsCredentials whether an empty plan has found other credentials, and suggests a
+   *     command for them
+   */
+  String question(Search search, OlderSnapshots candidates, boolean keepsCredentials) {
+    if (search.reason() == Reason.ABSENT) {
+      return "Search %s, the newest first?".formatted(candidates.describe());
+    }
+    String finding = nothingAt(search.paths());
+    if (search.reason() == Reason.EMPTY_PLAN) {
+      finding =
+          keepsCredentials
+              ? "The command above reverts the credentials to those of this snapshot. If they were already wrong by then, an older snapshot may have the right ones."
+              : "The damage may be older than this snapshot.";
+    }
+    return "%s Search %s for %s?"
+        .formatted(
+            finding,
+            candidates.describe(),
+            request.onlyRefills(search.paths())
+                ? "items that are missing now"
+                : "the most recent one that differs");
+  }
+
+  /**
+   * @param extent how many snapshots the search has compared
+   */
+  void notFound(Search search, String extent) {
+    switch (search.reason()) {
+      case ABSENT -> search.paths().forEach(this::notInAnySnapshot);
+      case DECLINED ->
+          context.print(
+              "Searched %s, and found no other plan. This is the last one again:"
+                  .formatted(extent));
+      case MATCHING, EMPTY_PLAN ->
+          context.print(
+              "Searched %s, and found %s at %s."
+                  .formatted(
+                      extent,
+                      request.onlyRefills(search.paths())
+                          ? "no missing items"
+                          : "nothing else to recover",
+                      show(search.paths())));
+    }
+  }
+
+  private void notInAnySnapshot(WantedPath absent) {
+    String path = request.show(absent.path());
+    String hint = path.matches("[^/]+/?") ? ". For an auth method, start the path with auth/." : "";
+    context.note("None of the searched snapshots has " + Printable.shellWord(path) + hint);
+  }
+
+  void wentFurtherBack(SnapshotName requested, Instant found) {
+    Instant now = context.clock().instant();
+    context.print(
+        "The snapshot for that time (%s) has no other plan, so the search went further back, to %s."
+            .formatted(Times.withAge(requested.scheduledAt(), now), Times.withAge(found, now)));
+  }
+
+  void noSearchInDryRun(OlderSnapshots older) {
+    context.note("Without --dry-run, the command offers to search %s.".formatted(older.describe()));
+  }
+
+  void nothingAtPaths(List<WantedPath> paths) {
+    context.print(
+        nothingAt(paths) + " If that data is wrong, choose an earlier snapshot with --snapshot.");
+  }
+
+  /**
+   * @param history the command that shows when the data changed, if the snapshot is from a bucket
+   */
+  void damageMayBeOlder(Optional<String> history) {
+    context.note(
+        "If data is still missing or wrong, the damage predates this snapshot. Choose an older one with --snapshot."
+            + history.map(" To see when the data changed, run:"::concat).orElse(""));
+  }
+
+  void runAgainForDeletions() {
+    context.note(EARLIER_DELETIONS + "To search for those, run the command again.");
+  }
+
+  void chooseSnapshotForDeletions() {
+    context.note(EARLIER_DELETIONS + "To recover those, choose an older snapshot with --snapshot.");
+  }
+
+  private String nothingAt(List<WantedPath> paths) {
+    return "This snapshot has nothing to recover at %s.".formatted(show(paths));
+  }
+
+  private String show(List<WantedPath> paths) {
+    List<String> shown =
+        paths.stream().map(path -> Printable.shellWord(request.show(path.path()))).toList();
+    return listsAll ? String.join(", ", shown) : Problems.firstOf(shown, ", ");
+  }
+}

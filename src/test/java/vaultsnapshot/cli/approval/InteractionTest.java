@@ -1,0 +1,37 @@
+package vaultsnapshot.cli.approval;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.cli.approval.Interaction.Question;
+
+final class InteractionTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          terminal             | APPLY HOST_NAME EXCLUDE FIX_PATH HELD_VERSION ASSUME_OVERWRITE KEEP_IDS OTHER_SEAL_KEY SEARCH_ABSENT SEARCH_OTHER PICK_INCIDENT WIDER_PERIOD
+          terminal yes         | HOST_NAME EXCLUDE FIX_PATH KEEP_IDS OTHER_SEAL_KEY SEARCH_ABSENT PICK_INCIDENT WIDER_PERIOD
+          terminal confirm     | APPLY EXCLUDE FIX_PATH HELD_VERSION ASSUME_OVERWRITE KEEP_IDS OTHER_SEAL_KEY SEARCH_ABSENT SEARCH_OTHER
+          terminal json        | APPLY HOST_NAME EXCLUDE FIX_PATH ASSUME_OVERWRITE KEEP_IDS OTHER_SEAL_KEY PICK_INCIDENT WIDER_PERIOD
+          terminal saved       | APPLY HOST_NAME OTHER_SEAL_KEY PICK_INCIDENT WIDER_PERIOD
+          terminal dryRun      | EXCLUDE FIX_PATH PICK_INCIDENT WIDER_PERIOD
+          script               | APPLY HOST_NAME OTHER_SEAL_KEY SEARCH_ABSENT
+          script yes confirm   | OTHER_SEAL_KEY SEARCH_ABSENT
+          script json          | APPLY HOST_NAME OTHER_SEAL_KEY
+          script dryRun        | ''
+          script dryRun out    | WIDER_PERIOD
+          """)
+  void modeAllowsTheseQuestions(String mode, String questions) {
+    assertThat(
+            Stream.of(Question.values())
+                .filter(Modes.of(mode)::allows)
+                .map(Question::name)
+                .collect(Collectors.joining(" ")))
+        .isEqualTo(questions);
+  }
+}
