@@ -16,12 +16,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.simulation.AdviceJudge;
 
 /** A real cluster, and an operator who types commands for it. JSON has single quotes here. */
 public final class OperatedCluster implements AutoCloseable {
@@ -129,6 +131,15 @@ public final class OperatedCluster implements AutoCloseable {
     return admin().withToken("").post(path, json(body, values)).auth();
   }
 
+  /** Returns an orphan token with this policy and {@code default}. */
+  public String logInWithPolicy(String policy) {
+    return admin()
+        .post("auth/token/create-orphan", Json.of("policies", List.of(policy)))
+        .auth()
+        .get("client_token")
+        .getAsString();
+  }
+
   /** Returns whether the token of a login may read a path. */
   public boolean mayRead(JsonObject login, String path) {
     return admin()
@@ -149,6 +160,14 @@ public final class OperatedCluster implements AutoCloseable {
     Matcher command = Pattern.compile("run:\\s+vault-snapshot ((?:recover|kv) .*)").matcher(output);
     assertThat(command.find()).as(output).isTrue();
     return run(new TestCommandLine(variables), List.of("yes"), command.group(1).split(" "));
+  }
+
+  /** Returns what is wrong with the commands that a JSON plan suggests. */
+  public List<String> judgeAdvice(Result plan) {
+    return new AdviceJudge(
+            JsonPlan.parse(plan.out()),
+            arguments -> run(new TestCommandLine(variables), List.of(), arguments))
+        .findFaults();
   }
 
   /** Returns the name of a file with a new snapshot. */

@@ -78,6 +78,7 @@ final class RecoverSimulationIT {
         vault.recover(
             snapshot,
             Stream.concat(Stream.of(arguments), Stream.of("--out", saved)).toArray(String[]::new));
+    assertThat(vault.judgeAdvice(plan)).as(story(seed, work, plan)).isEmpty();
     // Every other round applies the saved plan, which must do the same.
     Supplier<Result> recover =
         () ->

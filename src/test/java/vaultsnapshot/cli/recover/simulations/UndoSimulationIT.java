@@ -207,6 +207,7 @@ final class UndoSimulationIT {
     faults.addAll(gains.findFaults(plans, List.of(from, to, now), after));
     faults.addAll(clients.findFaults(after));
     faults.addAll(option.equals("--exclude") ? List.of() : clients.findDoomedVersions(after));
+    faults.addAll(vault.judgeAdvice(first));
     String firstStory = story(first);
     assertThat(faults)
         .as(() -> firstStory + "\n# diff\n" + vault.diff(arguments[0], arguments[1]))

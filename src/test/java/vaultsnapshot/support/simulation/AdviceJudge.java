@@ -1,0 +1,187 @@
+package vaultsnapshot.support.simulation;
+
+import com.google.gson.JsonObject;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Runs the commands that a JSON plan suggests as dry runs, and judges their plans. It runs one
+ * command for each plan, preferring a code that it hasn't seen. {@code -Dadvice=all} runs them all.
+ *
+ * @param cli runs a command with the keys on standard input
+ */
+public record AdviceJudge(JsonPlan first, Function<String[], Result> cli) {
+  private static final Pattern COMMAND =
+      Pattern.compile("(?m)^  vault-snapshot ((?:recover|undo) .*)");
+  private static final Pattern WORD = Pattern.compile("'([^']*)'|\\S+");
+  private static final Set<String> SEEN = ConcurrentHashMap.newKeySet();
+
+  /** These commands only work after a step that their sentence asks for. */
+  private static final Set<String> AFTER_MANUAL_STEP =
+      Set.of(
+          "name-taken",
+          "alias-taken",
+          "cycle",
+          "engine-elsewhere",
+          "quota-mount-moved",
+          "delete-and-retry",
+          "retry-with-overwrite");
+
+  /** The mount's sentence asks for a missing or empty mount. */
+  private static final Pattern NEEDS_ROOM = Pattern.compile("without-.*|mount-replaced");
+
+  /**
+   * @param item empty for a notice
+   */
+  private record Advice(String code, String item, List<String> paths, String command) {}
+
+  public List<String> findFaults() {
+    List<Advice> all = adviceIn(first);
+    Stream<Advice> chosen =
+        "all".equals(System.getProperty("advice"))
+            ? all.stream()
+            : all.stream()
+                .sorted(Comparator.comparing(advice -> SEEN.contains(advice.code())))
+                .limit(1);
+    return chosen.flatMap(advice -> judge(advice).stream()).toList();
+  }
+
+  private static List<Advice> adviceIn(JsonPlan plan) {
+    List<Advice> all = new ArrayList<>();
+    for (JsonObject change : Json.objects(plan.json(), "changes")) {
+      Json.objects(change, "notes")
+          .forEach(note -> all.addAll(adviceIn(note, "code", text(change, "path"))));
+    }
+    Json.objects(plan.json(), "skipped")
+        .forEach(skip -> all.addAll(adviceIn(skip, "reason", text(skip, "path"))));
+    Json.objects(plan.json(), "notices").forEach(note -> all.addAll(adviceIn(note, "code", "")));
+    return all;
+  }
+
+  private static List<Advice> adviceIn(JsonObject note, String codeField, String item) {
+    String texts = text(note, "message") + "\n" + String.join("\n", Json.texts(note, "remedies"));
+    return COMMAND
+        .matcher(texts)
+        .results()
+        .map(command ->
+            new Advice(text(note, codeField), item, Json.texts(note, "paths"), command.group(1)))
+        .toList();
+  }
+
+  private List<String> judge(Advice advice) {
+    SEEN.add(advice.code());
+    Result result =
+        cli.apply(
+            WORD.matcher(advice.command() + " --dry-run --json")
+                .results()
+                .map(word -> Objects.requireNonNullElse(word.group(1), word.group()))
+                .toArray(String[]::new));
+    JsonPlan second = JsonPlan.parse(result.out());
+    List<String> faults = new ArrayList<>(findExcess(advice, second));
+    if (!second.json().has("changes")) {
+      faults.add("is refused");
+    } else if (!AFTER_MANUAL_STEP.contains(advice.code())) {
+      faults.addAll(findShortfall(advice, second));
+    }
+    System.out.printf("Advice for %s: %s%n", advice.code(), faults.isEmpty() ? "works" : faults);
+    return faults.isEmpty()
+        ? List.of()
+        : List.of("%s %s:\n%s%s".formatted(advice, faults, result.out(), result.err()));
+  }
+
+  /** The command must do what its sentence says. */
+  private static List<String> findShortfall(Advice advice, JsonPlan second) {
+    if (!second.skipped(Skip.Category.BLOCKER).isEmpty()) {
+      return NEEDS_ROOM.matcher(advice.code()).matches() ? List.of() : List.of("is blocked");
+    }
+    // The sentence asks to remove references to the new entity or group first.
+    if (advice.code().matches("created-again|successor-edited")
+        && second.codes(advice.item()).contains(Problem.ID_IN_USE)) {
+      return List.of();
+    }
+    List<String> faults = new ArrayList<>();
+    boolean isCopy = advice.command().contains(" --to ");
+    if (!isCopy
+        && adviceIn(second).stream()
+            .anyMatch(again ->
+                again.code().equals(advice.code())
+                    && again.item().equals(advice.item())
+                    && again.paths().equals(advice.paths()))) {
+      faults.add("gets the same advice again");
+    }
+    if (!advice.code().equals("exact-keeps-ids")
+        && second.changes().keySet().stream().noneMatch(path -> isNamed(advice, path))) {
+      faults.add("changes none of its paths");
+    }
+    return faults;
+  }
+
+  /** The command must do nothing else. */
+  private List<String> findExcess(Advice advice, JsonPlan second) {
+    List<String> faults = new ArrayList<>();
+    List<String> excluded = Json.texts(first.json(), "excluded");
+    for (String path : second.changes().keySet()) {
+      if (excluded.stream().anyMatch(exclusion -> isAtOrUnder(path, exclusion))) {
+        faults.add("changes the excluded " + path);
+      }
+      if (!first.changes().containsKey(path)
+          && !isNamed(advice, path)
+          && !isImplied(advice, second, path)) {
+        faults.add("also changes " + path);
+      }
+    }
+    List<JsonObject> snapshots = Json.objects(second.json(), "snapshots");
+    if (!advice.code().equals("newer-snapshot")
+        && !Json.objects(first.json(), "snapshots").containsAll(snapshots)) {
+      faults.add("reads other snapshots");
+    }
+    return faults;
+  }
+
+  /** A plan also lists the other end of a membership, and a whole mount instead of its items. */
+  private boolean isImplied(Advice advice, JsonPlan second, String path) {
+    if (advice.code().equals("exact-keeps-ids")) {
+      return first.changes().keySet().stream().anyMatch(item -> isAtOrUnder(item, path));
+    }
+    List<String> names =
+        Stream.concat(Stream.of(advice.item()), advice.paths().stream())
+            .map(named -> named.replaceFirst("^identity/(entity|group)/name/", ""))
+            .toList();
+    return path.startsWith("identity/group/")
+        && !second.fields(path).isEmpty()
+        && second.fields(path).stream()
+            .allMatch(field ->
+                field instanceof FieldDiff.Members members
+                    && names.containsAll(members.added())
+                    && names.containsAll(members.removed()));
+  }
+
+  private static boolean isNamed(Advice advice, String path) {
+    return Stream.concat(
+            Stream.of(advice.item(), advice.item() + "-recovered", advice.item() + "-untrimmed"),
+            advice.paths().stream())
+        .anyMatch(named -> isAtOrUnder(path, named));
+  }
+
+  private static boolean isAtOrUnder(String path, String named) {
+    return new FullPath(named).contains(new FullPath(path));
+  }
+
+  private static String text(JsonObject object, String name) {
+    return Json.text(object, name).orElse("");
+  }
+}
