@@ -24,6 +24,7 @@ import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.pause.PauseRunner;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.Origin;
 import vaultsnapshot.recovery.recover.RecoverRun;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
@@ -85,9 +86,11 @@ final class PlanAndApplyIT {
         new UndoSelection("", Set.of(), Set.of(), Set.of(), Set.of(), Set.of());
     try (OpenSnapshot before = snapshotBeforeLosing("shop");
         CurrentClusterReader reader = new CurrentClusterReader(connection)) {
-      Incident incident = new Incident(before, reader.readWithAnyToken().snapshot(), "", true);
+      Incident incident =
+          new Incident(
+              before, reader.readWithAnyToken().snapshot(), "", true, TimeWindow.UNLIMITED);
       UndoRun.Inputs inputs =
-          new UndoRun.Inputs(incident, false, false, Map.of(), connection, reader, _ -> Map.of());
+          new UndoRun.Inputs(incident, false, false, connection, reader, _ -> Map.of());
 
       assertRecovers("shop", UndoRun.planFor(inputs, everything));
     }

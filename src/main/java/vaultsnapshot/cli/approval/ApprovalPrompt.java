@@ -30,7 +30,6 @@ import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Plan;
-import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -232,10 +231,7 @@ public final class ApprovalPrompt {
   }
 
   private Set<FullPath> writtenOutside() {
-    return run.plan().changes().stream()
-        .filter(change -> change.writeTimes().areOutside())
-        .map(PlannedChange::path)
-        .collect(Collectors.toSet());
+    return run.plan().writtenOutside();
   }
 
   /**

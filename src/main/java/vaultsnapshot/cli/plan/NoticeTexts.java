@@ -72,7 +72,7 @@ final class NoticeTexts {
       case DATABASE_PASSWORDS ->
           "If a database's root password has changed since the snapshot, Vault will have the old one: afterwards, write the current password to MOUNT/config/NAME. Static role passwords will be rotated.";
       case ADDED_SINCE ->
-          "Kept %s that didn't exist in the older snapshot. To list all remaining differences, run:%s"
+          "Kept %s added between the FROM snapshot and now, including later work. To list all remaining differences, run:%s"
               .formatted(
                   Amounts.count(note.note().paths().size(), "item"),
                   note.suggest()

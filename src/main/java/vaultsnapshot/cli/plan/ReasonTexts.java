@@ -77,6 +77,9 @@ final class ReasonTexts {
       case KV_UPGRADED -> "The mount was upgraded from KV v1 to v2, which Vault can't revert.";
       case REVOKED ->
           "This CA was revoked, and revocations are never reverted. Clients that check the CRL will reject its certificates, so issue a new CA certificate.";
+      case EDITED_OUTSIDE ->
+          "between the snapshots, it was only written outside your times (%s); it was edited again since, and keeps its current value"
+              .formatted(note.values());
       case KEPT_CREDENTIALS ->
           note.note().keepsCredentials()
               ? "keeps its current %s. To revert that too, %s"

@@ -14,6 +14,7 @@ import vaultsnapshot.cli.plan.SuggestedCommand.Flag;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
+import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
@@ -149,13 +150,20 @@ public record ResultRenderer(
   }
 
   private String nothingWritten() {
+    int credentials = report.plan().withCurrentCredentials().size();
+    String unchanged =
+        unchanged()
+            + (credentials == 0
+                ? ""
+                : " The old passwords or keys of %s weren't restored."
+                    .formatted(Amounts.count(credentials, "item")));
     if (result.status() == Status.CANCELLED) {
-      return unchanged();
+      return unchanged;
     }
     if (report.operation() == PlanReport.Operation.UNDO) {
       return "There is nothing to undo." + reminders();
     }
-    return unchanged()
+    return unchanged
         + (countNeedingOverwrite() > 0
             ? " " + overwriteAdvice()
             : undoAdvice().map(" "::concat).orElse(""));
@@ -312,7 +320,15 @@ public record ResultRenderer(
     List<FullPath> credentials =
         remaining(note -> note.keepsCredentials() || note.is(MergeSkipReason.KEPT_SIGNING_KEYS));
     int versions = remaining(note -> note.is(MergeSkipReason.REMOVED_VERSIONS)).size();
-    return (versions == 0
+    List<String> outside =
+        remaining(note -> note.is(MergeSkipReason.EDITED_OUTSIDE)).stream()
+            .map(report.suggestions()::path)
+            .toList();
+    return (outside.isEmpty()
+            ? ""
+            : " Not reverted, because written %s: %s. If the incident includes that, use wider times."
+                .formatted(Times.outside(report.window()), Problems.firstOf(outside, ", ")))
+        + (versions == 0
             ? ""
             : " Older versions of %s are still missing; the plan shows how to read them."
                 .formatted(Amounts.count(versions, "secret")))

@@ -150,7 +150,7 @@ record Sections(PlanReport report) {
       case ABSENT -> "Not in the snapshot";
       case KEPT -> "Skipped unless you add --overwrite";
       case OMITTED -> "Left as is";
-      case ADDED -> "New items, which are kept";
+      case ADDED -> "Added in this period, and kept";
     };
   }
 

@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.plan;
 
+import java.util.List;
 import vaultsnapshot.recovery.plan.SideEffect;
 
 /** The wording for what a write does beyond changing fields. */
@@ -11,6 +12,7 @@ final class SideEffectTexts {
       case RECREATED -> "someone deleted and recreated it after the snapshot";
       case LOSES_VALUE -> "Vault keeps no copy of the current value";
       case KEEPS_VERSION -> "current version %s stays in its history".formatted(note.values());
+      case REVERTS_WRITES -> revertedWrites(note);
       case DESTROYS_VERSIONS ->
           "lowers max_versions, so the next write will permanently delete the oldest versions";
       case EVICTS_VERSIONS ->
@@ -100,5 +102,14 @@ final class SideEffectTexts {
       case CHECKS_IN_ACCOUNTS ->
           "returns the recovered service accounts to the library (check-in), which rotates their passwords";
     };
+  }
+
+  private static String revertedWrites(NoteText note) {
+    List<String> times = note.note().values().stream().skip(1).toList();
+    return "was written %s since the recovered version (%s%s), and all of those writes are reverted"
+        .formatted(
+            note.count(0, "time"),
+            times.size() < note.note().number(0) ? "most recently " : "",
+            SafeText.words(times));
   }
 }

@@ -22,6 +22,7 @@ import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.pause.PauseWriter;
+import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.TimeWindow;
@@ -79,12 +80,19 @@ record HeldVersionOffer(
   void advise() throws IOException, InterruptedException {
     Optional<HeldVersion> held = find();
     if (held.isPresent()) {
-      NoteText advice =
-          new NoteText(PlanReport.Operation.RECOVER, suggestions(), path(), held.get().advice());
-      recovery
-          .context()
-          .print(request.show(path().text()) + ": Nothing was changed. " + advice.text());
+      String name = request.show(path().text());
+      held.get()
+          .laterWrites()
+          .forEach(writes ->
+              recovery
+                  .context()
+                  .warn("Warning: %s %s if you roll it back.".formatted(name, textOf(writes))));
+      recovery.context().print(name + ": Nothing was changed. " + textOf(held.get().advice()));
     }
+  }
+
+  private String textOf(Note note) {
+    return new NoteText(PlanReport.Operation.RECOVER, suggestions(), path(), note).text();
   }
 
   private Optional<HeldVersion> find() throws IOException, InterruptedException {

@@ -3,8 +3,8 @@ package vaultsnapshot.cli.undo;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.approval.ClusterAccess;
 import vaultsnapshot.cli.approval.Interaction.Question;
@@ -26,11 +26,9 @@ import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.TimeWindow;
-import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.undo.Incident;
-import vaultsnapshot.recovery.undo.SecretTimes;
 import vaultsnapshot.recovery.undo.SelectionCheck;
 import vaultsnapshot.recovery.undo.UndoRun;
 
@@ -42,11 +40,7 @@ record UndoPreparation(
    * @param end the second snapshot, unless that is the running cluster
    * @param isRefused whether a script's end time is overrun. Only a dry run gets this far
    */
-  private record Span(
-      Incident incident,
-      Optional<PlanReport.Snapshot> end,
-      Map<FullPath, WriteTimes> writeTimes,
-      boolean isRefused) {}
+  private record Span(Incident incident, Optional<PlanReport.Snapshot> end, boolean isRefused) {}
 
   RunResult run() throws IOException, InterruptedException {
     try (CurrentClusterReader reader = new CurrentClusterReader(access());
@@ -55,7 +49,9 @@ record UndoPreparation(
       PlanReport.Snapshot start = describe(file, from);
       Span span = readSpan(from, start.takenAt(), reader.readWithAnyToken().snapshot());
       if (!span.isRefused()) {
-        return execution.run(prepare(span, new OpenedSnapshot(file, from), start, reader));
+        PreparedUndo prepared = prepare(span, new OpenedSnapshot(file, from), start, reader);
+        refuseUnreviewedWrites(prepared);
+        return execution.run(prepared);
       }
       try {
         execution.showOnly(prepare(span, new OpenedSnapshot(file, from), start, reader));
@@ -98,7 +94,6 @@ record UndoPreparation(
                 span.incident(),
                 arguments.exact(),
                 isWiderThanRequested(snapshots),
-                span.writeTimes(),
                 access(),
                 reader,
                 later::findLast),
@@ -167,8 +162,9 @@ record UndoPreparation(
   private Span spanOf(
       OpenSnapshot from, OpenSnapshot to, Optional<PlanReport.Snapshot> end, boolean isRefused)
       throws IOException, InterruptedException {
-    Incident incident = new Incident(from, to, target.namespace(), end.isEmpty());
-    return new Span(incident, end, SecretTimes.find(incident, to, arguments.window()), isRefused);
+    Incident incident =
+        new Incident(from, to, target.namespace(), end.isEmpty(), arguments.window());
+    return new Span(incident, end, isRefused);
   }
 
   /**
@@ -189,6 +185,25 @@ record UndoPreparation(
       throw refusalOfLaterEnd(start);
     }
     return true;
+  }
+
+  /** Only a person who reviews the plan may accept the loss of writes outside their times. */
+  private void refuseUnreviewedWrites(PreparedUndo prepared)
+      throws IOException, InterruptedException {
+    Set<FullPath> outside = prepared.plan().writtenOutside();
+    if (outside.isEmpty()
+        || !prepared.plan().canApply()
+        || execution.interaction().saved()
+        || execution.allows(Question.WIDER_PERIOD)) {
+      return;
+    }
+    if (execution.interaction().dryRun()) {
+      execution.showOnly(prepared);
+    }
+    throw times.refusalOfWritesOutside(
+        outside.stream().map(path -> path.typedIn(target.namespace())).toList(),
+        prepared.planned().canExclude(outside),
+        prepared.inputs().snapshots());
   }
 
   private InvalidInputException refusalOfLaterEnd(Instant start) {

@@ -6,11 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.selection.UncoveredTime;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 
 /**
@@ -80,7 +84,9 @@ record UndoTimes(
   String commands(Instant firstTime) {
     UncoveredTime end = uncovered.orElseThrow();
     String later =
-        "To revert all of those changes, run:\n  "
+        (TimeConverter.timeOfDay(typedFrom).filter(firstTime::isBefore).isPresent()
+                ? "This command reverts all of those changes, but stops first if it finds a secret that was only written before your start time. To use it, run:\n  "
+                : "To revert all of those changes, run:\n  ")
             + commandEndingAt(end.next().map(UncoveredTime.Next::key));
     return selectsOneSnapshot()
         ? later
@@ -92,11 +98,47 @@ record UndoTimes(
                 commandEndingAt(Optional.of(end.snapshotTime().toString())));
   }
 
+  /**
+   * @param secrets their paths as the user types them
+   * @param canExclude whether {@code --exclude} can name exactly those secrets
+   */
+  InvalidInputException refusalOfWritesOutside(
+      List<String> secrets, boolean canExclude, List<PlanReport.Snapshot> snapshots) {
+    List<String> excluding = new ArrayList<>(command);
+    excluding.addAll(
+        command.contains("--") ? command.indexOf("--") : command.size(),
+        secrets.stream().flatMap(path -> Stream.of("--exclude", path)).toList());
+    List<String> wider =
+        endingAt(snapshots.stream().skip(1).map(PlanReport.Snapshot::location).findFirst());
+    wider.set(wider.indexOf(typedFrom), first.location());
+    return new InvalidInputException(
+        "The plan would revert %s that %s only written outside your times, so the cluster was not changed: %s\n%s\nTo revert those writes too, start at the snapshot of %s:\n  %s"
+            .formatted(
+                Amounts.count(secrets.size(), "secret"),
+                secrets.size() == 1 ? "was" : "were",
+                Problems.firstOf(secrets.stream().map(Printable::shellWord).toList(), ", "),
+                canExclude
+                    ? "To keep those writes, run:\n  " + line(excluding)
+                    : "To keep those writes, list the other changes in a file, and pass it to --paths.",
+                snapshots.getFirst().takenAt(),
+                line(wider)));
+  }
+
   private String commandEndingAt(Optional<String> end) {
+    return line(endingAt(end));
+  }
+
+  private List<String> endingAt(Optional<String> end) {
     List<String> words = new ArrayList<>(command);
-    int index = words.lastIndexOf(typedTo.orElseThrow());
-    words.remove(index);
-    end.ifPresent(word -> words.add(index, word));
+    if (typedTo.isPresent()) {
+      int index = words.lastIndexOf(typedTo.get());
+      words.remove(index);
+      end.ifPresent(word -> words.add(index, word));
+    }
+    return words;
+  }
+
+  private static String line(List<String> words) {
     return words.stream()
         .map(Printable::shellWord)
         .collect(Collectors.joining(" ", CommandContext.program() + " ", ""));

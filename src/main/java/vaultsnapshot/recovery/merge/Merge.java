@@ -1,12 +1,15 @@
 package vaultsnapshot.recovery.merge;
 
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
@@ -56,6 +59,36 @@ public record Merge(List<Revert> wanted, List<Leftover> leftovers) {
         leftover.reason() == MergeSkipReason.NAMESPACE_DELETED
             && leftover.item().path().withFolders().stream().anyMatch(named::contains));
     return new Merge(wanted, List.copyOf(rest));
+  }
+
+  /**
+   * A secret that the snapshots show as written only outside the user's times isn't part of the
+   * incident, so a later edit of it is no conflict. A deleted secret stays one.
+   */
+  public Merge omittingEditsOutside(ThreeStates states, Map<FullPath, WriteTimes> writeTimes) {
+    return new Merge(
+        wanted,
+        leftovers.stream()
+            .map(leftover -> {
+              WriteTimes times =
+                  writeTimes.getOrDefault(leftover.item().path(), WriteTimes.UNKNOWN);
+              return leftover.reason() == MergeSkipReason.EDITED_LATER
+                      && times.areOutside()
+                      && hasValue(states.to, leftover.item())
+                      && hasValue(states.now, leftover.item())
+                  ? new Leftover(
+                      leftover.item(),
+                      MergeSkipReason.EDITED_OUTSIDE,
+                      times.all().stream()
+                          .map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString())
+                          .toList())
+                  : leftover;
+            })
+            .toList());
+  }
+
+  private static boolean hasValue(ClusterState state, ItemRef secret) {
+    return state.secret(secret.id()).flatMap(SecretState::hash).isPresent();
   }
 
   public static Merge join(Stream<Merge> parts) {

@@ -66,6 +66,11 @@ public enum MergeSkipReason implements Note.Code {
   /** It is a CA that was revoked. */
   REVOKED(Kind.IMPOSSIBLE),
 
+  /**
+   * An {@link #EDITED_LATER} whose first edit was outside the user's times. The details are the
+   * times of that edit.
+   */
+  EDITED_OUTSIDE(Kind.NOTE),
   /** The details name the passwords and keys. */
   KEPT_CREDENTIALS(Kind.NOTE),
   /** An OIDC key has none of its old signing keys, as after rotations that follow a leak. */

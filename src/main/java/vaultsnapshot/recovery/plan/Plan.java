@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
@@ -87,6 +88,17 @@ public record Plan(
             skip -> skip.has(Problem.ACCOUNT_KEPT) || skip.has(MergeSkipReason.BOUND_TO_PASSWORD))
         .forEach(skip -> paths.remove(skip.path()));
     return List.copyOf(paths);
+  }
+
+  /**
+   * Returns the secrets that the plan changes, although they were only written outside the user's
+   * times.
+   */
+  public Set<FullPath> writtenOutside() {
+    return changes.stream()
+        .filter(change -> change.writeTimes().areOutside())
+        .map(PlannedChange::path)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** Returns the paths that the plan writes or fails on. */

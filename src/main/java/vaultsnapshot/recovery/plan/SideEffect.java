@@ -7,6 +7,8 @@ public enum SideEffect implements Note.Code {
   LOSES_VALUE,
   /** Value: the current version of a KV secret. */
   KEEPS_VERSION,
+  /** Values: how many writes of a KV secret it reverts, and the times of the last ones. */
+  REVERTS_WRITES,
   DESTROYS_VERSIONS,
   /** Values: the versions that the new one pushes out of the history. */
   EVICTS_VERSIONS,

@@ -29,7 +29,11 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 final class ReviewedFacts {
   /** These follow from the state, which the MAC covers. */
   private static final Set<Note.Code> IGNORED =
-      Set.of(SideEffect.KEEPS_VERSION, SideEffect.RENUMBERED, SideEffect.HAS_NO_VERSION);
+      Set.of(
+          SideEffect.KEEPS_VERSION,
+          SideEffect.REVERTS_WRITES,
+          SideEffect.RENUMBERED,
+          SideEffect.HAS_NO_VERSION);
 
   /** These describe the token that applies the plan, or a login that the snapshot already had. */
   private static final Set<Note.Code> HARMLESS =

@@ -32,6 +32,8 @@ import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.pause.PauseDamage;
 import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.plan.TimeWindow;
+import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
@@ -65,14 +67,17 @@ public final class Incident {
   private final ClusterState after;
   private final Instant end;
   private final long revokedTokens;
+  private final Map<FullPath, WriteTimes> writeTimes;
 
   /**
    * Compares the snapshots.
    *
    * @param namespace the one in which the user types paths. What lies outside it doesn't count
    * @param endsNow whether the second snapshot is one of the running cluster
+   * @param window the times that the user has typed
    */
-  public Incident(OpenSnapshot from, OpenSnapshot to, String namespace, boolean endsNow)
+  public Incident(
+      OpenSnapshot from, OpenSnapshot to, String namespace, boolean endsNow, TimeWindow window)
       throws IOException, InterruptedException {
     from.namespace(namespace); // Explains if it doesn't exist.
     if (to.takenAt().isBefore(from.takenAt())) {
@@ -91,6 +96,7 @@ public final class Incident {
     this.unreadable = diff.unreadable();
     this.end = diff.to();
     this.revokedTokens = RevokedTokens.between(from, to, namespace);
+    this.writeTimes = SecretTimes.find(changes, from, to, window);
     this.touched = new TouchedItems(older, names);
     // A snapshot from a pause has that pause's quotas.
     if (!diff.paused()) {
@@ -126,6 +132,10 @@ public final class Incident {
   /** Returns the server's version, or both if it was upgraded between the snapshots. */
   public List<ServerVersion> versions() {
     return versions;
+  }
+
+  WriteTimes writeTimesOf(FullPath path) {
+    return writeTimes.getOrDefault(path, WriteTimes.UNKNOWN);
   }
 
   /** Returns how many tokens disappeared before they had expired. */
@@ -276,7 +286,10 @@ public final class Incident {
     List<Leftover> tidied = findTidied(selection);
     Set<String> tidiedIds =
         tidied.stream().map(each -> each.item().id()).collect(Collectors.toSet());
-    Merge records = Merge.of(states, selection.refusing(tidiedIds)).plus(tidied);
+    Merge records =
+        Merge.of(states, selection.refusing(tidiedIds))
+            .omittingEditsOutside(states, writeTimes)
+            .plus(tidied);
     FollowUpFinder followUps =
         new FollowUpFinder(older, states, cluster, selection.refusing(tidiedIds));
     return Merge.join(

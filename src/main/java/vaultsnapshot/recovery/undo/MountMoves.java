@@ -78,7 +78,9 @@ public record MountMoves(Task<DataApi> api, CurrentCluster planned, PauseContent
     if (Remount.isAt(api.run(), target)) {
       return Probe.DONE;
     }
-    live.requireUnchanged();
+    if (!Remount.isAt(api.run(), now)) {
+      throw live.changedSincePlan();
+    }
     return new Probe.Pending(() -> Remount.move(live, target));
   }
 

@@ -15,15 +15,16 @@ import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 
 /** Finds out when the secrets of an incident were written. Only KV v2 dates every write. */
-public final class SecretTimes {
+final class SecretTimes {
   private SecretTimes() {}
 
   /** Returns the times by the paths of the secrets. */
-  public static Map<FullPath, WriteTimes> find(
-      Incident incident, OpenSnapshot to, TimeWindow window) throws IOException {
+  static Map<FullPath, WriteTimes> find(
+      List<ChangedItem> changes, OpenSnapshot from, OpenSnapshot to, TimeWindow window)
+      throws IOException {
     Map<FullPath, WriteTimes> found = new HashMap<>();
     Map<String, RecordName> candidates = new HashMap<>();
-    for (ChangedItem item : incident.changes()) {
+    for (ChangedItem item : changes) {
       if (item.source().type().form() == RecordType.Form.KV_METADATA
           && item.change().at().isPresent()) {
         // If not every change has a date, the plan still shows the last one.
@@ -34,7 +35,7 @@ public final class SecretTimes {
         }
       }
     }
-    Map<String, byte[]> earlier = incident.older().snapshot().getAll(candidates.keySet());
+    Map<String, byte[]> earlier = from.getAll(candidates.keySet());
     Instant takenAt = to.takenAt();
 
     to.scan(

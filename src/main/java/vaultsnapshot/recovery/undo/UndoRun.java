@@ -29,7 +29,6 @@ import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
@@ -52,7 +51,6 @@ public final class UndoRun implements PlannedRun<UndoRun> {
       Incident incident,
       boolean exact,
       boolean isWiderThanRequested,
-      Map<FullPath, WriteTimes> writeTimes,
       ClusterConnection connection,
       CurrentClusterReader reader,
       OriginalSearch later) {}
@@ -82,8 +80,7 @@ public final class UndoRun implements PlannedRun<UndoRun> {
     Plan plan =
         writes
             .plan()
-            .mapChanges(change ->
-                change.with(inputs.writeTimes().getOrDefault(change.path(), WriteTimes.UNKNOWN)))
+            .mapChanges(change -> change.with(inputs.incident().writeTimesOf(change.path())))
             .withNotices(
                 writes.plan().changes().isEmpty()
                     ? List.of()

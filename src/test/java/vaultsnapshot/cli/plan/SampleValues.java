@@ -34,6 +34,8 @@ record SampleValues(List<String> names) {
               "destroyed-versions",
               "removed-versions" ->
               "VERSIONS";
+          case "reverts-writes" -> "COUNT TIMES";
+          case "edited-outside" -> "TIMES";
           case "deleted-after" -> "DURATION";
           case "expires-at", "scheduled-deletion" -> "TIME";
           case "with-secret-ids",

@@ -141,6 +141,13 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
                         .changing(State.FINAL, comparison.difference().fields()));
           }
           boolean isAtOldPlace = !source.isCopy() && source.live.uuid().equals(source.mount.uuid());
+          if (!source.isCopy() && replacesValue(comparison.difference())) {
+            comparison =
+                comparison.with(
+                    comparison
+                        .difference()
+                        .plus(State.DIFFERENT, live.writesSince(wanted, isAtOldPlace)));
+          }
           return isAtOldPlace
                   && live.isCreatedAfter(wanted)
                   && !comparison.difference().has(SideEffect.HAS_NO_VERSION)
@@ -153,6 +160,13 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
                 State.MISSING,
                 new SecretLimits(Json.of(), secret.read().settings(), engineConfig)
                     .deletion().stream().toList()));
+  }
+
+  /** The current version is missing if it was deleted. */
+  private static boolean replacesValue(Difference difference) {
+    return difference.has(SideEffect.KEEPS_VERSION)
+        || difference.has(SideEffect.LOSES_VALUE)
+        || difference.state() == State.MISSING;
   }
 
   /** A saved diff also lists intended changes, so its lines don't replace a readable value. */

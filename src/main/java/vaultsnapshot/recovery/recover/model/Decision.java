@@ -91,7 +91,8 @@ public record Decision(Action action, Difference difference) {
                           difference.remarks(),
                           difference.problems())
                       .flatMap(List::stream)
-                      .filter(note -> !note.is(SideEffect.KEEPS_VERSION))
+                      .filter(note ->
+                          !note.is(SideEffect.KEEPS_VERSION) && !note.is(SideEffect.REVERTS_WRITES))
                       .toList(),
                   difference.fields()));
       case REFUSE ->

@@ -72,6 +72,11 @@ public final class HeldVersion {
         number, secret.versions().isDeleted(number), number != secret.versions().current());
   }
 
+  /** Returns a warning if making it current reverts more than one write. */
+  public List<Note> laterWrites() {
+    return secret.versions().writesAfter(number);
+  }
+
   private Note caveat() {
     return Notice.VERSION_CHOSEN_BY_DATE.note(
         number, secret.versions().createdTime(number).truncatedTo(ChronoUnit.SECONDS));
@@ -92,6 +97,7 @@ public final class HeldVersion {
     Difference difference =
         Difference.of(State.DIFFERENT, secret.versions().evictionBy(secret.currentLimits()))
             .plus(State.DIFFERENT, List.of(SideEffect.KEEPS_VERSION.note(current)))
+            .plus(State.DIFFERENT, laterWrites())
             .changing(
                 State.DIFFERENT,
                 FieldDiffs.ofSecret(

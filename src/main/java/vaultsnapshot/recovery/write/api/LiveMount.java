@@ -101,7 +101,7 @@ public record LiveMount(DataApi api, String path, JsonObject description, boolea
   }
 
   /** Returns whether it is still at its path. Another mount can have other readers. */
-  public boolean isUnchanged() throws IOException, InterruptedException {
+  private boolean isUnchanged() throws IOException, InterruptedException {
     return find(api, path)
         .filter(now -> now.uuid().equals(uuid()) && now.kind().equals(kind()))
         .isPresent();
@@ -109,10 +109,14 @@ public record LiveMount(DataApi api, String path, JsonObject description, boolea
 
   public void requireUnchanged() throws IOException, InterruptedException {
     if (!isUnchanged()) {
-      throw new ExplainedException(
-          "The mount %1$s has changed since the plan was made, or your token has no access to it. Check that your token's policy covers %1$s*, then create a new plan."
-              .formatted(Printable.line(fullPath())));
+      throw changedSincePlan();
     }
+  }
+
+  public ExplainedException changedSincePlan() {
+    return new ExplainedException(
+        "The mount %1$s has changed since the plan was made, or your token has no access to it. Check that your token's policy covers %1$s*, then create a new plan."
+            .formatted(Printable.line(fullPath())));
   }
 
   /** Leaves out the cluster's data. */

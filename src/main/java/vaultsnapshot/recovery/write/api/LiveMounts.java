@@ -54,6 +54,15 @@ public final class LiveMounts {
     return LiveMount.find(api.in(mount.namespace()), mount.entry().path());
   }
 
+  /** A token can be allowed to list and move a mount that it may not use, as after a rename. */
+  boolean isAtItsPath(NamespacedMount mount) throws IOException, InterruptedException {
+    Optional<LiveMount> usable = atPathOf(mount);
+    return (usable.isPresent() ? List.of(usable.get()) : list(mount.namespace()))
+        .stream()
+            .anyMatch(live ->
+                live.uuid().equals(mount.uuid()) && live.path().equals(mount.entry().path()));
+  }
+
   /** Returns the mount itself if it is still mounted, and otherwise the one at its old path. */
   public Optional<LiveMount> findOrSuccessor(NamespacedMount mount)
       throws IOException, InterruptedException {

@@ -178,6 +178,23 @@ public final class LiveSecret {
     return created.isPresent() && written.isPresent() && created.get().isAfter(written.get());
   }
 
+  /**
+   * Returns the warning for a secret that was written several times after the wanted version.
+   *
+   * @param isSameMount whether the version comes from this mount, so that the numbers are
+   *     comparable
+   */
+  public List<Note> writesSince(KvSecret wanted, boolean isSameMount) {
+    if (isCreatedAfter(wanted)) {
+      return versions.writesAfter(0);
+    }
+    return wanted
+        .metadata()
+        .filter(_ -> isSameMount)
+        .map(version -> versions.writesAfter(version.get("version").getAsLong()))
+        .orElse(List.of());
+  }
+
   private static Optional<Instant> createdTime(JsonObject metadata) {
     return Json.text(metadata, "created_time").filter(time -> !time.isEmpty()).map(Instant::parse);
   }

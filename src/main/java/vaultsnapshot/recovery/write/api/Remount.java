@@ -104,11 +104,9 @@ public final class Remount {
     return status.isPresent() ? !status.get().equals("in-progress") : isAt(api, target);
   }
 
+  /** Returns whether this very mount has this path. */
   public static boolean isAt(DataApi api, NamespacedMount target)
       throws IOException, InterruptedException {
-    return new LiveMounts(api)
-        .atPathOf(target)
-        .filter(now -> now.uuid().equals(target.uuid()))
-        .isPresent();
+    return new LiveMounts(api).isAtItsPath(target);
   }
 }

@@ -3,16 +3,22 @@ package vaultsnapshot.recovery.write.api;
 import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.SideEffect;
 
 /** The versions of a KV v2 secret that the live cluster still has. */
 final class SecretVersions {
   /** Snapshots round their time to whole seconds. */
   private static final Duration ROUNDING = Duration.ofMillis(500);
+
+  private static final int MAX_TIMES = 3;
 
   private final long current;
   private final JsonObject versions;
@@ -74,6 +80,23 @@ final class SecretVersions {
       notes.add(Omission.UNREADABLE_LIMITS.note());
     }
     return notes;
+  }
+
+  /**
+   * Warns if going back to a version reverts more than one write, because one of them can be a
+   * colleague's. Versions that {@code max_versions} has removed count too, but have no time.
+   */
+  List<Note> writesAfter(long version) {
+    if (current - version < 2) {
+      return List.of();
+    }
+    Stream<Instant> times =
+        LongStream.rangeClosed(Math.max(version + 1, current - MAX_TIMES + 1), current)
+            .filter(this::has)
+            .mapToObj(number -> createdTime(number).truncatedTo(ChronoUnit.SECONDS));
+    return List.of(
+        SideEffect.REVERTS_WRITES.listing(
+            Stream.concat(Stream.of(current - version), times).toList()));
   }
 
   boolean isReadable(long version) {

@@ -213,6 +213,100 @@ final class PermissionsIT {
     assertThat(result.out().contains("[pause]")).isEqualTo(pauses);
   }
 
+  /** The policy has rules for the mounts' original paths only. */
+  @Test
+  void undoRunsEveryKindOfStepWithTheDocumentedPolicy() {
+    Map.of(
+            "renamed",
+            "kv2",
+            "left",
+            "kv1",
+            "right",
+            "kv1",
+            "limited",
+            "kv2",
+            "plain",
+            "kv1",
+            "pki",
+            "pki",
+            "transit",
+            "transit",
+            "auth/approle",
+            "approle")
+        .forEach(vault::enable);
+    TestCommandLine cli =
+        with(
+            RequiredCapabilities.UNDO,
+            "secret/",
+            "renamed/",
+            "left/",
+            "right/",
+            "limited/",
+            "plain/",
+            "pki/",
+            "transit/");
+    Stream.of("renamed/data/a", "secret/data/edited", "secret/data/colleague")
+        .forEach(path -> vault.write(path, "{'data':{'a':'right'}}"));
+    Stream.of("left/a", "plain/a").forEach(path -> vault.write(path, "{'a':'right'}"));
+    vault.write("pki/root/generate/internal", "{'common_name':'CA','key_type':'ec'}");
+    vault.write("pki/roles/web", "{'allowed_domains':'right.example'}");
+    vault.write("transit/keys/cards", "{}");
+    vault.write("auth/approle/role/web", "{'token_ttl':60}");
+    vault.write(
+        "sys/policies/password/pin",
+        "{'policy':'length = 8\\nrule \"charset\" { charset = \"01\" }'}");
+    vault.identity("entity", "bob", "{'policies':'right'}");
+    String[] snapshots =
+        vault.around(() -> {
+          vault.move("renamed", "elsewhere");
+          vault.move("left", "aside");
+          vault.move("right", "left");
+          vault.move("aside", "right");
+          vault.write("limited/config", "{'delete_version_after':'9h'}");
+          vault.write("secret/data/edited", "{'data':{'a':'wrong'}}");
+          vault.delete("plain/a", "sys/policies/password/pin");
+          vault.write("sys/mounts/plain/tune", "{'description':'wrong'}");
+          vault.write("pki/roles/web", "{'allowed_domains':'wrong.example'}");
+          vault.write("transit/keys/cards/config", "{'deletion_allowed':true}");
+          vault.write("auth/approle/role/web", "{'token_ttl':600}");
+          vault.write("sys/quotas/rate-limit/secret", "{'path':'secret/','rate':2000}");
+          vault.write("sys/storage/raft/autopilot/configuration", "{'max_trailing_logs':999}");
+          vault.identity("entity", "bob", "{'policies':'wrong'}");
+          vault.write("limited/data/doomed", "{'data':{'a':'new'}}");
+        });
+    vault.write("secret/data/colleague", "{'data':{'a':'later'}}");
+
+    assertNothingIsMissing(vault.undo(cli, snapshots));
+
+    assertThat(vault.diff(snapshots[0]))
+        .containsExactly(
+            "+ limited/doomed",
+            "~ secret/colleague version 1 -> 2",
+            "~ secret/edited version 1 -> 3");
+    assertThat(vault.read("limited/metadata/doomed").toString()).contains("\"deletion_time\":\"\"");
+    assertThat(vault.read("renamed/data/a").toString()).contains("right");
+  }
+
+  @Test
+  void undoPausesForAMountAndItsRepairsWithTheDocumentedPolicy() {
+    vault.enable("ca", "pki");
+    vault.enable("replaced", "kv1");
+    TestCommandLine cli = with(RequiredCapabilities.UNDO, "ca/", "replaced/");
+    vault.write("ca/root/generate/internal", "{'common_name':'CA','key_type':'ec'}");
+    vault.write("replaced/a", "{'a':'right'}");
+    String[] snapshots =
+        vault.around(() -> {
+          vault.delete("ca/issuer/default", "sys/mounts/replaced");
+          vault.enable("replaced", "kv1");
+          vault.write("replaced/b", "{'a':'new'}");
+        });
+
+    assertNothingIsMissing(vault.undo(cli, snapshots));
+
+    assertThat(vault.read("replaced/a", "a")).isEqualTo("right");
+    assertThat(vault.read("ca/issuer/default/crl", "crl")).contains("X509 CRL");
+  }
+
   @Test
   void restore() {
     TestCommandLine cli = with(RequiredCapabilities.RESTORE);

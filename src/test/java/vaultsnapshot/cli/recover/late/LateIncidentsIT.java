@@ -177,6 +177,7 @@ final class LateIncidentsIT {
     assertThat(vault.has(DynamicUsers.PATH)).isFalse();
 
     String screen = cluster.type("vault-snapshot recover database/config/db", "y", "n");
+    assertThat(unwrapped(screen)).contains("The old passwords or keys of 1 item weren't restored.");
     cluster.type(commands(screen, "--old-credentials").getFirst(), HOST);
 
     JsonObject user = vault.read(DynamicUsers.PATH);

@@ -1,0 +1,233 @@
+package vaultsnapshot.cli.recover.undo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.recover.Buckets;
+import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.core.catalog.ObjectMetadata;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.Terminal;
+
+/** Colleagues write secrets before and after an incident, between the same two backups. */
+@Tag("both-products")
+final class ColleaguesIT {
+  private static final String HOST = "127.0.0.1";
+  private static final List<String> FOLDERS =
+      List.of("twice", "deleted", "keep", "revert", "saved");
+
+  @AutoClose private static OperatedCluster vault;
+  private static Map<String, String> variables;
+  private static CommandRunner runner;
+  private static Instant start;
+  private static Instant end;
+  private static String nextBackup;
+
+  @BeforeAll
+  static void haveAnIncident() throws InterruptedException {
+    vault = new OperatedCluster(1);
+    variables = new HashMap<>(Buckets.newBucket("prod"));
+    vault.enable("secret", "kv2");
+    FOLDERS.forEach(
+        folder -> Stream.of("/db", "/other").forEach(name -> put(folder + name, "right")));
+    put("deleted/purged", "right");
+    Stream.of("fields/once", "app/db")
+        .forEach(name ->
+            vault.write("secret/data/" + name, "{'data':{'username':'web','password':'old'}}"));
+    nextSecond();
+    backUp();
+    nextSecond();
+    Stream.of("keep", "revert", "saved").forEach(folder -> put(folder + "/other", "earlier"));
+    start = nextSecond();
+    FOLDERS.forEach(folder -> put(folder + "/db", "wrong"));
+    Stream.of("fields/once", "app/db")
+        .forEach(name -> vault.write("secret/data/" + name, "{'data':{'password':'old'}}"));
+    end = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    nextSecond();
+    Stream.of("twice/other", "deleted/other", "deleted/purged").forEach(name -> put(name, "later"));
+    vault.write("secret/data/app/db", "{'data':{'password':'rotated'}}");
+    nextSecond();
+    nextBackup = backUp();
+    put("twice/other", "latest");
+    vault.delete("secret/data/deleted/other", "secret/metadata/deleted/purged");
+    variables.putAll(LocalAws.shared().environment());
+    variables.putAll(vault.variables());
+    runner = new CommandRunner(variables);
+  }
+
+  /** Typed times and the names of snapshots have whole seconds. */
+  private static Instant nextSecond() throws InterruptedException {
+    Thread.sleep(1_100);
+    return Instant.now().truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  private static String backUp() {
+    String key =
+        new SnapshotName("prod", Instant.now().truncatedTo(ChronoUnit.SECONDS), Optional.empty())
+            .key();
+    Map<String, String> metadata =
+        Map.of(
+            ObjectMetadata.CLUSTER_ID,
+            vault.admin().get("sys/health").body().get("cluster_id").getAsString());
+    LocalAws.shared()
+        .s3()
+        .putObject(
+            request -> request.bucket(variables.get("SNAPSHOT_BUCKET")).key(key).metadata(metadata),
+            Path.of(vault.snapshot()));
+    return key;
+  }
+
+  private static void put(String secret, String value) {
+    vault.write("secret/data/" + secret, "{'data':{'value':'%s'}}", value);
+  }
+
+  private static List<String> valuesIn(String folder) {
+    return Stream.of("/db", "/other")
+        .map(name ->
+            vault
+                .read("secret/data/" + folder + name)
+                .getAsJsonObject("data")
+                .get("value")
+                .getAsString())
+        .toList();
+  }
+
+  private static Result script(String command) {
+    return runner.answer(vault.keys(), command.replaceFirst("^vault-snapshot ", "").split(" "));
+  }
+
+  private static Result atPrompt(String command, String... answers) {
+    return vault.run(TestCommandLine.onTerminal(variables), List.of(answers), command.split(" "));
+  }
+
+  private static String undoInScript(String folder) {
+    return "undo %s %s --path secret/%s/ --confirm %s".formatted(start, nextBackup, folder, HOST);
+  }
+
+  @Test
+  void rowCountsTheWritesThatRecoverReverts() {
+    JsonPlan plan =
+        JsonPlan.of(
+            script("recover secret/app/db secret/fields/once --dry-run --json --snapshot " + start),
+            0);
+
+    assertThat(plan.notes("secret/app/db"))
+        .filteredOn(note -> note.is(SideEffect.REVERTS_WRITES))
+        .singleElement()
+        .satisfies(note ->
+            assertThat(note.values()).hasSize(1 + (int) note.number(0)).hasSizeGreaterThan(2));
+    assertThat(plan.codes("secret/fields/once")).doesNotContain(SideEffect.REVERTS_WRITES);
+    assertThat(output(script("recover secret/app/ --dry-run --snapshot " + start), 0))
+        .doesNotContain("writes are reverted");
+  }
+
+  @Test
+  void shortcutWithoutKeysCountsThemToo() {
+    for (TestCommandLine cli :
+        List.of(TestCommandLine.onTerminal(variables), new TestCommandLine(variables))) {
+      cli.run(List.of(), "recover", "secret/app/db", "--snapshot", start.toString());
+
+      assertThat(cli.out() + cli.err())
+          .containsPattern("written \\d times since the recovered version .* are reverted");
+    }
+  }
+
+  @Test
+  void manualGetsOneFieldBack() throws IOException, InterruptedException {
+    String page =
+        Files.readString(InstalledTools.projectFolder().resolve("docs/recover/recover.md"));
+    String commands =
+        page.replaceFirst("(?s).*### One field.*?```sh\n(.*?)```.*", "$1")
+            .replace("./vault-snapshot", CommandLineProcess.inShell(LocalAws.shared()) + " < keys")
+            .replace("| vault ", "| " + Product.chosen().program().toAbsolutePath() + " ")
+            .replace("--snapshot 2h", "--snapshot " + start);
+    Files.write(vault.file("keys"), vault.keys());
+    Map<String, String> environment = new HashMap<>(variables);
+    environment.put("PATH", System.getenv("PATH"));
+
+    String screen = new Terminal(vault.file(""), environment).run(commands, _ -> "");
+
+    assertThat(vault.read("secret/data/app/db").get("data"))
+        .as(screen)
+        .isEqualTo(OperatedCluster.json("{'username':'web','password':'rotated'}"));
+  }
+
+  @Test
+  void secretThatWasEditedTwiceOutsideTheTimesIsNoConflict() {
+    Result result = atPrompt("undo %s %s --path secret/twice/".formatted(start, end), HOST);
+
+    assertThat(output(result, 0))
+        .containsPattern("only written outside your times \\(20")
+        .doesNotContain("anyway");
+    assertThat(result.out().lines().toList().getLast()).contains("Undone.", "secret/twice/other");
+    assertThat(valuesIn("twice")).containsExactly("right", "latest");
+  }
+
+  @Test
+  void deletionStaysAConflict() {
+    JsonPlan plan =
+        JsonPlan.of(
+            atPrompt("undo %s %s --path secret/deleted/ --dry-run --json".formatted(start, end)),
+            3);
+
+    assertThat(plan.skipped(Skip.Category.CONFLICT))
+        .containsExactly("secret/deleted/other", "secret/deleted/purged");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"keep,0,earlier", "revert,1,right"})
+  void scriptStopsBeforeRevertingAnEarlierWrite(String folder, int choice, String expected) {
+    assertThat(JsonPlan.of(script(undoInScript(folder) + " --dry-run --json"), 2).changes())
+        .hasSize(2);
+    String refusal = output(script(undoInScript(folder)), 2);
+    assertThat(valuesIn(folder)).containsExactly("wrong", "earlier");
+
+    output(
+        script(
+            refusal
+                .lines()
+                .filter(line -> line.startsWith("  vault-snapshot "))
+                .toList()
+                .get(choice)
+                .strip()),
+        0);
+
+    assertThat(valuesIn(folder)).containsExactly("right", expected);
+  }
+
+  @Test
+  void reviewedPlanMayRevertAnEarlierWrite() {
+    Path file = vault.file("plan.json");
+
+    output(script(undoInScript("saved") + " --out " + file), 0);
+    output(script("undo --plan %s --confirm %s".formatted(file, HOST)), 0);
+
+    assertThat(valuesIn("saved")).containsExactly("right", "right");
+  }
+}
