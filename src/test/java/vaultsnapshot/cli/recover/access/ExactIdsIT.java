@@ -283,7 +283,7 @@ final class ExactIdsIT {
 
     // Without a pause too.
     assertThat(output(vault.recover(before, "identity/entity/name/mailer", "--overwrite"), 3))
-        .contains("also recover " + role + " with its original role ID")
+        .contains("refers to " + role, "Recover both in one command")
         .doesNotContain(oldRoleId, newRoleId);
     assertRefersTo(
         JsonPlan.of(vault.recover(before, role, "--overwrite", "--old-credentials", "--json"), 3)
@@ -315,7 +315,7 @@ final class ExactIdsIT {
     policy("own-folder", template.formatted(accessor));
 
     assertThat(output(vault.recover(before, "sys/policies/acl/own-folder", "--overwrite"), 3))
-        .contains("also recover auth/people/ with --whole");
+        .contains("recover sys/policies/acl/own-folder auth/people/ --whole --overwrite");
     assertThat(vault.read("sys/policies/acl/own-folder", "policy")).contains(accessor);
   }
 

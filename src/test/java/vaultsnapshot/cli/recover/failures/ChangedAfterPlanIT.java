@@ -74,7 +74,7 @@ final class ChangedAfterPlanIT {
 
     assertThat(api.get("ca/config/issuers").data().get("default")).isEqualTo(newer.getFirst());
     assertThat(cli.out())
-        .containsSubsequence("until you recover them too: ca/roles/by-id", "[y/N]");
+        .containsSubsequence("can't issue certificates: ca/roles/by-id", "[y/N]");
   }
 
   @Test

@@ -224,7 +224,7 @@ final class RecoverSecretsIT {
 
     assertThat(cli.run(vault.answers("yes"), "recover", "plain/app", "--snapshot", file))
         .isEqualTo(ExitCode.FAILED);
-    assertThat(cli.err()).contains("plain/app", "add --overwrite");
+    assertThat(cli.err()).contains("recover plain/app --overwrite");
     assertThat(api.get("plain/app").data()).isEqualTo(nested("new"));
 
     cli.run(
@@ -332,7 +332,7 @@ final class RecoverSecretsIT {
     write(api, "single/data/app", "new");
     TestCommandLine cli = new TestCommandLine(vault.variables());
     cli.run(vault.answers("yes"), "recover", "single/app", "--snapshot", file);
-    assertThat(cli.err()).contains("single/app", "add --overwrite");
+    assertThat(cli.err()).contains("recover single/app --overwrite");
     assertThat(password(api, "single/data/app")).isEqualTo("new");
   }
 

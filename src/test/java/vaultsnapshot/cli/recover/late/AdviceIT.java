@@ -69,7 +69,7 @@ final class AdviceIT {
             "script/a",
             "mixed/lost")
         .forEach(name -> vault.delete("secret/metadata/" + name));
-    vault.delete(ASSIGNMENT, "identity/entity/name/bob", "team/sys/mounts/kv");
+    vault.delete("ca/root", ASSIGNMENT, "identity/entity/name/bob", "team/sys/mounts/kv");
     vault.admin().delete("sys/namespaces/again");
     Waiting.until("the deletion", Duration.ofSeconds(30), () -> !vault.has("sys/namespaces/again"));
     vault.write("sys/namespaces/again", "{}");
@@ -81,8 +81,7 @@ final class AdviceIT {
             "kv2",
             "plain",
             "kv1",
-            "pki",
-            "pki",
+            "pki", "pki", "ca", "pki",
             "ssh",
             "ssh",
             "transit",
@@ -100,6 +99,8 @@ final class AdviceIT {
     vault.write("plain/jump", "{'value':'first'}");
     vault.write("auth/userpass/users/ann", "{'password':'right'}");
     vault.write("pki/root/generate/internal", "{'common_name':'CA','key_type':'ec'}");
+    String issuer = vault.write("ca/root/generate/internal", "{'common_name':'CA','key_type':'ec'}").get("issuer_id").getAsString();
+    vault.write("ca/roles/by-id", "{'issuer_ref':'%s','allow_any_name':true,'key_type':'ec','ttl':60}", issuer);
     sshKey = vault.write("ssh/config/ca", "{'key_type':'ed25519'}").get("public_key").getAsString();
     Stream.of("transit", "other").forEach(mount -> vault.write(mount + "/keys/cards", "{}"));
     entity = vault.identity("entity", "bob", "{}");
@@ -170,7 +171,15 @@ final class AdviceIT {
   }
 
   @Test
-  void untouchedPkiMountIsOfferedNoDowntime() {
+  void roleOfARecreatedCaIssuesAgainInAScript() {
+    String screen = output(cluster.script("recover ca/ --yes"), 0);
+
+    output(cluster.script(commands(screen, "ca/roles/by-id").getFirst().replace("vault-snapshot ", "") + " --yes"), 0);
+
+    assertThat(vault.write("ca/issue/by-id", "{'common_name':'web'}").has("certificate")).isTrue();
+  }
+
+  @Test void untouchedPkiMountIsOfferedNoDowntime() {
     String screen = run(0, "recover pki/", "n");
 
     assertThat(screen).contains("pki/config/keys").doesNotContain("downtime");
