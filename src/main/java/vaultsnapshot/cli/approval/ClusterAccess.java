@@ -49,7 +49,7 @@ public record ClusterAccess(
     SealStatus status = vault.system().sealStatus(address());
     if (status.sealed()) {
       // A sealed node doesn't know its cluster. Behind a load balancer, the others can be fine.
-      status = vault.system().sealStatus(vault.findActiveNode().address());
+      status = vault.system().clusterSealStatus(vault.findActiveNode().address());
     }
     return new PlanReport.Cluster(
         address().toString(),
