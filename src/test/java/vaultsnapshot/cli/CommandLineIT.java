@@ -430,6 +430,19 @@ final class CommandLineIT {
   }
 
   @Test
+  void objectIsJudgedByItsContent() {
+    String own = bucketWith("nightly/vault-backup");
+    s3().putObject(request -> request.bucket(own).key("notes.txt"), RequestBody.fromString("text"));
+    CommandRunner cli = withoutClusterName(own);
+    String address = "s3://" + own + "/";
+
+    assertThat(cli.run("verify", address + "nightly/vault-backup").out()).startsWith("good");
+    assertThat(cli.run("verify", address + "notes.txt").err())
+        .contains("can't be used as a Raft snapshot");
+    assertThat(cli.run("verify", address + "nightly").err()).contains("doesn't exist");
+  }
+
+  @Test
   void snapshotNeedsAClusterName() {
     assertThat(withoutClusterName(bucketWith(OF_PROD)).run("snapshot").err())
         .contains("CLUSTER_NAME isn't set");

@@ -128,11 +128,6 @@ To see how it has changed, run:
       throw unknownSnapshot(address);
     }
     Optional<String> cluster = clusterOf(path.group("key"));
-    if (cluster.isEmpty()
-        && !BucketOverview.looksLikeSnapshot(address)
-        && !BucketOverview.looksPacked(address)) {
-      throw unknownSnapshot(address);
-    }
     return open(
         context,
         Map.of(

@@ -39,14 +39,9 @@ public record BucketOverview(List<String> clusters, List<String> foreignKeys, bo
         complete);
   }
 
-  /** Returns whether a key or an address ends as those of any tool's snapshots do. */
-  public static boolean looksLikeSnapshot(String key) {
+  /** Returns whether a key ends as those of any tool's snapshots do. */
+  private static boolean looksLikeSnapshot(String key) {
     return key.matches("(?s).*\\.snap(shot)?(" + PACKED + ")*");
-  }
-
-  /** Returns whether a key has the ending of an archive or of an encrypted file. */
-  public static boolean looksPacked(String key) {
-    return key.matches("(?s).*" + PACKED);
   }
 
   /** Returns the cluster if there certainly is no other one. */
