@@ -171,8 +171,8 @@ public final class ApprovalPrompt {
   }
 
   /**
-   * Once it has begun, only an answer applies a plan, even if options would approve the narrowed
-   * one.
+   * Asks until the user approves or quits. After an exclusion, the narrowed plan still needs an
+   * answer, even if options would approve it.
    */
   private boolean prompt() throws IOException, InterruptedException {
     int mistakes = 0;

@@ -52,7 +52,7 @@ public record TokenCheck(ClusterAccess access) {
     List<String> withoutMount = new ArrayList<>();
     for (WantedPath path : request.selection().paths().stream().limit(MAX_PATHS).toList()) {
       String target = request.show(path.target());
-      // This also shows an expired token.
+      // The lookup also fails for an expired token.
       Optional<LiveMount> live = LiveMount.find(request.api(), target);
       if (path.onlyPlace()) {
         continue;

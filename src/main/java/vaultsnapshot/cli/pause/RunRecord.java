@@ -119,7 +119,7 @@ public final class RunRecord implements AutoCloseable {
     JsonFile.write(file.get(), document());
   }
 
-  /** Is called if the pause has written nothing. */
+  /** Deletes the record of a pause that has written nothing. */
   void deleteFile() throws IOException {
     Files.deleteIfExists(file.orElseThrow());
     file = Optional.empty();

@@ -16,9 +16,9 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * indentation keeps it from being wrapped.
  *
  * @param program how the user has started the CLI
- * @param namespace the one in which the user types paths
+ * @param namespace the namespace in which the user types paths
  * @param sharedOptions the options with which another command finds the same bucket
- * @param parallelism that of the running command, which the user may have lowered for a quota
+ * @param parallelism the running command's, which the user may have lowered for a quota
  */
 public record CommandRenderer(
     String program,

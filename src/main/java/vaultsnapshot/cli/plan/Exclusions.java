@@ -1,12 +1,11 @@
 package vaultsnapshot.cli.plan;
 
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
@@ -19,17 +18,15 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * @param untypeable the paths that only the prompt or a saved plan can exclude, such as items in a
  *     moved mount
  */
-public record Exclusions(Set<FullPath> typed, Set<FullPath> untypeable) {
-  public static final Exclusions NONE = new Exclusions(Set.of(), Set.of());
+public record Exclusions(SortedSet<FullPath> typed, SortedSet<FullPath> untypeable) {
+  public static final Exclusions NONE = of(List.of(), List.of());
 
-  public static Exclusions of(Collection<String> typed, Collection<FullPath> untypeable) {
-    return new Exclusions(
-        typed.stream().map(FullPath::new).collect(Collectors.toSet()), Set.copyOf(untypeable));
+  public static Exclusions of(Collection<FullPath> typed, Collection<FullPath> untypeable) {
+    return new Exclusions(new TreeSet<>(typed), new TreeSet<>(untypeable));
   }
 
   Exclusions and(Collection<FullPath> more) {
-    return new Exclusions(
-        Stream.concat(typed.stream(), more.stream()).collect(Collectors.toSet()), untypeable);
+    return of(Stream.concat(typed.stream(), more.stream()).toList(), untypeable);
   }
 
   /**
@@ -41,20 +38,28 @@ public record Exclusions(Set<FullPath> typed, Set<FullPath> untypeable) {
         paths.stream()
             .flatMap(path -> UndoSelection.waysToType(path).stream())
             .anyMatch(typed::contains);
-    Predicate<FullPath> isNeeded = affectsAnyOf(paths);
-    return isExcluded || untypeable.stream().anyMatch(isNeeded)
+    return isExcluded || !affecting(paths, untypeable).isEmpty()
         ? Optional.empty()
-        : Optional.of(
-            new Exclusions(typed.stream().filter(isNeeded).collect(Collectors.toSet()), Set.of()));
+        : Optional.of(of(affecting(paths, typed), List.of()));
   }
 
-  /** Excluding an entity or group also keeps its memberships in other groups as they are. */
-  static Predicate<FullPath> affectsAnyOf(List<FullPath> paths) {
-    Set<FullPath> folders = paths.stream().map(FullPath::asFolder).collect(Collectors.toSet());
-    boolean hasIdentities = paths.stream().anyMatch(Exclusions::isIdentity);
-    return excluded ->
-        !Collections.disjoint(folders, excluded.asFolder().withFolders())
-            || (hasIdentities && isIdentity(excluded));
+  /**
+   * Returns the exclusions at or under the paths. Excluding an entity or group also keeps its
+   * memberships in other groups as they are.
+   */
+  static List<FullPath> affecting(List<FullPath> paths, SortedSet<FullPath> all) {
+    List<FullPath> found = new ArrayList<>();
+    for (FullPath path : paths) {
+      FullPath folder = path.asFolder();
+      found.addAll(all.subSet(folder, folder.resolve(String.valueOf(Character.MAX_VALUE))));
+      if (all.contains(path)) {
+        found.add(path);
+      }
+    }
+    if (paths.stream().anyMatch(Exclusions::isIdentity)) {
+      all.stream().filter(Exclusions::isIdentity).forEach(found::add);
+    }
+    return found;
   }
 
   private static boolean isIdentity(FullPath path) {

@@ -135,7 +135,7 @@ public record PlanFile(
               RecordJson.read(request, UndoArguments.class),
               snapshots.getFirst(),
               snapshots.stream().skip(1).findFirst(),
-              new Exclusions(Set.of(), withheld));
+              Exclusions.of(Set.of(), withheld));
     };
   }
 

@@ -116,12 +116,14 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
     return join(Line.wrap("", text, Colour.NONE, layout), List.of(Line.EMPTY));
   }
 
-  /** Each backup revokes its own token. */
+  /** Each backup revokes its own token, so one revoked token between two snapshots is normal. */
   private boolean isRoutine(Note notice) {
     return notice.equals(Notice.TOKENS_REVOKED.note(1)) && !report.plan().changes().isEmpty();
   }
 
-  /** It stands below the sections, so that folding them doesn't hide it. */
+  /**
+   * The advice on old credentials follows the sections, so that folding a long plan can't hide it.
+   */
   private List<Line> oldCredentials(Caveats caveats) {
     List<FullPath> paths = report.plan().withCurrentCredentials();
     if (paths.isEmpty()) {

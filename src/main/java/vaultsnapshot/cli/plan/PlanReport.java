@@ -16,8 +16,8 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * from it.
  *
  * @param clusterName the name under which the user backs up the cluster, if that is certain
- * @param snapshots the one to recover from, and for {@code undo} also the one after the incident,
- *     unless that is the running cluster
+ * @param snapshots the snapshot to recover from, and for {@code undo} also the snapshot after the
+ *     incident, unless that is the running cluster
  * @param excluded the paths that the user has excluded
  */
 public record PlanReport(
@@ -39,7 +39,7 @@ public record PlanReport(
   /**
    * The cluster that the plan changes.
    *
-   * @param namespace the one in which the user types paths
+   * @param namespace the namespace in which the user types paths
    */
   public record Cluster(String address, String id, String name, String namespace) {
     /** Returns the name under which a snapshot of this very cluster is stored. */

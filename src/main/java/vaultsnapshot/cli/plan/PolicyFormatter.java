@@ -17,7 +17,7 @@ final class PolicyFormatter {
           "\"(?:\\\\.|[^\"\\\\\\n])*+\"|(?:#|//)[^\\n]*|(?s:/\\*.*?\\*/)|[\\w.+-]++|[^ \\t\\r\\n]");
 
   /**
-   * @param source the text that it was made from
+   * @param source the rule's text in the original policy
    */
   record Rule(String line, String source) {}
 

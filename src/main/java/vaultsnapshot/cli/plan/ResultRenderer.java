@@ -32,7 +32,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  *
  * @param listsAll whether the output is for a script, or the user has asked for every item
  * @param hasSentWrites whether the command has sent a write, for this plan or an earlier one
- * @param repeatsFailures whether standard error repeats those that the plan has listed
+ * @param repeatsFailures whether standard error repeats the failures that the plan has listed
  */
 public record ResultRenderer(
     PlanReport report,

@@ -27,7 +27,10 @@ final class RulePairs {
   private static final Pattern PATH = Pattern.compile("(?:\\w+ )?" + STRING);
   private static final Pattern VALUE = Pattern.compile(STRING + "|[\\w.+-]++");
 
-  /** It also matches strings, so that brackets inside them don't count as a list. */
+  /**
+   * Matches a list in a policy, and also strings, so that brackets inside a string aren't read as a
+   * list.
+   */
   private static final Pattern LIST =
       Pattern.compile(STRING + "|\\[((?:" + STRING + "|[\\w.+, -])*+)]");
 
@@ -67,7 +70,8 @@ final class RulePairs {
   }
 
   private static String withoutCommonValues(String rule, String other) {
-    // Otherwise, the same values can have a new meaning, such as denied instead of allowed.
+    // If the rule's keys have changed, the same values can have a new meaning, such as denied
+    // instead of allowed.
     if (!withEmptyLists(rule).equals(withEmptyLists(other))) {
       return rule;
     }

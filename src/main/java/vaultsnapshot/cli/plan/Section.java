@@ -17,8 +17,8 @@ record Section(String title, boolean isRisky, List<Row> rows, List<String> share
   }
 
   /**
-   * Returns it with only the beginning of its first note, up to the sentence that announces a
-   * command.
+   * Returns the section with only the beginning of its first note, up to the sentence that
+   * announces a command.
    */
   Section reasonOnly() {
     String reason =

@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  */
 record Sections(PlanReport report) {
 
-  /** Each costs a heading, even in a folded plan. */
+  /** Each shared reason costs a heading, even in a folded plan. */
   private static final int MAX_SHARED_REASONS = 3;
 
   private enum Risk {

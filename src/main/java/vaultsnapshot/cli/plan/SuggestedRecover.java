@@ -1,11 +1,13 @@
 package vaultsnapshot.cli.plan;
 
-import java.util.Collections;
+import java.util.Collection;
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.SuggestedCommand.Flag;
@@ -21,7 +23,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  */
 public record SuggestedRecover(
     String snapshot,
-    List<WantedPath> paths,
+    SequencedSet<WantedPath> paths,
     Optional<Long> version,
     Set<Flag> flags,
     Exclusions exclusions,
@@ -48,12 +50,13 @@ public record SuggestedRecover(
       flags.add(Flag.OLD_CREDENTIALS);
     }
     // A search goes on with some of the paths, and with all exclusions.
-    Predicate<FullPath> isNeeded = Exclusions.affectsAnyOf(sourcesOf(arguments.paths()));
-    List<String> excluded =
-        arguments.exclude().stream().filter(path -> isNeeded.test(new FullPath(path))).toList();
+    List<FullPath> excluded =
+        Exclusions.affecting(
+            sourcesOf(arguments.paths()),
+            new TreeSet<>(arguments.exclude().stream().map(FullPath::new).toList()));
     return new SuggestedRecover(
         snapshot,
-        arguments.paths(),
+        new LinkedHashSet<>(arguments.paths()),
         arguments.secretVersion(),
         flags,
         Exclusions.of(excluded, withheld),
@@ -65,16 +68,18 @@ public record SuggestedRecover(
         snapshot, wanted(paths), Optional.empty(), Set.of(flags), Exclusions.NONE, false);
   }
 
-  private static List<WantedPath> wanted(List<FullPath> paths) {
-    return paths.stream().map(path -> new WantedPath(path.text(), path.text(), false)).toList();
+  private static SequencedSet<WantedPath> wanted(List<FullPath> paths) {
+    return paths.stream()
+        .map(path -> new WantedPath(path.text(), path.text(), false))
+        .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
-  private static List<FullPath> sourcesOf(List<WantedPath> paths) {
+  private static List<FullPath> sourcesOf(Collection<WantedPath> paths) {
     return paths.stream().map(path -> new FullPath(path.path())).toList();
   }
 
   boolean isCopy() {
-    return paths.stream().anyMatch(WantedPath::isCopy);
+    return paths.size() == 1 && paths.getFirst().isCopy();
   }
 
   /** {@code --to} and {@code --secret-version} take one path, and hardly any other option. */
@@ -82,7 +87,8 @@ public record SuggestedRecover(
     return isCopy() || version.isPresent();
   }
 
-  private SuggestedRecover with(List<WantedPath> others, Exclusions excluded, Stream<Flag> all) {
+  private SuggestedRecover with(
+      SequencedSet<WantedPath> others, Exclusions excluded, Stream<Flag> all) {
     return new SuggestedRecover(
         snapshot, others, version, all.collect(Collectors.toSet()), excluded, false);
   }
@@ -112,9 +118,8 @@ public record SuggestedRecover(
 
   /** A plan lists copies and the items of a moved mount at paths that the snapshot doesn't have. */
   private boolean selects(List<FullPath> items) {
-    Set<FullPath> sources = Set.copyOf(sourcesOf(paths));
-    return !isCopy()
-        && items.stream().noneMatch(item -> Collections.disjoint(sources, item.withFolders()));
+    return items.stream()
+        .allMatch(item -> wanted(item.withFolders()).stream().anyMatch(paths::contains));
   }
 
   @Override
@@ -142,8 +147,8 @@ public record SuggestedRecover(
     if (alone.isEmpty() || repeatable().isEmpty()) {
       return alone;
     }
-    List<WantedPath> all =
-        Stream.concat(paths.stream(), wanted(missing).stream()).distinct().toList();
+    SequencedSet<WantedPath> all = new LinkedHashSet<>(paths);
+    all.addAll(wanted(missing));
     return Optional.of(with(all, exclusions, flags.stream()));
   }
 
@@ -155,11 +160,9 @@ public record SuggestedRecover(
   }
 
   static SuggestedRecover copy(String snapshot, FullPath item, FullPath target) {
-    return of(snapshot, List.of())
-        .with(
-            List.of(new WantedPath(item.text(), target.text(), false)),
-            Exclusions.NONE,
-            Stream.empty());
+    SequencedSet<WantedPath> path =
+        new LinkedHashSet<>(List.of(new WantedPath(item.text(), target.text(), false)));
+    return new SuggestedRecover(snapshot, path, Optional.empty(), Set.of(), Exclusions.NONE, false);
   }
 
   /** Returns the command that lists when items in the folders were overwritten. */

@@ -68,9 +68,11 @@ public record SuggestedUndo(
         items.stream()
             .filter(item -> !Collections.disjoint(oldCredentials, UndoSelection.waysToType(item)))
             .collect(Collectors.toSet());
+    // Without any --path, undo would select everything.
     return exclusions
-        .and(below)
         .narrowedTo(items)
+        .filter(_ -> !items.isEmpty())
+        .flatMap(needed -> needed.and(below).narrowedTo(items))
         .map(needed ->
             new SuggestedUndo(snapshot, to, Set.copyOf(items), credentials, exact, needed, false));
   }

@@ -64,7 +64,7 @@ public final class Times {
     return times.stream().sorted().map(time -> new Written(time, brief(time, day))).toList();
   }
 
-  /** Omits the date if it is that of the other time. */
+  /** Formats a time, without its date if {@code other} is on the same day. */
   private static String brief(Instant time, Instant other) {
     return FULL.format(time).replace(FULL.format(other).replaceFirst(" .*", " "), "");
   }

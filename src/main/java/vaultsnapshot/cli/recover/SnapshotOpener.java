@@ -47,7 +47,7 @@ final class SnapshotOpener implements AutoCloseable {
     CommandContext context = execution.context();
     Optional<String> otherKey = SealKeyChange.describe(context, sealed.location(), sealed.seal());
     if (otherKey.isPresent() && !execution.allows(Question.OTHER_SEAL_KEY)) {
-      context.print(otherKey.get());
+      context.warn(otherKey.get());
     } else if (otherKey.isPresent() && !context.confirms(otherKey.get() + "\nUse this snapshot?")) {
       throw new ExplainedException("The snapshot wasn't used. Choose another one with --snapshot.");
     }

@@ -33,8 +33,8 @@ record SnapshotPlan(OpenedSnapshot opened, Origin origin, RecoverRun run) implem
   }
 
   /**
-   * Returns whether it has nothing to write, no failure, and no mount that {@code --overwrite}
-   * would move back.
+   * Returns whether the plan has nothing to write, no failure, and no mount that {@code
+   * --overwrite} would move back.
    */
   boolean isEmpty() {
     return run.plan().changes().isEmpty()

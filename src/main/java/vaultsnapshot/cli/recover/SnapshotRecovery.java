@@ -147,7 +147,8 @@ record SnapshotRecovery(
   }
 
   /**
-   * That is expected after a rebuild, but a mistake if the variables of two clusters are mixed up.
+   * A snapshot of another cluster is expected after a rebuild, but a mistake if the variables of
+   * two clusters are mixed up.
    */
   private List<Note> otherCluster(OpenSnapshot snapshot) throws IOException {
     return snapshot.cluster().stream()

@@ -81,7 +81,8 @@ final class SnapshotSearch {
   }
 
   /**
-   * Saves the plan of a snapshot that lacks a deleted secret, which would decrypt all names twice.
+   * Detects cheaply that a snapshot lacks all wanted KV secrets. Planning would decrypt all names
+   * twice.
    */
   private static boolean lacksAll(OpenSnapshot snapshot, List<WantedPath> paths)
       throws IOException {

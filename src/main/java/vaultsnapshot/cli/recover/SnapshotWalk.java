@@ -296,7 +296,10 @@ final class SnapshotWalk implements AutoCloseable {
     return plan.orElseThrow();
   }
 
-  /** A file, or a snapshot that the user has named, is never followed by a search. */
+  /**
+   * Older snapshots are only searched if the user has selected the first one by a time, not as a
+   * file, key or label.
+   */
   private boolean isSelectedByTime() {
     return SnapshotFile.find(argument).isEmpty() && SnapshotSelector.until(argument).isPresent();
   }

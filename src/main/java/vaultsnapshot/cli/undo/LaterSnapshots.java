@@ -26,7 +26,7 @@ final class LaterSnapshots {
   private Optional<Map<String, String>> found = Optional.empty();
 
   /**
-   * @param keys a fresh snapshot of the cluster, whose keys open them
+   * @param keys a fresh snapshot of the cluster, whose keys open the searched snapshots
    */
   LaterSnapshots(
       ClusterAccess access, OpenSnapshot keys, SelectedSnapshot first, Optional<String> to) {

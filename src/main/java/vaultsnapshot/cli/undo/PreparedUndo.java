@@ -59,8 +59,8 @@ record PreparedUndo(Inputs inputs, UndoArguments arguments, UndoRun planned)
   private Exclusions exclusionsAtPrompt() throws IOException {
     Set<FullPath> withheld = planned.selection().withheld().all();
     return planned.canExclude(withheld)
-        ? new Exclusions(withheld, Set.of())
-        : new Exclusions(Set.of(), withheld);
+        ? Exclusions.of(withheld, Set.of())
+        : Exclusions.of(Set.of(), withheld);
   }
 
   @Override

@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /** Compares each snapshot in the bucket with the next, starting at the running cluster. */
 final class RecentChanges {
-  /** Each costs a download. */
+  /** Each snapshot on a page costs a download. */
   private static final int PAGE_SNAPSHOTS = 6;
 
   /**

@@ -2,6 +2,7 @@ package vaultsnapshot.cli.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -37,7 +38,12 @@ final class SuggestedCommandTest {
 
   private static SuggestedRecover recover(Exclusions exclusions, WantedPath... paths) {
     return new SuggestedRecover(
-        "s.snap", List.of(paths), Optional.empty(), Set.of(), exclusions, false);
+        "s.snap",
+        new LinkedHashSet<>(List.of(paths)),
+        Optional.empty(),
+        Set.of(),
+        exclusions,
+        false);
   }
 
   private static SuggestedRecover recover(String... paths) {
@@ -45,7 +51,7 @@ final class SuggestedCommandTest {
   }
 
   private static Exclusions excluded(String... paths) {
-    return Exclusions.of(List.of(paths), List.of());
+    return Exclusions.of(paths(paths), List.of());
   }
 
   private static String text(Suggestions suggest, String item, Note note) {

@@ -159,7 +159,7 @@ final class SuggestionRoundTripTest {
             TimeWindow.UNLIMITED),
         pick(List.of("2026-11-22T13:40Z", "my file.snap")),
         pick(List.of(Optional.empty(), Optional.of("2026-11-22T13:45Z"))),
-        new Exclusions(Set.copyOf(paths(0)), Set.of()));
+        Exclusions.of(Set.copyOf(paths(0)), Set.of()));
   }
 
   private Optional<SuggestedCommand> derive(SuggestedCommand command) {
