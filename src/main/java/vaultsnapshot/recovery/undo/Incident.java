@@ -17,6 +17,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.apply.WritePlan;
+import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.inspect.diff.Scope;
@@ -168,12 +169,15 @@ public final class Incident {
 
   /** Reads the touched items from a fresh snapshot of the cluster, so that they can be merged. */
   public ThreeStates with(CurrentCluster cluster) throws IOException, InterruptedException {
-    SnapshotMounts fresh = cluster.mounts();
+    return with(cluster.mounts(), cluster.limits());
+  }
+
+  ThreeStates with(SnapshotMounts fresh, RateLimits quotas)
+      throws IOException, InterruptedException {
     requireSameCluster(fresh.snapshot());
     ClusterState old = addLostRecords(fresh) ? touched.readFrom(older, Map.of()) : before;
     Map<String, FullPath> quotaPaths = new HashMap<>();
-    cluster
-        .limits()
+    quotas
         .limits()
         .forEach((path, quota) ->
             quotaPaths.put(path, new FullPath(Json.text(quota, "path").orElse(""))));

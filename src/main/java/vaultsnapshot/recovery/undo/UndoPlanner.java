@@ -41,9 +41,6 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
-import vaultsnapshot.recovery.snapshot.items.RecordNames;
-import vaultsnapshot.recovery.write.IdentityRecords;
-import vaultsnapshot.recovery.write.IdentityRemarks;
 import vaultsnapshot.recovery.write.LiveRights;
 import vaultsnapshot.recovery.write.Obstacles;
 import vaultsnapshot.recovery.write.OwnToken;
@@ -98,7 +95,8 @@ public final class UndoPlanner {
       throws IOException, InterruptedException {
     Merge merge = merger.merge(selection.refusing(refused.keySet()));
     ApiRoute api = new ApiRoute(cluster.mounts(), merge.wanted());
-    List<PlannedWrite> writes = route(merge.wanted(), ids, api);
+    UndoRouter router = new UndoRouter(older, cluster.mounts(), states, selection);
+    List<PlannedWrite> writes = router.route(merge.wanted(), ids, api);
     ReferenceCheck.Result references = checkReferences(writes, ids);
     Map<String, Skip> refusals = findRefusals(writes, references);
     if (!refusals.isEmpty()) {
@@ -109,7 +107,7 @@ public final class UndoPlanner {
     if (roles.isEmpty()
         && writes.stream().anyMatch(write -> !write.inPause().isEmpty())
         && cluster.takesAccessInPause(older.snapshot())) {
-      moveAccessIntoPause(writes);
+      router.moveAccessIntoPause(writes);
     }
     PauseContent pause =
         !roles.isEmpty()
@@ -149,31 +147,6 @@ public final class UndoPlanner {
         .forEach(write -> others.put(write.path(), write.difference()));
     return RoleWrites.insteadOf(
         pauseParts(writes), cluster, older, path -> Optional.ofNullable(others.get(path)));
-  }
-
-  private void moveAccessIntoPause(List<PlannedWrite> writes) throws IOException {
-    ItemRoute items = new ItemRoute(cluster.mounts(), states);
-    IdentityRecords records =
-        new IdentityRecords(
-            older,
-            cluster.mounts(),
-            writes.stream()
-                .filter(write -> write.inPause().isEmpty())
-                .map(PlannedWrite::wanted)
-                .toList(),
-            true);
-    for (int i = 0; i < writes.size(); i++) {
-      PlannedWrite write = writes.get(i);
-      if (write.inPause().isEmpty() && write.wanted() instanceof Revert.Item item) {
-        writes.set(i, items.plan(item, true));
-      } else if (write.inPause().isEmpty()
-          && write.wanted() instanceof Revert.EntityOrGroup identity) {
-        writes.set(
-            i,
-            new PlannedWrite(
-                identity, write.difference(), records.inPause(identity), write.references()));
-      }
-    }
   }
 
   private static Map<FullPath, PauseContent> pauseParts(List<PlannedWrite> writes) {
@@ -265,45 +238,6 @@ public final class UndoPlanner {
     return Obstacles.find(cluster, pause, token, replaced::contains);
   }
 
-  private List<PlannedWrite> route(List<Revert> wanted, IdIndexes ids, ApiRoute api)
-      throws IOException, InterruptedException {
-    MountRoute mounts = new MountRoute(older, cluster.mounts(), selection, ids);
-    ItemRoute items = new ItemRoute(cluster.mounts(), states);
-    IdentityRecords records = new IdentityRecords(older, cluster.mounts(), wanted, false);
-    IdentityRemarks remarks =
-        new IdentityRemarks(
-            states, new RecordNames(older.snapshot()), new RecordNames(cluster.snapshot()));
-
-    List<PlannedWrite> writes = new ArrayList<>();
-    for (Revert write : wanted) {
-      writes.add(
-          switch (write) {
-            case Revert.WholeMount mount -> mounts.plan(mount);
-            case Revert.Move move -> mounts.plan(move);
-            case Revert.Item item -> items.plan(item, false);
-            case Revert.EntityOrGroup identity -> plan(identity, records, remarks);
-            case Revert.KvSecret secret -> api.plan(secret);
-            case Revert.Settings settings -> ApiRoute.plan(settings);
-            case Revert.Quota quota -> ApiRoute.plan(quota);
-            case Revert.FollowUp followUp -> ApiRoute.plan(followUp);
-          });
-    }
-    return writes;
-  }
-
-  private static PlannedWrite plan(
-      Revert.EntityOrGroup write, IdentityRecords records, IdentityRemarks remarks) {
-    Difference difference =
-        remarks
-            .of(write)
-            .plus(Difference.State.DIFFERENT, remarks.ofAliasMembers(write))
-            .plus(
-                Difference.State.MISSING,
-                write.expected().isEmpty() ? List.of(SideEffect.ORIGINAL_ID.note()) : List.of());
-    return new PlannedWrite(
-        write, difference, records.inPause(write), IdentityRecords.referencesOf(List.of(write)));
-  }
-
   /** The result has the IDs of the items in the place of their paths. */
   private ReferenceCheck.Result checkReferences(List<PlannedWrite> writes, IdIndexes ids)
       throws IOException, InterruptedException {
@@ -315,7 +249,7 @@ public final class UndoPlanner {
     return ReferenceCheck.run(changes, ids, Optional.empty());
   }
 
-  /** Returns them by the IDs of their items. */
+  /** Returns the writes that the cluster can't take, by item ID. */
   private Map<String, Skip> findRefusals(
       List<PlannedWrite> writes, ReferenceCheck.Result references) throws IOException {
     List<String> locked = Namespace.lockedIn(cluster.snapshot());

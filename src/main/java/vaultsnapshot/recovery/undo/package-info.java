@@ -5,8 +5,8 @@
  *   <li>{@code Incident} reads what has changed between two snapshots, and the same items from a
  *       fresh one.
  *   <li>The package {@code merge} decides which writes are wanted, and what is a conflict.
- *   <li>{@code UndoPlanner} chooses the API or the pause for each write, and refuses what can't
- *       work. {@code UndoSteps} turns the API's writes into steps.
+ *   <li>{@code UndoRouter} chooses the API or the pause for each write. {@code UndoPlanner} refuses
+ *       what can't work. {@code UndoSteps} turns the API's writes into steps.
  *   <li>After the user has agreed, {@code recovery.apply} runs the steps.
  *   <li>The {@code Verdict} is the same merge with another fresh snapshot.
  * </ol>

@@ -28,7 +28,7 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
  *       and so on for groups and quotas.
  * </ul>
  */
-final class SampleMerge {
+public final class SampleMerge {
   private static final Map<String, String> FOLDERS =
       Map.of(
           "entity/", "identity/entity/name/",
@@ -42,14 +42,14 @@ final class SampleMerge {
   }
 
   /** Returns states that all have the things in {@code common} too. */
-  static ThreeStates states(String common, String from, String to, String now) {
+  public static ThreeStates states(String common, String from, String to, String now) {
     return new ThreeStates(
         SampleState.of(common + ";" + from),
         SampleState.of(common + ";" + to),
         SampleState.of(common + ";" + (now.equals("=") ? to : now)));
   }
 
-  static UndoSelection selection(String options) {
+  public static UndoSelection selection(String options) {
     List<String> words = SampleState.words(options);
     return new UndoSelection(
             String.join("", SampleState.marked(words, "namespace:")),

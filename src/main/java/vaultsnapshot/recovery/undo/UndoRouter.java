@@ -1,0 +1,92 @@
+package vaultsnapshot.recovery.undo;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.IdIndexes;
+import vaultsnapshot.recovery.merge.Revert;
+import vaultsnapshot.recovery.merge.ThreeStates;
+import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.write.IdentityRecords;
+import vaultsnapshot.recovery.write.IdentityRemarks;
+
+/**
+ * Chooses the API or the pause for each write of an undo. Routing reads only snapshots.
+ *
+ * @param older the snapshot before the incident
+ * @param fresh the snapshot that is "now" in the three states
+ */
+record UndoRouter(
+    SnapshotMounts older, SnapshotMounts fresh, ThreeStates states, UndoSelection selection) {
+  /** Returns each wanted write with its route, in the same order. */
+  List<PlannedWrite> route(List<Revert> wanted, IdIndexes ids, ApiRoute api)
+      throws IOException, InterruptedException {
+    MountRoute mounts = new MountRoute(older, fresh, selection, ids);
+    ItemRoute items = new ItemRoute(fresh, states);
+    IdentityRecords records = new IdentityRecords(older, fresh, wanted, false);
+    IdentityRemarks remarks =
+        new IdentityRemarks(
+            states, new RecordNames(older.snapshot()), new RecordNames(fresh.snapshot()));
+
+    List<PlannedWrite> writes = new ArrayList<>();
+    for (Revert write : wanted) {
+      writes.add(
+          switch (write) {
+            case Revert.WholeMount mount -> mounts.plan(mount);
+            case Revert.Move move -> mounts.plan(move);
+            case Revert.Item item -> items.plan(item, false);
+            case Revert.EntityOrGroup identity -> plan(identity, records, remarks);
+            case Revert.KvSecret secret -> api.plan(secret);
+            case Revert.Settings settings -> ApiRoute.plan(settings);
+            case Revert.Quota quota -> ApiRoute.plan(quota);
+            case Revert.FollowUp followUp -> ApiRoute.plan(followUp);
+          });
+    }
+    return writes;
+  }
+
+  private static PlannedWrite plan(
+      Revert.EntityOrGroup write, IdentityRecords records, IdentityRemarks remarks) {
+    Difference difference =
+        remarks
+            .of(write)
+            .plus(Difference.State.DIFFERENT, remarks.ofAliasMembers(write))
+            .plus(
+                Difference.State.MISSING,
+                write.expected().isEmpty() ? List.of(SideEffect.ORIGINAL_ID.note()) : List.of());
+    return new PlannedWrite(
+        write, difference, records.inPause(write), IdentityRecords.referencesOf(List.of(write)));
+  }
+
+  /**
+   * Moves policies and identities into a pause that happens anyway, where they change atomically.
+   */
+  void moveAccessIntoPause(List<PlannedWrite> writes) throws IOException {
+    ItemRoute items = new ItemRoute(fresh, states);
+    IdentityRecords records =
+        new IdentityRecords(
+            older,
+            fresh,
+            writes.stream()
+                .filter(write -> write.inPause().isEmpty())
+                .map(PlannedWrite::wanted)
+                .toList(),
+            true);
+    for (int i = 0; i < writes.size(); i++) {
+      PlannedWrite write = writes.get(i);
+      if (write.inPause().isEmpty() && write.wanted() instanceof Revert.Item item) {
+        writes.set(i, items.plan(item, true));
+      } else if (write.inPause().isEmpty()
+          && write.wanted() instanceof Revert.EntityOrGroup identity) {
+        writes.set(
+            i,
+            new PlannedWrite(
+                identity, write.difference(), records.inPause(identity), write.references()));
+      }
+    }
+  }
+}

@@ -1,0 +1,159 @@
+package vaultsnapshot.recovery.undo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.inspect.diff.Scope;
+import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+import vaultsnapshot.recovery.merge.Merge;
+import vaultsnapshot.recovery.merge.SampleMerge;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.RunResult.Status;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.plan.Skip.Category;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+
+/**
+ * The result of an undo, after an incident that changed a policy from "good" to "bad". Each test
+ * says what the plan skipped, what the runner reported, and which text the policy has afterwards.
+ */
+final class VerdictTest {
+  private static final FullPath POLICY = new FullPath("sys/policies/acl/app");
+  private static final Note ERROR = Problem.ERROR.note("connection reset");
+  private static final Skip FAILED_WRITE = new Skip(POLICY, Category.FAILED, ERROR);
+  private static final PlannedChange CHANGE =
+      Difference.of(Difference.State.DIFFERENT, List.of())
+          .asChange(POLICY, Optional.empty(), false);
+
+  private static SnapshotDiff noLaterChanges;
+  private static SnapshotDiff laterChanges;
+
+  @BeforeAll
+  static void compareRecordedSnapshots() throws IOException {
+    try (OpenSnapshot before = OpenableSnapshots.incident("before");
+        OpenSnapshot after = OpenableSnapshots.incident("after")) {
+      noLaterChanges = SnapshotDiff.between(before, before, Scope.EVERYTHING);
+      laterChanges = SnapshotDiff.between(before, after, Scope.EVERYTHING);
+    }
+  }
+
+  @Test
+  void revertedItemIsComplete() {
+    assertThat(verdict("good").resultOf(plan(), run()))
+        .isEqualTo(new RunResult(Status.COMPLETE, List.of(POLICY), List.of(), List.of()));
+  }
+
+  @Test
+  void itemThatMatchesIsWrittenEvenIfItsRequestFailed() {
+    RunResult result = verdict("good").resultOf(plan(), run(FAILED_WRITE));
+
+    assertThat(result.status()).isEqualTo(Status.COMPLETE);
+    assertThat(result.written()).containsExactly(POLICY);
+  }
+
+  @Test
+  void itemThatStillDiffersFailsEvenIfItsRequestSucceeded() {
+    assertLeaves(
+        verdict("bad").resultOf(plan(), run()),
+        new Skip(POLICY, Category.FAILED, Problem.STILL_DIFFERS.note()));
+  }
+
+  @Test
+  void failedWriteKeepsTheRunnersReason() {
+    assertLeaves(verdict("bad").resultOf(plan(), run(FAILED_WRITE)), FAILED_WRITE);
+  }
+
+  @Test
+  void refusedWriteKeepsThePlansReason() {
+    Skip locked =
+        new Skip(
+            POLICY, Category.FAILED, MergeSkipReason.NAMESPACE_LOCKED.about(new FullPath("team/")));
+    Plan refusing = Plan.of(List.of(), List.of(locked), List.of(), 0);
+
+    assertLeaves(verdict("bad").resultOf(refusing, run()), locked);
+    assertThat(verdict("good").resultOf(refusing, run()).remaining()).isEmpty();
+  }
+
+  @Test
+  void neededRepairRemainsAlthoughTheItemMatches() {
+    Skip repair = new Skip(POLICY, Category.NEEDS_REPAIR, ERROR);
+
+    assertLeaves(verdict("good").resultOf(plan(repair), run()), repair);
+    assertLeaves(verdict("good").resultOf(plan(), run(repair)), repair);
+  }
+
+  @Test
+  void editDuringTheRunIsAConflict() {
+    assertLeaves(verdict("edited").resultOf(plan(), run()), conflict());
+  }
+
+  @Test
+  void partlyWrittenItemIsNotMistakenForLaterWork() {
+    assertLeaves(verdict("edited").resultOf(plan(), run(partlyWritten())), partlyWritten());
+  }
+
+  @Test
+  void plannedConflictRemainsBesideAPartialWrite() {
+    assertLeaves(
+        verdict("edited").resultOf(plan(conflict()), run(partlyWritten())),
+        conflict(),
+        partlyWritten());
+  }
+
+  @Test
+  void addedItemsAndNewCredentialsAreReportedWithoutFailing() {
+    RunResult result = new Verdict(merge("good"), laterChanges).resultOf(plan(), run());
+
+    assertThat(result.status()).isEqualTo(Status.COMPLETE);
+    assertThat(result.notices())
+        .containsExactly(
+            Notice.ADDED_SINCE.about(new FullPath("sys/policies/acl/added")),
+            Notice.CREDENTIALS_CHANGED_SINCE.about(new FullPath("transit/keys/k")),
+            Notice.ISSUED_SINCE.note(1, 1));
+  }
+
+  private static void assertLeaves(RunResult result, Skip... remaining) {
+    assertThat(result.remaining()).containsExactly(remaining);
+    assertThat(result.status()).isEqualTo(Status.PARTIAL);
+    assertThat(result.written()).isEmpty();
+  }
+
+  private static Verdict verdict(String textAfterwards) {
+    return new Verdict(merge(textAfterwards), noLaterChanges);
+  }
+
+  private static Merge merge(String textAfterwards) {
+    return Merge.of(
+        SampleMerge.states("", "policy app good", "policy app bad", "policy app " + textAfterwards),
+        SampleMerge.selection(""));
+  }
+
+  private static Skip conflict() {
+    return merge("edited").leftovers().getFirst().asSkip();
+  }
+
+  private static Skip partlyWritten() {
+    return new Skip(POLICY, Category.FAILED, Problem.PARTLY_WRITTEN.note());
+  }
+
+  private static Plan plan(Skip... skipped) {
+    return Plan.of(List.of(CHANGE), List.of(skipped), List.of(), 0);
+  }
+
+  private static RunResult run(Skip... failures) {
+    return RunResult.of(List.of(POLICY), List.of(failures), List.of());
+  }
+}
