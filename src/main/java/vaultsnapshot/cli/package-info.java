@@ -1,4 +1,7 @@
-/** The {@code vault-snapshot} command. */
+/**
+ * The {@code vault-snapshot} command. Start reading at {@code Main}. {@code Commands} lists all
+ * commands.
+ */
 @NullMarked
 package vaultsnapshot.cli;
 

@@ -1,4 +1,7 @@
-/** The help, the version, the shells' completion, and what to say about wrong arguments. */
+/**
+ * The help, the version, the shells' completion, and what to say about wrong arguments. Start
+ * reading at {@code Overview}.
+ */
 @NullMarked
 package vaultsnapshot.cli.help;
 

@@ -1,4 +1,7 @@
-/** The commands that set up, check and start a deployed stack. */
+/**
+ * The commands that set up, check and start a deployed stack. Start reading at {@code
+ * SetupCommand}. {@code StackOptions} finds the stack for the other commands.
+ */
 @NullMarked
 package vaultsnapshot.cli.stack;
 

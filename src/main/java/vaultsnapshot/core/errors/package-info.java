@@ -1,4 +1,7 @@
-/** Failures that a user can fix. Their messages say what failed, why, and what to do. */
+/**
+ * Failures that a user can fix. Their messages say what failed, why, and what to do. Start reading
+ * at {@code ExplainedException}.
+ */
 @NullMarked
 package vaultsnapshot.core.errors;
 

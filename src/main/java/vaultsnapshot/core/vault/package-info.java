@@ -1,4 +1,7 @@
-/** The client for Vault and OpenBao. */
+/**
+ * The client for Vault and OpenBao. Start reading at {@code VaultClient}. A {@code VaultSession}
+ * makes the calls of one token.
+ */
 @NullMarked
 package vaultsnapshot.core.vault;
 

@@ -1,4 +1,7 @@
-/** Checks that all snapshots exist that should, and that they are good. */
+/**
+ * Checks that all snapshots exist that should, and that they are good. Start reading at {@code
+ * Audit}.
+ */
 @NullMarked
 package vaultsnapshot.lambda.audit;
 

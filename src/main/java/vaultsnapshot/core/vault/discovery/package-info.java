@@ -1,4 +1,4 @@
-/** Finds the cluster's active node. */
+/** Finds the cluster's active node. Start reading at {@code ClusterDiscovery}. */
 @NullMarked
 package vaultsnapshot.core.vault.discovery;
 

@@ -1,6 +1,7 @@
 /**
  * Sends requests to Vault and explains its errors. Tokens are sent only to trusted hosts, and only
- * over TLS.
+ * over TLS. Start reading at {@code RequestSender}, which follows redirects. {@code HttpTransport}
+ * sends each single request.
  */
 @NullMarked
 package vaultsnapshot.core.vault.http;

@@ -1,4 +1,4 @@
-/** Logs in to Vault with any of the supported auth methods. */
+/** Logs in to Vault with any of the supported auth methods. Start reading at {@code LoginApi}. */
 @NullMarked
 package vaultsnapshot.core.vault.login;
 
