@@ -155,9 +155,9 @@ final class ChangedItems {
   }
 
   /**
-   * Adds a secret ID that only one snapshot has. Roles stand before their secret IDs.
+   * Adds a secret ID that only one snapshot has. A role is stored before its secret IDs.
    *
-   * @return false if it was issued, expired or could be used up, which is noise
+   * @return false if the secret ID was issued, expired or could be used up, which is noise
    */
   boolean addSecretId(RecordName name, Side side) throws IOException {
     String folder = name.secretIdFolder();
@@ -166,8 +166,10 @@ final class ChangedItems {
       secretIds.merge(folder, 1L, Long::sum);
     }
     // The snapshot's time is rounded to seconds.
-    if (side.equals(before)
-        && before.parts(name).getFirst().lastsUntil(after.takenAt.plusSeconds(1))) {
+    Instant secondSnapshot = after.takenAt.plusSeconds(1);
+    boolean wasDestroyed =
+        side.equals(before) && before.parts(name).getFirst().lastsUntil(secondSnapshot);
+    if (wasDestroyed) {
       destroyedSecretIds.merge(folder, 1L, Long::sum);
       if (!known) {
         foldersToSearch.add(name.folder() + "role/");
@@ -211,7 +213,7 @@ final class ChangedItems {
     return outside;
   }
 
-  /** Makes one item of a deleted one and an added one that have the same name, but other IDs. */
+  /** Joins a deleted item and an added item that have the same name, but different IDs. */
   private void pairNamesakes() {
     Map<String, Item> deleted = new HashMap<>();
     for (Item item : items.values()) {
@@ -230,13 +232,16 @@ final class ChangedItems {
     }
   }
 
-  /** Such mounts stay two changes, because each has its own entries. */
+  /**
+   * Finds the paths at which one mount was disabled and another enabled. They stay two changes,
+   * because each mount has its own entries.
+   */
   private void findMountsEnabledAgain() {
     Set<String> paths = new HashSet<>();
     for (Item item : items.values()) {
-      if (item.any().type().form() == Form.MOUNTS
-          && item.both().count() == 1
-          && !paths.add(item.any().path())) {
+      boolean isMount = item.any().type().form() == Form.MOUNTS;
+      boolean isInOneSnapshot = item.both().count() == 1;
+      if (isMount && isInOneSnapshot && !paths.add(item.any().path())) {
         enabledAgain.add(item.any().path());
       }
     }
@@ -287,7 +292,7 @@ final class ChangedItems {
             keep(part, false);
           }
         });
-    // Their role was deleted earlier.
+    // The remaining secret IDs belong to roles that were deleted before the first snapshot.
     ownerless.forEach(folder -> noise.accept(Comparison.SECRET_IDS));
   }
 
@@ -319,61 +324,78 @@ final class ChangedItems {
       return Optional.of(Change.of(Kind.CHANGED, path, Subject.ITEM, data));
     }
     Kind kind = kind(item);
-    if (form == Form.TUNING && kind != Kind.CHANGED) {
+    boolean isMount = form == Form.MOUNTS;
+    boolean isAddedOrDeleted = kind != Kind.CHANGED;
+    if (form == Form.TUNING && isAddedOrDeleted) {
       return Optional.empty(); // The mount has its own change.
     }
-    if (part.isAutomatic()
-        && (kind == Kind.ADDED || (kind == Kind.DELETED && form == Form.MOUNTS))) {
-      noise.accept(form == Form.MOUNTS ? ItemTable.BOOKKEEPING : "logins");
+    boolean isDeletedMount = isMount && kind == Kind.DELETED;
+    if (part.isAutomatic() && (kind == Kind.ADDED || isDeletedMount)) {
+      noise.accept(isMount ? ItemTable.BOOKKEEPING : "logins");
       return Optional.empty();
     }
-    if (kind == Kind.DELETED && part.type().isOnlyByName() && part.isExpiredAt(after.takenAt)) {
-      noise.accept("certificates"); // Tidy has removed an expired revocation.
+    // A certificate is noise, so the path of one always means its revocation.
+    boolean isRevocation = part.type().isOnlyByName();
+    boolean wasTidied = isRevocation && kind == Kind.DELETED && part.isExpiredAt(after.takenAt);
+    if (wasTidied) {
+      noise.accept("certificates");
       return Optional.empty();
     }
     ItemComparison comparison = compare(item);
-    // A certificate is noise, so the path of one always means its revocation.
     List<FieldChange> fields =
-        part.type().isOnlyByName() && kind != Kind.CHANGED
+        isRevocation && isAddedOrDeleted
             ? List.of(
                 FieldChange.of(
                     kind == Kind.ADDED ? "revoked" : "no longer listed as revoked", false))
             : comparison.fields().stream().map(this::withNames).toList();
-    Optional<Long> secrets =
-        item.both()
-            .flatMap(each -> each.secretIdFolder().stream())
-            .findFirst()
-            .map((kind == Kind.CHANGED ? destroyedSecretIds : secretIds)::get);
-    if (kind == Kind.CHANGED && comparison.isSame() && secrets.isEmpty()) {
+    Optional<Long> secretIdCount =
+        countSecretIds(item, isAddedOrDeleted ? secretIds : destroyedSecretIds);
+    boolean isOnlyRewritten =
+        kind == Kind.CHANGED && comparison.isSame() && secretIdCount.isEmpty();
+    if (isOnlyRewritten) {
       noise.accept(REWRITES);
       return Optional.empty();
     }
     Optional<Long> entries =
-        form == Form.MOUNTS && kind != Kind.CHANGED
+        isMount && isAddedOrDeleted
             ? Optional.of(mountEntries.getOrDefault(part.id(), 0L))
             : Optional.empty();
-    Optional<Instant> at =
-        item.now
-            .flatMap(ItemPart::changedAt)
-            .filter(time -> item.old.flatMap(ItemPart::changedAt).map(time::isAfter).orElse(true));
-    Subject subject =
-        switch (form) {
-          case MOUNTS ->
-              part.source().name().contains("auth") ? Subject.LOGIN_METHOD : Subject.ENGINE;
-          case UNKNOWN -> Subject.RECORD;
-          default -> Subject.ITEM;
-        };
+    boolean isCreatedAgain =
+        comparison.isCreatedAgain() || (isMount && enabledAgain.contains(part.path()));
     return Optional.of(
         new Change(
             kind,
             path,
-            subject,
+            subject(part),
             fields,
             entries,
-            secrets,
-            comparison.isCreatedAgain()
-                || (form == Form.MOUNTS && enabledAgain.contains(part.path())),
-            at.map(time -> time.truncatedTo(SECONDS))));
+            secretIdCount,
+            isCreatedAgain,
+            changedAt(item)));
+  }
+
+  private static Optional<Long> countSecretIds(Item role, Map<String, Long> countsByFolder) {
+    return role.both()
+        .flatMap(part -> part.secretIdFolder().stream())
+        .findFirst()
+        .map(countsByFolder::get);
+  }
+
+  /** Returns the item's latest write time, unless the first snapshot already has that write. */
+  private static Optional<Instant> changedAt(Item item) {
+    Optional<Instant> earlier = item.old.flatMap(ItemPart::changedAt);
+    return item.now
+        .flatMap(ItemPart::changedAt)
+        .filter(time -> earlier.map(time::isAfter).orElse(true))
+        .map(time -> time.truncatedTo(SECONDS));
+  }
+
+  private static Subject subject(ItemPart part) {
+    return switch (part.type().form()) {
+      case MOUNTS -> part.source().name().contains("auth") ? Subject.LOGIN_METHOD : Subject.ENGINE;
+      case UNKNOWN -> Subject.RECORD;
+      default -> Subject.ITEM;
+    };
   }
 
   private static Kind kind(Item item) {
@@ -399,10 +421,8 @@ final class ChangedItems {
       String value = upgradedValues.get(item.any().id());
       boolean isSame =
           item.both()
-              .anyMatch(part ->
-                  Json.text(part.fields(), ItemPart.DATA)
-                      .filter(hash -> hash.equals(value))
-                      .isPresent());
+              .flatMap(part -> Json.text(part.fields(), ItemPart.DATA).stream())
+              .anyMatch(hash -> hash.equals(value));
       return new ItemComparison(
           isSame ? List.of() : List.of(FieldChange.of(ItemPart.DATA, false)), false);
     }

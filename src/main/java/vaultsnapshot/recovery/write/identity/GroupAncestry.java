@@ -16,13 +16,14 @@ import vaultsnapshot.recovery.write.api.Policies;
  * All that a member gets from a group.
  *
  * @param groups the IDs of the group and of every group above it
- * @param policies those of all these groups
+ * @param policies the policies of all those groups
  */
 record GroupAncestry(Set<String> groups, Set<String> policies) {
   /**
    * Follows the group's parents.
    *
-   * @param states returns each state to consider of the group with an ID
+   * @param states returns the versions of a group that count, such as before and after the run, by
+   *     ID
    */
   static GroupAncestry of(String group, Function<String, Stream<Identity>> states) {
     Set<String> groups = new HashSet<>();

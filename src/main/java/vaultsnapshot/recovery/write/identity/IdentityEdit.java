@@ -14,9 +14,9 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.write.api.Policies;
 
 /**
- * What the API does to one entity or group.
+ * A change to one entity or group, which is written through the API.
  *
- * @param expected empty if it is created
+ * @param expected the current state, or empty if the identity must be created
  */
 record IdentityEdit(Optional<Identity> expected, Identity wanted) {
   static final Fields RULES = Fields.ofApi().shows("policies aliases");
@@ -25,7 +25,10 @@ record IdentityEdit(Optional<Identity> expected, Identity wanted) {
   static final List<String> REPLACED =
       List.of("name", "disabled", "policies", "metadata", "aliases", "custom_metadata");
 
-  /** The API can't see all that needs an entity, so one that gives way loses only its alias. */
+  /**
+   * Converts a write of the merge. An identity that the merge would remove only loses its aliases
+   * and memberships, because the API can't show everything that depends on an entity.
+   */
   static IdentityEdit of(Revert.EntityOrGroup write) {
     return new IdentityEdit(
         write.expected(),
@@ -75,7 +78,9 @@ record IdentityEdit(Optional<Identity> expected, Identity wanted) {
     return expected.map(Identity::aliases).orElse(List.of());
   }
 
-  /** Returns the memberships that it has only afterwards, or only now. */
+  /**
+   * Returns the memberships that this edit adds if {@code gained}, or else those that it removes.
+   */
   Set<Membership> links(boolean gained) {
     Set<Membership> before =
         expected.stream().flatMap(Membership::storedIn).collect(Collectors.toSet());

@@ -24,15 +24,15 @@ import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 
 /**
- * The requests for the entities and groups of one namespace. A recreated one gets a new ID, which
- * all later requests use.
+ * The requests for the entities and groups of one namespace. A recreated identity gets a new ID,
+ * which all later requests use.
  */
 final class IdentityRequests {
   private static final String ENTITIES = "member_entity_ids";
 
   private final IdentityApi api;
 
-  /** The IDs of those that were created, by their old IDs. */
+  /** The new IDs of recreated entities and groups, by their old IDs. */
   private final Map<String, String> newIds = new HashMap<>();
 
   /** The settings that earlier steps have written, by ID. */
@@ -42,11 +42,13 @@ final class IdentityRequests {
     this.api = api;
   }
 
+  /** Checks that an entity or group is still as the plan saw it. */
   Probe.Reading check(IdentityEdit edit) throws IOException, InterruptedException {
     // Taking an alias from an entity that was disabled meanwhile would let its user in.
     List<String> fields =
         edit.changedFields().contains("aliases") ? IdentityEdit.REPLACED : edit.changedFields();
-    // A check that waits for the operator's rights can follow the write of the operator's group.
+    // This check can be delayed until the operator regains a right. By then, an earlier step may
+    // have changed the operator's group.
     JsonObject expected = edit.expectedFields();
     expected.asMap().putAll(interim.getOrDefault(edit.id(), Json.of()).asMap());
     return edit.expected().isEmpty() || has(read(edit), fields, expected)
@@ -55,9 +57,9 @@ final class IdentityRequests {
   }
 
   /**
-   * Returns the creation of an entity or group, without its links.
+   * Returns a probe that creates an entity or group, without aliases and memberships.
    *
-   * @param onCreated receives its path below the mount, once it may exist
+   * @param onCreated receives the new identity's path below the mount, as soon as it may exist
    */
   Probe creation(IdentityEdit edit, Consumer<String> onCreated) {
     Identity wanted = edit.wanted();
@@ -74,7 +76,7 @@ final class IdentityRequests {
               Json.of());
         };
     return () -> {
-      // By its name, because a lost response takes the new ID with it.
+      // Look the identity up by name: if the response was lost, its new ID is unknown.
       Optional<Identity> live = api.read(wanted.path()).map(Identity::fromApi);
       if (live.isEmpty()) {
         return new Probe.Pending(create);
@@ -109,7 +111,7 @@ final class IdentityRequests {
     return path.isEmpty() ? Probe.DONE : new Probe.Pending(() -> api.delete(path.get()));
   }
 
-  /** Creates or updates an alias, or takes it from its current owner. */
+  /** Creates or updates an alias, or moves it from its current owner {@code from}. */
   Probe.Reading putAlias(IdentityEdit edit, Alias alias, Optional<IdentityEdit> from)
       throws IOException, InterruptedException {
     Identity owner = read(edit);
@@ -120,10 +122,12 @@ final class IdentityRequests {
       return Probe.DONE;
     }
     Identity holder = from.isPresent() ? read(from.get()) : owner;
-    if (from.isPresent()
-        && holder.isDisabled()
-        && !from.get().wanted().isDisabled()
-        && !from.get().expected().orElseThrow().isDisabled()) {
+    boolean holderWasDisabledSincePlan =
+        from.isPresent()
+            && holder.isDisabled()
+            && !from.get().wanted().isDisabled()
+            && !from.get().expected().orElseThrow().isDisabled();
+    if (holderWasDisabledSincePlan) {
       return Probe.CHANGED;
     }
     JsonObject body =
@@ -151,7 +155,7 @@ final class IdentityRequests {
       differs |= gained ? ids.add(member) : ids.remove(member);
     }
     JsonObject body = new JsonObject();
-    // As a list, a thousand members are more texts than OpenBao accepts in a request.
+    // OpenBao limits the number of JSON strings in a request, so the IDs are sent as one string.
     members.forEach((field, ids) -> body.addProperty(field, String.join(",", ids)));
     return differs
         ? new Probe.Pending(() -> update(Identity.fromApi(live).idPath(), body))
@@ -159,8 +163,9 @@ final class IdentityRequests {
   }
 
   /**
-   * After a merge of entities, Vault can keep a deleted one in a group, and then refuses each write
-   * that leaves it there.
+   * Writes an identity, and retries without deleted members if Vault refuses. After entities are
+   * merged, Vault can keep a deleted entity in a group, and then refuses every write that leaves it
+   * there.
    */
   private void update(String path, JsonObject body) throws IOException, InterruptedException {
     try {
@@ -190,7 +195,7 @@ final class IdentityRequests {
     String path = kind + "/id/" + newIds.getOrDefault(oldId, oldId);
     Optional<JsonObject> found = api.read(path);
     if (found.isEmpty() && newIds.containsKey(oldId)) {
-      // A load balancer can have chosen a standby that doesn't have it yet.
+      // A load balancer may have chosen a standby that doesn't have the new identity yet.
       Thread.sleep(StepWriter.STANDBY_DELAY);
       found = api.read(path);
     }
@@ -208,7 +213,9 @@ final class IdentityRequests {
         .map(now -> aliasFolder(owner) + "/id/" + now.id());
   }
 
-  /** Without its type, the server takes a group for an internal one. */
+  /**
+   * Adds a group's type to a request, because the server treats a group without a type as internal.
+   */
   private static JsonObject withType(Identity identity, JsonObject body) {
     if (!identity.isEntity()) {
       body.addProperty("type", identity.type());

@@ -50,8 +50,8 @@ public final class IdentitySteps {
 
   /**
    * @param current includes the groups whose members change, and all groups above them
-   * @param changes by the IDs of the identities that they describe. In {@code recover}, a group
-   *     that only gains a member has none, because the member's change shows that
+   * @param changes the plan's changes by identity ID. In {@code recover}, a group that only gains a
+   *     member has no entry, because the member's change shows the membership
    * @param isWritten whether the run writes the policy at a path
    */
   public IdentitySteps(
@@ -100,7 +100,7 @@ public final class IdentitySteps {
       }
     }
     addAliases();
-    // Lost links come first, or a group could contain itself for a moment, which Vault refuses.
+    // Remove memberships first, or a group could briefly contain itself, which Vault refuses.
     linksByGroup(false).forEach(this::addRemovals);
     linksByGroup(true).forEach(this::addMembers);
     return steps;
@@ -114,7 +114,7 @@ public final class IdentitySteps {
     }
   }
 
-  /** Frees the names that others get. */
+  /** Gives a temporary name to each identity whose current name another identity will get. */
   private void addTemporaryNames() {
     Map<String, IdentityEdit> takers = new HashMap<>();
     edits.values().forEach(edit -> takers.put(edit.wanted().nameKey(), edit));
@@ -151,8 +151,8 @@ public final class IdentitySteps {
   private void addSettings(IdentityEdit edit) {
     JsonObject settings = edit.changedSettings();
     if (settings.has("disabled")) {
-      // The merge counts both as one field, so a second run would take only one of them for a
-      // conflict.
+      // The merge counts "disabled" and "name" as one field. If only one of them were written, a
+      // second run would report a conflict.
       JsonObject both =
           Json.of(
               "disabled",
@@ -169,7 +169,7 @@ public final class IdentitySteps {
     if (!attachedFirst.isEmpty()) {
       addAttachment(edit, attachedFirst);
     } else if (own.swapsAtOnce(edit, settings.has("name"))) {
-      // Another identity may still have the name.
+      // The rename comes later, because another identity may still have the name.
       JsonObject name = Json.of("name", Optional.ofNullable(settings.remove("name")));
       addFinalSettings(Phase.OWN_GROUPS, edit, settings, detached);
       addFinalSettings(Phase.IDENTITIES, edit, name, Set.of());
@@ -213,7 +213,7 @@ public final class IdentitySteps {
     }
     Set<String> gained = settings.has("policies") ? edit.gainedPolicies() : Set.of();
     Set<String> lost = settings.has("policies") ? edit.lostPolicies() : Set.of();
-    // Policy templates can use names and metadata.
+    // A new name or metadata can take access away, because policy templates can use both.
     boolean takesAway = !lost.isEmpty() || settings.has("name") || settings.has("metadata");
     // A returning member must not get the policies that the group loses.
     AccessGain mustWait = new AccessGain(lost.isEmpty() ? Set.of() : Set.of(edit.id()), detached);
@@ -259,7 +259,10 @@ public final class IdentitySteps {
     }
   }
 
-  /** A link to a deleted parent can't be removed, and doesn't lead to that parent's copy. */
+  /**
+   * Returns the gained or lost memberships, with one list for each group. A lost membership in a
+   * deleted parent is skipped: it can't be removed, and doesn't apply to the recreated parent.
+   */
   private Collection<List<Membership>> linksByGroup(boolean gained) {
     return edits.values().stream()
         .flatMap(edit -> edit.links(gained).stream())
@@ -269,7 +272,10 @@ public final class IdentitySteps {
         .values();
   }
 
-  /** The command's own membership gets a separate request, so that only this one is delayed. */
+  /**
+   * Removes members from one group. The operator's own membership gets a separate request, so that
+   * only that request is delayed.
+   */
   private void addRemovals(List<Membership> ofGroup) {
     GroupAncestry left =
         GroupAncestry.of(ofGroup.getFirst().group(), id -> current.get(id).stream());
@@ -286,8 +292,8 @@ public final class IdentitySteps {
   }
 
   /**
-   * If the run can cost the operator rights, the operator joins in a separate request, as early as
-   * is safe.
+   * Adds members to one group. If the run can cost the operator rights, the operator joins in a
+   * separate request, as early as is safe.
    */
   private void addMembers(List<Membership> ofGroup) {
     GroupAncestry joined = GroupAncestry.of(ofGroup.getFirst().group(), this::statesDuringRun);
@@ -295,8 +301,8 @@ public final class IdentitySteps {
     for (List<Membership> links : split(ofGroup, isUrgent)) {
       boolean isOwn = isUrgent.test(links.getFirst());
       Set<String> subgroups = Membership.subgroupsIn(links);
-      // Only writes to the operator's own policies and groups are delayed, and those give the
-      // operator nothing new.
+      // The operator's own membership doesn't need to wait. Only writes to the operator's current
+      // policies and groups are delayed, and until then those grant the operator nothing new.
       boolean isOperatorAlone = isOwn && subgroups.isEmpty();
       AccessGain grants =
           isOperatorAlone
@@ -317,8 +323,8 @@ public final class IdentitySteps {
   }
 
   /**
-   * {@link Phase#IDENTITIES} must neither create one of the groups, nor remove a policy that would
-   * be new to the joining members.
+   * Returns whether members can join before {@link Phase#IDENTITIES}. That phase must neither
+   * create one of the groups, nor remove a policy that would be new to the joining members.
    */
   private boolean canBeJoinedEarly(GroupAncestry joined, boolean isOperatorAlone) {
     return joined.groups().stream()
@@ -336,7 +342,8 @@ public final class IdentitySteps {
   }
 
   /**
-   * A membership appears on the group that stores it, and in {@code recover} also on its other end.
+   * Returns the plan's changes that show these memberships. A membership appears on the group that
+   * stores it, and in {@code recover} also on the identity at its other end.
    */
   private List<PlannedChange> changesOf(Collection<Membership> links) {
     return changesOf(

@@ -13,9 +13,9 @@ import vaultsnapshot.recovery.merge.Membership;
 import vaultsnapshot.recovery.write.api.OwnAccess;
 
 /**
- * Decides which requests the operator's own entity and groups need, so that the run keeps its
- * rights. Names don't show which policy matters, so the operator gains whatever is safe before
- * losing anything.
+ * Decides which requests the operator's own entity and groups need, so that the operator keeps the
+ * rights to finish the run. A policy's name doesn't show whether the run needs it, so the operator
+ * gains whatever is safe before losing anything.
  */
 final class OwnIdentities {
   private final OwnAccess access;
@@ -30,15 +30,18 @@ final class OwnIdentities {
     this.access = access;
     this.isRewritten = isRewritten;
     this.ownEdits = edits.stream().filter(this::includes).toList();
-    this.rewritesPolicyOrLeavesGroup =
-        access.policies().stream().anyMatch(isRewritten)
-            || edits.stream().flatMap(edit -> edit.links(false).stream()).anyMatch(this::isMember);
+    boolean rewritesOwnPolicy = access.policies().stream().anyMatch(isRewritten);
+    boolean leavesGroup =
+        edits.stream().flatMap(edit -> edit.links(false).stream()).anyMatch(this::isMember);
+    this.rewritesPolicyOrLeavesGroup = rewritesOwnPolicy || leavesGroup;
   }
 
+  /** Returns whether an edit may change the operator's entity or one of its groups. */
   boolean includes(IdentityEdit edit) {
     return edit.expected().filter(access::mayInclude).isPresent();
   }
 
+  /** Returns whether the member is the operator's entity or one of its groups. */
   boolean isMember(Membership link) {
     return access.includes(link.member());
   }
@@ -47,46 +50,70 @@ final class OwnIdentities {
     return rewritesPolicyOrLeavesGroup || ownEdits.stream().anyMatch(IdentityEdit::losesPolicies);
   }
 
-  /** Returns the policies to attach in an extra request, because the final list must wait. */
+  /**
+   * Returns the policies to attach in an extra request, because the identity's final list of
+   * policies can only be written later.
+   */
   Set<String> attachedFirst(IdentityEdit edit) {
-    if (!includes(edit) || !edit.detached(isRewritten).isEmpty()) {
+    if (!includes(edit) || mustDetach(edit)) {
       return Set.of();
     }
     Set<String> safe = new TreeSet<>(edit.gainedPolicies());
     boolean waitsForOwnPolicy = safe.removeIf(isRewritten.and(access.policies()::contains));
-    boolean isOneOfSeveralLosses =
-        edit.losesPolicies()
-            && (rewritesPolicyOrLeavesGroup
-                || ownEdits.stream().filter(IdentityEdit::losesPolicies).count() > 1);
+    long editsThatLosePolicies = ownEdits.stream().filter(IdentityEdit::losesPolicies).count();
+    boolean hasOtherLosses = rewritesPolicyOrLeavesGroup || editsThatLosePolicies > 1;
+    boolean isOneOfSeveralLosses = edit.losesPolicies() && hasOtherLosses;
     return waitsForOwnPolicy || isOneOfSeveralLosses ? safe : Set.of();
   }
 
-  /** Detaching first could leave the operator without the right to attach anything. */
+  /**
+   * Returns whether one early request replaces all policies of an identity. Detaching first could
+   * leave the operator without the right to attach anything.
+   */
   boolean swapsAtOnce(IdentityEdit edit, boolean isRenamed) {
-    return includes(edit)
-        && !yieldsToOwnGroup(edit)
-        && (!edit.detached(isRewritten).isEmpty()
-            || (!edit.gainedPolicies().isEmpty() && !isRenamed));
+    if (!includes(edit) || yieldsToOwnGroup(edit)) {
+      return false;
+    }
+    boolean gainsUnderSameName = gainsPolicies(edit) && !isRenamed;
+    return mustDetach(edit) || gainsUnderSameName;
   }
 
   /**
-   * A policy that moves between two of the operator's groups must be rewritten between their
-   * writes, so only one of them can be in {@link Phase#OWN_GROUPS}.
+   * Returns whether another of the operator's groups gets the early request instead. A policy that
+   * moves between two such groups must be rewritten between their writes, so only one group can be
+   * written in {@link Phase#OWN_GROUPS}.
    */
   private boolean yieldsToOwnGroup(IdentityEdit edit) {
-    return ownEdits.stream()
-        .anyMatch(other ->
-            (movesPolicy(edit, other) && !onlySourceSwaps(edit, other))
-                || (movesPolicy(other, edit) && onlySourceSwaps(other, edit)));
+    for (IdentityEdit other : ownEdits) {
+      boolean yieldsToTarget = movesPolicy(edit, other) && !onlySourceSwaps(edit, other);
+      boolean yieldsToSource = movesPolicy(other, edit) && onlySourceSwaps(other, edit);
+      if (yieldsToTarget || yieldsToSource) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean movesPolicy(IdentityEdit source, IdentityEdit target) {
     return !Collections.disjoint(source.detached(isRewritten), target.gainedPolicies());
   }
 
-  /** Such a source needs the single request more, because the target has nothing to detach. */
+  /**
+   * Returns whether the group that loses a moving policy needs the early request more than the
+   * group that gains it. The source must both detach and attach, while the target has nothing to
+   * detach.
+   */
   private boolean onlySourceSwaps(IdentityEdit source, IdentityEdit target) {
-    return !source.gainedPolicies().isEmpty() && target.detached(isRewritten).isEmpty();
+    return gainsPolicies(source) && !mustDetach(target);
+  }
+
+  private static boolean gainsPolicies(IdentityEdit edit) {
+    return !edit.gainedPolicies().isEmpty();
+  }
+
+  /** Returns whether an identity loses a policy whose text the run rewrites. */
+  private boolean mustDetach(IdentityEdit edit) {
+    return !edit.detached(isRewritten).isEmpty();
   }
 
   List<OwnChange> changes(IdentityEdit edit, Set<String> gained, Set<String> lost) {
