@@ -79,8 +79,8 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
   static final Set<String> HELP_OPTIONS = Set.of("-h", "--help", "-V", "--version");
 
   /**
-   * These commands change no cluster, so they run also if VAULT_ADDR and BAO_ADDR differ. All
-   * others, and so each new one, refuse to guess which cluster the user means.
+   * The commands that change no cluster, and so run even if VAULT_ADDR and BAO_ADDR differ. All
+   * other commands, including new ones, refuse to guess which cluster the user means.
    */
   private static final Set<String> READ_ONLY =
       Set.of(
@@ -106,11 +106,11 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
           "completion",
           "generate-completion");
 
-  /** These commands never contact AWS. All others have --profile and --region. */
+  /** The commands that never contact AWS. All other commands have --profile and --region. */
   private static final Set<String> WITHOUT_AWS =
       Set.of("raft", "show", "end-pause", "help", "version", "completion", "generate-completion");
 
-  /** These commands store a backup in the bucket if they have one. */
+  /** The commands that store a backup in the bucket, if one is configured. */
   private static final Set<String> STORE_BACKUPS = Set.of("snapshot", "restore");
 
   public Commands(CommandContext context) {
@@ -243,7 +243,7 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
       return;
     }
     if (command.getSubcommands().isEmpty()) {
-      // There is no stack to choose before the setup.
+      // The setup command runs before there is a stack to choose.
       if (!command.getCommandName().equals("setup")) {
         command.addMixin("cluster", context.cluster());
       }

@@ -18,13 +18,16 @@ import vaultsnapshot.stack.StackCheck.Result;
 
 /**
  * Finds out whether CloudWatch could publish a stack's last alarm. If the topic's policy or key
- * refuses CloudWatch, only the history of the alarm shows it.
+ * refuses CloudWatch, only the alarm's history shows the failure.
  */
 public record AlarmHistory(BackupStack stack) {
   private static final String FAILED = "Failed to execute action ";
   private static final String SUCCEEDED = "Successfully executed action ";
 
-  /** Returns nothing if the last attempt has succeeded, or if the history has none. */
+  /**
+   * Returns no findings if the last attempt to publish succeeded, or if the history shows no
+   * attempt.
+   */
   public List<Finding> check() {
     try {
       Collection<String> alarms = stack.resources("AWS::CloudWatch::Alarm").values();

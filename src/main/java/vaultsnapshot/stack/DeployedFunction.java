@@ -81,7 +81,7 @@ record DeployedFunction(BackupStack stack, String name, Consumer<String> notes) 
         && WAKING_UP.contains(new AwsAnswer(error).code());
   }
 
-  /** Returns whether it is certain that the function didn't start. */
+  /** Returns whether a failure proves that the function didn't start. */
   static boolean neverStarted(ExplainedException failure) {
     if (!(failure.getCause() instanceof AwsServiceException error)) {
       return false;

@@ -24,7 +24,7 @@ import vaultsnapshot.core.text.Json;
 /**
  * The secret with the function's login, in Secrets Manager.
  *
- * @param id its name or ARN
+ * @param id the secret's name or ARN
  */
 record LoginSecret(AwsAccount account, String id) {
   /** Secrets Manager stores 65,536 bytes. The rest is for the login. */

@@ -256,7 +256,7 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
         try {
           role.destroy(login);
         } catch (IOException stays) {
-          // It does no harm, because it was stored nowhere.
+          // The leftover credentials do no harm, because they were stored nowhere.
           failure.addSuppressed(stays);
         }
       }

@@ -10,13 +10,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What {@link Setup} will do. It contains no secret.
+ * What {@link Setup} will do. The plan contains no secret.
  *
  * @param config the file as it is now
  * @param missing the parts to create; the others are there, with the right content
  * @param secretArn empty if the secret is missing
  * @param parameters the template's values that change, without the ARN of a new secret
- * @param addresses those that the function will use
+ * @param addresses the addresses that the function will use
  * @param nodes more addresses that the user can choose
  * @param shared the addresses of a new stack that another environment has too, with its name
  * @param hasSubnets whether the function will run in subnets

@@ -147,7 +147,7 @@ record SnapshotRole(VaultSession admin, String name) {
     try {
       return admin.capabilities(path);
     } catch (VaultException failure) {
-      // This is the first request with the token, so an expired one ends here.
+      // No earlier request uses the token, so an expired token fails here.
       throw failure.canRetry()
           ? failure
           : new ExplainedException(

@@ -32,7 +32,7 @@ public record StackFinder(AwsProfileChoice aws, List<SamConfig> clusters) {
 
   /**
    * Returns the stack that samconfig.toml has for this cluster, or for its only one. Sends no
-   * request if the file has none.
+   * request if the file has no such stack.
    */
   public Optional<BackupStack> inSamConfig(Optional<String> cluster) throws ExplainedException {
     Optional<SamConfig> config = environmentOf(cluster);

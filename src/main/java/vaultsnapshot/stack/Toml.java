@@ -28,7 +28,7 @@ final class Toml {
           Pattern.COMMENTS | Pattern.DOTALL);
   private static final Pattern ESCAPE = Pattern.compile("\\\\(u\\p{XDigit}{4}|\\s++|.)");
 
-  // These match the kinds of a statement's tokens.
+  // The following patterns match a statement's token kinds: s for a string, and w for a word.
   private static final String KEY = "[sw](?:\\.[sw])*+";
   private static final Pattern HEADER = Pattern.compile("\\[{1,2}" + KEY + "]{1,2}");
   private static final Pattern PAIR = Pattern.compile(KEY + "=.+");

@@ -115,7 +115,7 @@ public final class VerifyCommand implements Callable<Integer> {
     return report.passed() ? ExitCode.SUCCESS : ExitCode.DAMAGED;
   }
 
-  /** It goes to standard error, because scripts read one line for each snapshot. */
+  /** The verdict goes to standard error, because scripts read one line for each snapshot. */
   private void printVerdict(VerificationReport report) {
     String all = Amounts.count(report.snapshots().size(), "snapshot");
     if (report.passed()) {
@@ -133,7 +133,8 @@ public final class VerifyCommand implements Callable<Integer> {
       try {
         SnapshotSelector.requirePlain(context, selected);
       } catch (DamagedArchiveException otherFile) {
-        // It can be a good backup, so people get no verdict. Scripts need their report.
+        // A file in another format can still be a good backup, so it isn't called damaged. Only
+        // --json reports it as failed, because scripts need a report.
         if (json) {
           return failed(selected, otherFile);
         }

@@ -56,7 +56,10 @@ final class RestoreTestRecord {
     }
   }
 
-  /** Otherwise, the result would go to a cluster that the job isn't meant for. */
+  /**
+   * Refuses settings that name different clusters, so that the test's result isn't recorded for the
+   * wrong one.
+   */
   private static void requireOneCluster(CommandContext context, String snapshot, String opened)
       throws InvalidInputException {
     String owner =

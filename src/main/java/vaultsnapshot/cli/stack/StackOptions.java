@@ -26,7 +26,7 @@ final class StackOptions {
   /**
    * A stack that was found.
    *
-   * @param config its tables in samconfig.toml, if they led to it
+   * @param config the stack's tables in samconfig.toml, if the stack was found through that file
    */
   record ChosenStack(BackupStack stack, Optional<SamConfig> config) {}
 

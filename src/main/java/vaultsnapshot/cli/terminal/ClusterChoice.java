@@ -170,8 +170,9 @@ public final class ClusterChoice {
   }
 
   /**
-   * Adds them only if the user has named the cluster. VAULT_ADDR can be any Vault, and staging's
-   * data must not become production's newest snapshot just because of the current folder.
+   * Adds the stack's bucket and cluster to the variables, but only if the user has named the
+   * cluster. VAULT_ADDR can be any Vault, and staging's data must not become production's newest
+   * snapshot just because of the current directory.
    */
   Map<String, String> forWriting(Map<String, String> variables) {
     return option.isPresent() ? forReading(variables) : variables;

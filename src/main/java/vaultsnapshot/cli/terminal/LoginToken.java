@@ -75,7 +75,7 @@ public final class LoginToken {
     if (!setting.find()) {
       return Optional.empty();
     }
-    // Neither product searches the PATH for it.
+    // Neither Vault's CLI nor OpenBao's searches the PATH for the token helper.
     String program = Path.of(setting.group(1)).toAbsolutePath().toString();
     String problem;
     try {

@@ -7,7 +7,10 @@ import vaultsnapshot.core.errors.ExplainedException;
 public final class DamagedArchiveException extends ExplainedException {
   public static final String PREFIX = "Snapshot is damaged: ";
 
-  /** Such a cluster goes on working, so its snapshots can be the only sign. */
+  /**
+   * A cluster that loses its auto-unseal service keeps working, so truncated snapshots can be the
+   * only symptom.
+   */
   private static final String SEAL_HINT =
       "Vault cuts snapshots short when its auto-unseal service is unavailable. If you use auto-unseal, check that Vault can use its KMS key, or its transit server and token";
 

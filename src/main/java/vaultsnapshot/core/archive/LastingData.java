@@ -5,7 +5,7 @@ package vaultsnapshot.core.archive;
  * come and go by themselves, and can be most of a snapshot.
  */
 public record LastingData(long entries, long bytes) {
-  /** So many bytes at the start of an entry show what it is. */
+  /** How many bytes at the start of an entry are needed to classify it. */
   static final int START_BYTES = 128;
 
   /**

@@ -24,7 +24,7 @@ public record SealEntries(
     return arn.replaceFirst("^(arn:[^:]+:kms:)[^:]+(?=:\\d+:key/mrk-)", "$1");
   }
 
-  /** Collects them while {@link ArchiveVerifier} reads an archive. */
+  /** Collects the seal's entries while {@link ArchiveVerifier} reads an archive. */
   public static final class Collector {
     private static final byte[] ROOT_KEY_BYTES = ROOT_KEY.getBytes(StandardCharsets.US_ASCII);
     private static final byte[] RECOVERY_KEY_BYTES =
@@ -52,7 +52,7 @@ public record SealEntries(
               .findFirst();
     }
 
-    /** Returns them. They count only if the archive was intact. */
+    /** Returns the collected entries, which are only valid if the archive was intact. */
     public SealEntries result() {
       return new SealEntries(rootKey, recoveryKey, kmsKeyArn);
     }

@@ -84,7 +84,10 @@ public final class UnpackedArchive {
     return new Pass(onPosition, onClose);
   }
 
-  /** It is a stream only to stand in the place of an archive. Read it as {@link ArchiveContent}. */
+  /**
+   * One pass through the unpacked archive. Read it as {@link ArchiveContent}: it extends a stream
+   * only so that it can be passed where an archive is expected.
+   */
   public final class Pass extends BulkReadInputStream implements ArchiveContent {
     private final LongConsumer onPosition;
     private final Runnable onClose;

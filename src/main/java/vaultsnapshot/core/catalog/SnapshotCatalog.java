@@ -99,7 +99,7 @@ public record SnapshotCatalog(Bucket bucket) {
         objects.stream().map(S3Object::key).filter(auditRecord.asMatchPredicate()).toList());
   }
 
-  /** Returns those of {@code all} whose data is at least this new. */
+  /** Returns the snapshots in {@code all} whose data is from {@code time} or later. */
   public List<ListedSnapshot> since(Instant time, List<ListedSnapshot> all)
       throws BucketException, InterruptedException {
     List<ListedSnapshot> snapshots = new ArrayList<>();

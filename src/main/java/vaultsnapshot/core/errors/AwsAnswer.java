@@ -12,7 +12,10 @@ public record AwsAnswer(AwsServiceException error) {
   /** Matches the part of {@link #describe} that is another one each time. */
   public static final String REQUEST_ID_PATTERN = REQUEST_ID + "[^);, ]*";
 
-  /** Returns the error code, or for example {@code HTTP 403}, because answers to HEAD have none. */
+  /**
+   * Returns the error code, or a status such as {@code HTTP 403}, because a response to HEAD has no
+   * error code.
+   */
   public String code() {
     return sentCode().orElse("HTTP " + error.statusCode());
   }

@@ -185,7 +185,7 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
       if (bytes.length <= maxBytes) {
         return new String(bytes, StandardCharsets.UTF_8);
       }
-      // Otherwise, closing it would read the rest of the object.
+      // Without an abort, closing the stream would download the rest of the object.
       body.abort();
     } catch (IOException | SdkException failure) {
       throw BucketException.temporary(

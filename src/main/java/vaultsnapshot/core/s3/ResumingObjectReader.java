@@ -32,7 +32,7 @@ public final class ResumingObjectReader extends BulkReadInputStream {
   /**
    * Opens the object at its beginning.
    *
-   * @param bucket its deadline says when to stop opening new connections
+   * @param bucket the bucket, whose deadline says when to stop opening new connections
    */
   public ResumingObjectReader(Bucket bucket, BucketObject version)
       throws BucketException, InterruptedException {
@@ -73,7 +73,7 @@ public final class ResumingObjectReader extends BulkReadInputStream {
     return -1;
   }
 
-  /** Otherwise, a proxy's own page would be reported as a damaged snapshot. */
+  /** Rejects a proxy's own page, which would otherwise be reported as a damaged snapshot. */
   private void requireObject(GetObjectResponse response) throws IOException {
     if (response.eTag() == null
         && response.contentRange() == null

@@ -50,7 +50,7 @@ public final class SnapshotUpload extends OutputStream {
   /**
    * Starts an upload.
    *
-   * @param bucket its deadline says when to stop sending parts
+   * @param bucket the bucket, whose deadline says when to stop sending parts
    * @param metadata must contain {@value BucketObject#RUN_ID}. S3 accepts up to 2 KB of ASCII
    */
   public SnapshotUpload(
@@ -186,7 +186,7 @@ public final class SnapshotUpload extends OutputStream {
   @Override
   public void close() throws IOException {
     threads.shutdownNow();
-    // This is quick, because an interrupt closes the socket of a virtual thread.
+    // Waiting for the threads is quick, because an interrupt closes a virtual thread's socket.
     threads.close();
     buffer.ifPresent(buffers::giveBack);
     buffer = Optional.empty();
@@ -196,7 +196,7 @@ public final class SnapshotUpload extends OutputStream {
     }
   }
 
-  /** Also deletes the parts if this thread was interrupted. */
+  /** Deletes the uploaded parts, even if this thread was interrupted. */
   private void abort() throws IOException {
     boolean wasInterrupted = Thread.interrupted();
     try {

@@ -43,7 +43,7 @@ public final class StagedFile extends OutputStream {
   private final LongSupplier freeSpace;
   private final FileChannel channel;
 
-  /** So many bytes can be written before the free space is checked again. */
+  /** How many bytes can be written before the free space is checked again. */
   private long allowedBytes;
 
   StagedFile(Path directory, LongSupplier freeSpace) throws IOException {
@@ -150,7 +150,7 @@ public final class StagedFile extends OutputStream {
     channel.close();
   }
 
-  /** Has its own position, so that the file can be read several times. */
+  /** A stream with its own position, so that the file can be read several times. */
   private final class FileInput extends BulkReadInputStream {
     private long position;
 

@@ -44,7 +44,7 @@ public final class ParallelCalls {
       calls.awaitAllBut(0);
     } finally {
       calls.threads.shutdownNow();
-      // Otherwise a write could still happen after the caller has reported the result.
+      // Wait for running calls, so that nothing is written after the caller reports its result.
       calls.threads.close();
     }
   }
@@ -63,7 +63,10 @@ public final class ParallelCalls {
     });
   }
 
-  /** Also takes the results that are ready, so that no call begins long after a failure. */
+  /**
+   * Waits until at most {@code others} calls are pending. Collects all finished results too, so
+   * that no call begins long after a failure.
+   */
   private void awaitAllBut(int others) throws IOException, InterruptedException {
     Future<Boolean> done;
     while ((done = pending > others ? results.take() : results.poll()) != null) {

@@ -35,7 +35,7 @@ public record Metrics(Log log, String cluster) {
   /**
    * Writes how many problems an audit found.
    *
-   * @param newProblems those that the last audit didn't report
+   * @param newProblems the problems that the last audit didn't report
    */
   public void writeAudit(long problems, long newProblems) {
     write(Json.of(AUDIT_PROBLEMS, problems, "NewAuditProblems", newProblems));

@@ -67,7 +67,7 @@ public record DataApi(
     return new DataApi(sender, node, token, namespace, limit);
   }
 
-  /** Returns the response's {@code data}, or empty if Vault says that the path has none. */
+  /** Returns the response's {@code data}, or empty if Vault says that the path has no data. */
   public Optional<JsonObject> read(String path) throws VaultException, InterruptedException {
     return read(request(VaultOperation.READ_SECRET, path, ""));
   }

@@ -43,9 +43,9 @@ record AuditRecord(
    * A snapshot that an audit has seen.
    *
    * @param storedAt changes if something replaces the object
-   * @param verifiedAt when an audit last read it; absent if none has
-   * @param tag its retention tag, or the one that it was about to get; absent if its days weren't
-   *     over
+   * @param verifiedAt when an audit last read the snapshot; absent if none has
+   * @param tag the snapshot's retention tag, or the one that it was about to get; absent if its
+   *     retention period hadn't expired
    * @param defect what the last reading found; absent if the snapshot was good
    */
   record AuditedSnapshot(
@@ -101,8 +101,8 @@ record AuditRecord(
   /**
    * A spare key that an audit has seen.
    *
-   * @param sha256 its hash when an audit first read it
-   * @param missingSince when an audit first missed it
+   * @param sha256 the spare key's hash when an audit first read it
+   * @param missingSince when an audit first found the spare key missing
    */
   record AuditedSpareKey(String key, String sha256, Optional<Instant> missingSince) {}
 

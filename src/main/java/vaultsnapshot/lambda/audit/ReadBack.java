@@ -64,7 +64,7 @@ final class ReadBack {
   }
 
   /**
-   * @param catalog its deadline says when to stop reading
+   * @param catalog the catalog, whose deadline says when to stop reading
    */
   ReadBack(SnapshotCatalog catalog, Log log, InstantSource clock) {
     this.log = log;

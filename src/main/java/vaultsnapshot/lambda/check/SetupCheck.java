@@ -106,7 +106,7 @@ public final class SetupCheck {
   private void checkVault(Run run, VaultClient vault, ClusterSecret secret)
       throws InterruptedException {
     Optional<ActiveNode> node = check("active node", vault::findActiveNode, SetupCheck::describe);
-    // Also if another node is active now, because that can change.
+    // Warn even if the active node has an IPv4 address, because leadership can change.
     if (vault.addresses().stream().anyMatch(SetupCheck::isIpv6)
         && node.map(ActiveNode::address).filter(SetupCheck::isIpv6).isEmpty()) {
       add("IPv6", WARNING, "The function only supports IPv4. Use IPv4 addresses in VaultAddr.");
@@ -304,7 +304,7 @@ public final class SetupCheck {
     }
   }
 
-  /** Adds those of these checks that have no result yet. */
+  /** Reports each of the named checks that has no result yet as not tried. */
   private void markUntried(String... names) {
     for (String name : names) {
       if (checks.stream().noneMatch(check -> check.name().equals(name))) {

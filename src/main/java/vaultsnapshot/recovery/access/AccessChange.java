@@ -8,7 +8,7 @@ import java.util.Optional;
  * Whom a change of access affects, as far as that is known.
  *
  * @param attachments present for a policy
- * @param secretIds those that become valid again
+ * @param secretIds the secret IDs that become valid again
  */
 public record AccessChange(Optional<Attachments> attachments, List<SecretId> secretIds) {
   public static final AccessChange PLAIN = new AccessChange(Optional.empty(), List.of());
@@ -25,7 +25,10 @@ public record AccessChange(Optional<Attachments> attachments, List<SecretId> sec
     /** Vault attaches the policy {@code default} to tokens by itself. */
     DEFAULT_POLICY,
     PERMISSION_DENIED,
-    /** There are too many holders to read through the API, or an auth method has an unknown API. */
+    /**
+     * The policy's holders can only be counted in a snapshot: there are too many to read through
+     * the API, or an auth method has an unknown API.
+     */
     NEEDS_SNAPSHOT
   }
 }

@@ -22,9 +22,9 @@ public final class AccessChanges {
   }
 
   /**
-   * Picks them out of all changes, and keeps their order.
+   * Returns the changes that concern access, in the order of {@code paths}.
    *
-   * @param snapshots those from which the paths come, the oldest first
+   * @param snapshots the snapshots from which the paths come, the oldest first
    * @param holders is only asked if a policy changes
    * @param returning the secret IDs that become valid again. Each goes to its role or to its auth
    *     method

@@ -27,7 +27,10 @@ final class AccessRule {
       Pattern.compile(
           "(?s)((cel/|static-)?roles?/.*|(roleset|library|(static|impersonated)-account|cert|issuer)/.*|config/(crl|ca|issuers|zeroaddress))?");
 
-  /** These engines issue no credentials, and a KV secret can have any name. */
+  /**
+   * The engine types whose items never concern access. They issue no credentials, and a KV secret
+   * can have any name.
+   */
   private static final Set<String> DATA_ENGINES =
       Set.of("kv", "generic", "cubbyhole", "transit", "totp", "gcpkms");
 

@@ -38,7 +38,7 @@ public final class LiveHolders {
     this.api = api;
   }
 
-  /** Reads those in the namespace of the API. What the token may not read is no error. */
+  /** Reads who holds each policy in the API's namespace. A denied read is no error. */
   public static PolicyHolders read(DataApi api) throws IOException, InterruptedException {
     LiveHolders live = new LiveHolders(api);
     live.listAll();

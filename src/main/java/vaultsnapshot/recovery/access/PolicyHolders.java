@@ -37,7 +37,7 @@ public final class PolicyHolders {
 
   PolicyHolders() {}
 
-  /** Reads them from a fresh snapshot. */
+  /** Reads who holds each policy in a namespace from a fresh snapshot. */
   public static PolicyHolders in(SnapshotMounts current, String namespace) throws IOException {
     PolicyHolders holders = new PolicyHolders();
     if (current.namespace(namespace).isEmpty()) {
@@ -73,7 +73,7 @@ public final class PolicyHolders {
   /**
    * Counts one holder.
    *
-   * @param name its path below its auth method, or below {@code identity/}
+   * @param name the holder's path below its auth method, or below {@code identity/}
    */
   synchronized void add(String name, JsonObject fields) {
     FIELDS.stream()

@@ -28,10 +28,10 @@ import vaultsnapshot.recovery.snapshot.items.RecordType;
  */
 public record SecretId(String role, String accessor, String metadata, String createdAt) {
   /**
-   * Reads those that haven't expired, the oldest first.
+   * Reads the secret IDs that haven't expired, the oldest first.
    *
-   * @param folders those of the AppRole methods to search
-   * @param isWanted gets the key of each one's record
+   * @param folders the storage prefixes of the AppRole methods to search
+   * @param isWanted selects secret IDs by their storage keys
    */
   public static List<SecretId> in(
       OpenSnapshot snapshot, List<String> folders, Predicate<String> isWanted, Instant now)

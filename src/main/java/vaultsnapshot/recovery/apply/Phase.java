@@ -44,7 +44,7 @@ public enum Phase {
   /** Writes that could lock out the command itself. See {@link WriteOrder}. */
   OWN_ACCESS;
 
-  /** Returns whether it is only safe after all earlier access changes have succeeded. */
+  /** Returns whether this phase is only safe after all earlier access changes have succeeded. */
   boolean canBeBlocked() {
     return switch (this) {
       case PAUSE, CHECK, DATA, MOVES, SYSTEM, DEFERRED_ACCESS, DEFERRED_DATA -> false;

@@ -13,8 +13,8 @@ import java.util.Set;
  * The policies of the command's own token, by name. Their text is never evaluated, so a lockout is
  * only certain once nothing but {@code default} is left.
  *
- * @param policies those of each entity and group that could be read, by its ID
- * @param parents the groups of which each of them is a direct member
+ * @param policies the policies of each entity and group that could be read, by its ID
+ * @param parents the groups of which each entity and group is a direct member
  */
 public record PolicySources(
     List<String> tokenPolicies,
@@ -26,7 +26,7 @@ public record PolicySources(
   /** Returns the step that takes the token's last policy, if another step follows it. */
   Optional<WriteStep> findLockout(List<WriteStep> ordered) {
     if (!mayHaveRights()) {
-      // Its rights come from the default policy, which stays attached.
+      // The token's rights come from the default policy, which stays attached.
       return Optional.empty();
     }
     PolicySources current = this;

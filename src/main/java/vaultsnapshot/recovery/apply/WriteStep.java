@@ -115,13 +115,19 @@ public record WriteStep(
         phase, namespace, some, body, grants, lockout, ownChanges, isDenied, separable);
   }
 
-  /** Returns whether it rewrites a policy of the command's own token, or gives it another one. */
+  /**
+   * Returns whether this step rewrites a policy of the command's own token, or gives that token
+   * another policy.
+   */
   public boolean mayReturnOwnRights() {
     return ownChanges.stream().anyMatch(OwnChange::isGain)
         || (lockout.isPresent() && !grants.widened().isEmpty());
   }
 
-  /** Returns whether it grants something that is only safe after this step of the operator. */
+  /**
+   * Returns whether this step grants something that is only safe after {@code own}, a step that
+   * affects the operator.
+   */
   boolean dependsOn(WriteStep own) {
     return namespace.equals(own.namespace) && own.lockout.filter(grants::includeAnyOf).isPresent();
   }

@@ -215,7 +215,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     exempt.add(STORED + stored);
     JsonObject config = own.orElseThrow().config().deepCopy();
     config.add(EXEMPT_PATHS, exempt);
-    // These headers would tell clients to wait for the whole interval.
+    // Rate limit response headers would tell clients to wait for the whole interval.
     config.addProperty(HEADERS, false);
     return config;
   }

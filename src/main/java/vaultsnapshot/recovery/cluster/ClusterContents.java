@@ -68,7 +68,9 @@ public record ClusterContents(
     return complete && names.values().stream().allMatch(List::isEmpty);
   }
 
-  /** Returns whether it certainly has no secrets engine, and so no database or cloud users. */
+  /**
+   * Returns whether the cluster certainly has no secrets engine, and so no database or cloud users.
+   */
   public boolean hasNoEngines() {
     return complete
         && names.getOrDefault(ENGINES, List.of()).isEmpty()

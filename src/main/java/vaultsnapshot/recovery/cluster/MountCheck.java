@@ -29,7 +29,7 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
   /** Asks each mount in each namespace. */
   public static MountCheck ofAll(VaultSession session, boolean openBao)
       throws IOException, InterruptedException {
-    // So many requests at once can exceed a rate limit quota that the snapshot has brought.
+    // Checking all mounts at once can exceed a rate limit quota that came with the snapshot.
     VaultSession cluster = session.with(RateLimitWait.upTo(ANSWER_LIMIT));
     List<String> namespaces;
     try {
@@ -65,17 +65,20 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
     return namespaces;
   }
 
-  /** Returns whether one was being disabled or moved when the snapshot was taken. */
+  /** Returns whether a mount was being disabled or moved when the snapshot was taken. */
   public boolean hasTainted() {
     return silent.values().stream().anyMatch(MountCheck::isTainted);
   }
 
-  /** Returns whether one is silent for another reason, which is usually its plugin. */
+  /** Returns whether a mount is silent for another reason, which is usually its plugin. */
   public boolean hasUntainted() {
     return !silent.values().stream().allMatch(MountCheck::isTainted);
   }
 
-  /** Only this word in Vault's answer shows it. */
+  /**
+   * Returns whether an error means that the mount is being disabled or moved. Vault shows that only
+   * by the word "tainted" in its message.
+   */
   private static boolean isTainted(String error) {
     return error.contains("tainted");
   }

@@ -24,7 +24,7 @@ public record PauseEnd(List<Step> steps) {
   public enum Action {
     SET_BACK,
     DELETE,
-    /** Its old rate is unknown, so it gets one that stops nobody. */
+    /** The quota's original rate is unknown, so it gets a rate that blocks no client. */
     OPEN
   }
 

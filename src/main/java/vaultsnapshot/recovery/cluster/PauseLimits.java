@@ -88,7 +88,7 @@ final class PauseLimits {
     // Each change of a limit lifts its blocks.
     limit.addProperty("block_interval", DAY_SECONDS);
     if (pathOf(limit).isEmpty() && limit.has("inheritable")) {
-      // Otherwise it doesn't apply to namespaces.
+      // A global quota applies to namespaces only if it is inheritable.
       limit.addProperty("inheritable", true);
     }
     return limit;

@@ -10,7 +10,7 @@ import vaultsnapshot.core.vault.DataApi;
  * Whether the clients of a cluster are paused when a command ends.
  *
  * @param stuckLimits the limits that only the user can remove
- * @param openedLimits those that stop nobody any more, because their old rates are unknown
+ * @param openedLimits the limits that block no client any more, because their old rates are unknown
  */
 public record PauseState(Clients clients, List<String> stuckLimits, List<String> openedLimits) {
   public static final PauseState NONE = new PauseState(Clients.NOT_PAUSED, List.of(), List.of());

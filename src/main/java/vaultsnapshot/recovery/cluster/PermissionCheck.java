@@ -20,7 +20,7 @@ import vaultsnapshot.core.vault.http.VaultException;
  * run can't do without starts this, so optional rows of {@link RequiredCapabilities} never refuse a
  * token.
  *
- * @param mounts those in which the run may write items
+ * @param mounts the mounts in which the run may write items
  */
 public record PermissionCheck(
     VaultSession cluster, RequiredCapabilities task, Task<List<String>> mounts) {

@@ -28,7 +28,7 @@ public record PolicyCheck(Map<String, String> broken, boolean complete) {
   /** Reads each policy in each namespace. */
   public static PolicyCheck ofAll(VaultSession session, boolean openBao)
       throws IOException, InterruptedException {
-    // So many requests at once can exceed a rate limit quota that the snapshot has brought.
+    // Checking all policies at once can exceed a rate limit quota that came with the snapshot.
     VaultSession cluster = session.with(RateLimitWait.upTo(MountCheck.ANSWER_LIMIT));
     DataApi api = cluster.data("").within(MountCheck.ANSWER_LIMIT);
     List<String> namespaces;

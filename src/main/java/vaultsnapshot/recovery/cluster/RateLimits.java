@@ -20,7 +20,7 @@ public record RateLimits(JsonObject config, Map<String, JsonObject> limits) {
   static final String CONFIG = "sys/quotas/config";
   static final String LIMITS = "sys/quotas/rate-limit";
 
-  /** Reads them from the root namespace. */
+  /** Reads the quotas and their configuration from the root namespace. */
   public static RateLimits read(DataApi api) throws IOException, InterruptedException {
     JsonObject config =
         api.read(CONFIG)

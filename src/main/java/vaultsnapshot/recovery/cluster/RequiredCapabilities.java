@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 public enum RequiredCapabilities {
   DIFF("sys/storage/raft/snapshot: read"),
 
-  /** Also for {@code recover} of a role or user. */
+  /** A pause. {@code recover} of a role or user needs these capabilities too. */
   PAUSE(
       RequiredCapabilities.ANY_RESTORE
           + """
@@ -81,7 +81,7 @@ public enum RequiredCapabilities {
   /**
    * Returns the capabilities by path.
    *
-   * @param mounts those in which the task may write items
+   * @param mounts the mounts in which the task may write items
    */
   public Map<String, Set<String>> rules(Collection<String> mounts) {
     Map<String, Set<String>> rules = new LinkedHashMap<>();

@@ -17,7 +17,7 @@ import vaultsnapshot.core.vault.http.VaultException;
  * @param children the paths of all namespaces below it
  */
 public record SealableNamespace(String path, List<String> children) {
-  /** Returns those that have children, as far as the token may see them. */
+  /** Returns the sealable namespaces that have children, as far as the token may see them. */
   public static List<SealableNamespace> findAll(VaultSession cluster, TargetCluster target)
       throws IOException, InterruptedException {
     if (!target.openBao()) {
@@ -45,7 +45,7 @@ public record SealableNamespace(String path, List<String> children) {
     return path.replaceFirst("/?[^/]+/$", "");
   }
 
-  /** Returns its name in its parent. */
+  /** Returns the last segment of the namespace's path. */
   public String name() {
     return path.substring(parent().length()).replace("/", "");
   }

@@ -29,8 +29,8 @@ public record Standbys(VaultSession cluster, TargetCluster target, Polling polli
   /**
    * A node that needs the user's attention.
    *
-   * @param node its ID and address
-   * @param answers whether it answers wrongly, or can't be asked at all
+   * @param node the node's ID and address
+   * @param answers true if the node responds wrongly, false if it can't be reached
    */
   public record Problem(String node, boolean answers) {}
 

@@ -52,7 +52,7 @@ public final class WriteCounters implements AutoCloseable {
     UNREADABLE,
     /** The token may not write the probe. */
     NO_PROBE,
-    /** They lack the probe or an interval. */
+    /** The counters lack the probe request or one of the intervals. */
     INCOMPLETE
   }
 

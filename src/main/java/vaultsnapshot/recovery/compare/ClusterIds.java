@@ -10,7 +10,7 @@ public interface ClusterIds {
   /**
    * Returns whether an ID exists, or nothing if that can't be found out.
    *
-   * @param owner its item in the older snapshot, if it was there
+   * @param owner the item with that ID in the older snapshot, if it was there
    */
   Optional<Boolean> has(String id, Optional<IdOwner> owner)
       throws IOException, InterruptedException;

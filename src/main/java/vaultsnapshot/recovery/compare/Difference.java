@@ -60,7 +60,7 @@ public record Difference(
     CREATED_AGAIN,
     /** The write deletes it, so that its original can return. */
     DELETES,
-    /** It has another ID afterwards, and a pause would bring the old one back. */
+    /** The item has another ID after the write. A pause would keep the original ID. */
     NEW_ID
   }
 
@@ -134,7 +134,10 @@ public record Difference(
         .marked(Mark.CREATED_AGAIN);
   }
 
-  /** Ties it to what Vault has now. A later edit of the same fields would give the same remarks. */
+  /**
+   * Ties this difference to the values that Vault has now. The remarks alone wouldn't reveal a
+   * later edit of the same fields.
+   */
   public Difference seeing(Object... live) {
     if (state == State.SAME) {
       return this;

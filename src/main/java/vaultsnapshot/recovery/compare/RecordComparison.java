@@ -117,7 +117,7 @@ public final class RecordComparison {
   /**
    * Keeps the current item under another name.
    *
-   * @param newPath its path afterwards
+   * @param newPath the current item's path afterwards
    */
   public void keepCurrentAs(String name, FullPath newPath) throws IOException {
     StoredItem current = now.orElseThrow();
@@ -189,7 +189,10 @@ public final class RecordComparison {
     return item.flatMap(part -> ReferenceIndex.idOf(part, mount)).map(Set::of).orElse(Set.of());
   }
 
-  /** Returns whether it would replace a record of another item, such as that of a role ID. */
+  /**
+   * Returns whether recovering this item would replace a record of another item, such as that of a
+   * role ID.
+   */
   public boolean takesFromOthers(Map<String, byte[]> current) {
     Set<String> own = now.map(item -> item.records().keySet()).orElse(Set.of());
     return wanted.keySet().stream()

@@ -24,7 +24,7 @@ public final class ReferenceChange {
   /** The current items that it replaces, as {@link ItemPart#id} identifies them. */
   final Set<String> replacedItems;
 
-  /** Its {@link Dependencies} afterwards. */
+  /** The item's {@link Dependencies} after the write. */
   final Set<String> needed;
 
   private ReferenceChange(

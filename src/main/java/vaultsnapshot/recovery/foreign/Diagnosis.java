@@ -50,7 +50,7 @@ record Diagnosis(List<String> layers, Kind kind, Optional<List<String>> filters,
         : new Diagnosis(layers, kind, Optional.empty(), "Unpack the archive.");
   }
 
-  /** Adds its name in an archive. */
+  /** Adds the name that the diagnosed file has inside an archive. */
   Diagnosis named(String member) {
     List<String> named = new ArrayList<>(layers);
     named.set(0, "%s (%s)".formatted(layers.getFirst(), Printable.line(member)));

@@ -31,11 +31,11 @@ public final class ForeignFile {
   }
 
   /**
-   * Returns why Vault can't restore the file as it is. Of a plain snapshot, it reads only the
-   * beginning, and returns nothing: that one can still be damaged.
+   * Returns why Vault can't restore the file as it is. For a plain snapshot, returns nothing after
+   * reading only the beginning, so that snapshot can still be damaged.
    *
    * @param location the file's path, or its address in S3
-   * @param awsOptions those that a download needs, each after a blank
+   * @param awsOptions the options that a download needs, each after a space
    * @param folder where the user will run the printed command, which overwrites nothing there
    */
   public static Optional<ExplainedException> refusal(

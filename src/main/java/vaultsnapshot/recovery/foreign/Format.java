@@ -184,7 +184,7 @@ enum Format {
   static boolean isRepacked(byte[] start) {
     return switch (of(start)) {
       case TAR, ZIP, XZ, ZSTD, BZIP2, GIT_LFS -> true;
-      // This is the beginning of a gzip file.
+      // "H4sI" is the start of a gzip file in Base64.
       case BASE64 -> text(start).startsWith("H4sI");
       case GZIP -> REPACKED_IN_GZIP.matcher(text(gunzip(start))).lookingAt();
       default -> false;

@@ -30,10 +30,10 @@ record Layers(String newFolder) {
   private static final int MAX_DEPTH = 8;
 
   /**
-   * Returns nothing for a plain snapshot, also if it is damaged.
+   * Returns nothing for a plain snapshot, even if it is damaged.
    *
    * @param in the whole file
-   * @param start its first bytes
+   * @param start the file's first bytes
    */
   Optional<Diagnosis> examine(byte[] start, InputStream in) throws IOException {
     Format format = Format.of(start);
@@ -41,7 +41,7 @@ record Layers(String newFolder) {
       return Optional.empty();
     }
     Diagnosis found = open(format, start, in, 0);
-    // This is also what a snapshot with a damaged beginning looks like.
+    // A snapshot with a damaged beginning looks like broken gzip, and isn't a foreign file.
     return format == Format.GZIP && found.kind() == Kind.BROKEN && !Format.isRepacked(start)
         ? Optional.empty()
         : Optional.of(found);

@@ -109,7 +109,10 @@ final class AliasMerge {
     }
   }
 
-  /** Its auth method has taken the place of one that is gone, so its user needs it. */
+  /**
+   * Returns whether an added alias replaces one with the same name whose auth method is gone. The
+   * user then needs the added alias to log in.
+   */
   private boolean replacesDeadAlias(Owned added) {
     Identity owner = draft.from.get(added.owner().id()).orElseThrow();
     return owner.aliases().stream()
@@ -241,7 +244,8 @@ final class AliasMerge {
       }
       Owned old = goingBack.get(current.id());
       if (old != null) {
-        // Otherwise the server would take the entity for a part of the one that it was merged into.
+        // The alias returns to its original entity. While that entity is listed as merged, the
+        // server treats it as part of the current owner.
         List<String> merged = new ArrayList<>(current.owner().mergedIds());
         if (merged.remove(old.owner().id())) {
           draft.change(current.owner().id(), owner -> owner.withMergedIds(merged));

@@ -22,7 +22,10 @@ public final class CaRecords {
   private final Map<String, StoredItem> old;
   private final Map<String, StoredItem> now;
 
-  /** Both have the items by their IDs, and all those that {@link #isNeeded} names. */
+  /**
+   * Takes the old and the current items by ID. Both maps must include every record that {@link
+   * #isNeeded} selects.
+   */
   public CaRecords(Map<String, StoredItem> old, Map<String, StoredItem> now) {
     this.old = old;
     this.now = now;

@@ -65,7 +65,7 @@ final class IdentityDraft {
         .filter(other -> other.nameKey().equals(old.nameKey()));
   }
 
-  /** Returns it as it will be. */
+  /** Returns an entity or group as it will be after the merge. */
   Optional<Identity> get(String id) {
     return changed.getOrDefault(id, now.get(id));
   }
@@ -118,7 +118,7 @@ final class IdentityDraft {
     return mount.path().resolve(name);
   }
 
-  /** Returns its path in the running cluster, if it exists there. */
+  /** Returns the path that an entity or group has in the running cluster, if it exists there. */
   String currentPathOf(String id) {
     return now.get(id)
         .map(current -> pathOf(current.path()))

@@ -23,7 +23,10 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 public final class IdentityMerge {
   private static final Fields RULES = Fields.ofApi().shows("policies");
 
-  /** These count as one field, so both stay if the name must. */
+  /**
+   * An entity's name and its disabled flag count as one field, so both stay if the name can't be
+   * reverted.
+   */
   private static final List<String> NAME_AND_DISABLED = List.of("name", "disabled");
 
   private final IdentityDraft draft;
@@ -35,7 +38,7 @@ public final class IdentityMerge {
   }
 
   /**
-   * Merges those of one {@code identity/} mount.
+   * Merges the entities and groups of one {@code identity/} mount.
    *
    * @param returning the UUIDs of the auth methods that are recovered
    */
@@ -207,7 +210,9 @@ public final class IdentityMerge {
     return draft.from.get(identity.id()).isEmpty();
   }
 
-  /** Returns whether its settings, aliases or memberships have changed since the incident. */
+  /**
+   * Returns whether an identity's settings, aliases or memberships have changed since the incident.
+   */
   static boolean isEditedLater(IdentityDraft draft, String id) {
     Identity after = draft.to.get(id).orElseThrow();
     Identity now = draft.now.get(id).orElseThrow();

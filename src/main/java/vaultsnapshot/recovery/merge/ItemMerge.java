@@ -193,7 +193,8 @@ final class ItemMerge {
     List<String> lost = new ArrayList<>(old.credentialsLostIn(now.get()));
     lost.retainAll(old.credentialsLostIn(to));
     if (oldCredentials && !lost.isEmpty() && old.source().type().isKey()) {
-      // Its current settings can name versions that the old key lacks.
+      // Revert the whole key, because its current settings can name versions that the old key
+      // lacks.
       return Merge.writing(new Revert.Item(item, mount, now, Optional.of(old), true));
     }
     List<String> kept = new ArrayList<>(lost);

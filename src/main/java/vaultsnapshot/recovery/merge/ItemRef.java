@@ -9,10 +9,10 @@ import vaultsnapshot.recovery.snapshot.items.ItemPart;
 /**
  * Says which item or mount is meant.
  *
- * @param id identifies it, also after it was moved or renamed. Another one with its name has
- *     another ID, where the server gives it one
- * @param path its path before the incident. It is only for people, who choose and read by it
- * @param otherPaths further paths by which people can choose it, such as that after the incident
+ * @param id stays the same when the item is moved or renamed. If the server assigns IDs, a
+ *     different item with the same name has a different ID
+ * @param path the item's path before the incident, which is only used to select and show the item
+ * @param otherPaths further paths that select the item, such as its path after the incident
  */
 public record ItemRef(String id, FullPath path, List<FullPath> otherPaths) {
   public static ItemRef of(String id, FullPath path) {
@@ -29,7 +29,7 @@ public record ItemRef(String id, FullPath path, List<FullPath> otherPaths) {
         : new ItemRef(id, path, Stream.concat(otherPaths.stream(), Stream.of(other)).toList());
   }
 
-  /** Returns it with the path that it has in another state, if it exists there. */
+  /** Returns a copy that also has the item's path in another state, if the item exists there. */
   ItemRef alsoAt(Optional<FullPath> other) {
     return other.map(this::alsoAt).orElse(this);
   }

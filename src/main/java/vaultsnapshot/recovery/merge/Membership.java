@@ -16,7 +16,9 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
  *     otherwise the group does
  */
 public record Membership(String group, String member, boolean isNested) {
-  /** Returns those that a group stores. */
+  /**
+   * Returns the memberships that a group stores: those of its entities, and its own in its parents.
+   */
   public static Stream<Membership> storedIn(Identity group) {
     return Stream.concat(
         group.members().stream().map(entity -> new Membership(group.id(), entity, false)),

@@ -105,7 +105,7 @@ final class QuotaMerge {
     if (mount.isPresent()) {
       PATH.forEach(fields::remove);
       fields.addProperty(ENGINE, mount.get().uuid());
-      // It means nothing for a mount, and differs with the way in which the quota was written.
+      // The flag means nothing in a mount's quota, and depends on how the quota was written.
       fields.remove("inheritable");
     }
     // A move stores this default as an empty text.

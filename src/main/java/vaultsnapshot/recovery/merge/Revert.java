@@ -130,7 +130,7 @@ public sealed interface Revert {
       Optional<Identity> wanted,
       boolean oldMfaSecrets)
       implements Revert {
-    /** Returns it under its path as the user types it. */
+    /** Returns this write as a change, under the path that the user would type. */
     public IdentityChange asChange(String shownPath) {
       return new IdentityChange(shownPath, mount.folder(), item.id(), expected, wanted);
     }
@@ -157,7 +157,7 @@ public sealed interface Revert {
   /**
    * Versions of a KV secret lose the time of deletion that the incident's setting gave them.
    *
-   * @param ends those times by the numbers of the versions
+   * @param ends the deletion times by version number
    */
   record KeptVersions(ItemRef item, NamespacedMount mount, String secret, Map<Long, Instant> ends)
       implements FollowUp {}

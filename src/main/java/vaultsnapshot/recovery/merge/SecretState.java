@@ -13,18 +13,18 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
 /**
- * A KV secret. It has only hashes of the value, because all values may not fit into memory.
+ * A KV secret, with only hashes of its value, because all values together may not fit into memory.
  *
- * @param engine the UUID of its engine
- * @param name its path below the engine
- * @param hash nothing if its newest version is deleted
- * @param entryHashes by the names in its value. They only tell people which entries differ
+ * @param engine the UUID of the secret's engine
+ * @param name the secret's path below the engine
+ * @param hash empty if the newest version is deleted
+ * @param entryHashes a hash for each key in the value, only used to show which keys differ
  * @param settings as the API has them; empty for KV v1
- * @param version the number of its newest version; 0 for KV v1
- * @param writtenAt when that version was written; empty without one
- * @param hasEnd whether Vault has deleted that version, or will by itself
- * @param destroyed the numbers of its destroyed versions
- * @param versionCount how many versions its metadata lists
+ * @param version the number of the newest version; 0 for KV v1
+ * @param writtenAt when the newest version was written; empty without a version
+ * @param hasEnd whether Vault has deleted the newest version, or will by itself
+ * @param destroyed the numbers of the destroyed versions
+ * @param versionCount how many versions the metadata lists
  */
 public record SecretState(
     String engine,

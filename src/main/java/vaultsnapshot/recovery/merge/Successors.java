@@ -16,7 +16,7 @@ public final class Successors {
   /** The later items that are stored by their IDs, by their names and by their keys. */
   private final Map<String, StoredItem> holders = new HashMap<>();
 
-  /** Both maps have item IDs as their keys. */
+  /** Takes the old and the later items by ID. */
   public Successors(Map<String, StoredItem> old, Map<String, StoredItem> later) {
     this.old = old;
     this.later = later;

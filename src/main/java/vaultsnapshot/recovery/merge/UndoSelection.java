@@ -9,15 +9,15 @@ import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Which changes the user wants to take back. Without a slash at its end, a path means the item and
- * the folder with that name. With one, it means only the folder.
+ * Which changes the user wants to revert. Without a slash at its end, a path means the item and the
+ * folder with that name. With one, it means only the folder.
  *
  * @param namespace the one in which the user types paths. Nothing outside it is chosen
- * @param paths those of {@code --path}
+ * @param paths the values of {@code --path}
  * @param lines the paths of single lines of {@code diff}. Without these and {@code paths}, all
  *     changes are chosen
  * @param oldCredentials the items whose passwords and keys are reverted too
- * @param refused the IDs of items that the plan can't write. The merge does without them
+ * @param refused the IDs of items that the plan can't write. The merge skips them
  */
 public record UndoSelection(
     String namespace,
@@ -67,7 +67,9 @@ public record UndoSelection(
     return forbids(item) || withheld.contains(item.path());
   }
 
-  /** Returns whether it must also keep its memberships and its scheduled deletions. */
+  /**
+   * Returns whether an item must stay as it is, including its memberships and scheduled deletions.
+   */
   public boolean forbids(ItemRef item) {
     return refused.contains(item.id())
         || withheld.excluded().contains(item.path())

@@ -39,7 +39,7 @@ public record Activity(
   /**
    * Reads the counters. They also show requests that write nothing, such as a failed login.
    *
-   * @param counts those of all but this command
+   * @param counts the counts without this command's own requests
    * @param rotations the static roles that were due
    */
   static Activity ofCounters(

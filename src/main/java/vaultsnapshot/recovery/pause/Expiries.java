@@ -61,7 +61,10 @@ public final class Expiries {
     return isComplete;
   }
 
-  /** Counts those that would have run out if a pause had begun with the snapshot, by role. */
+  /**
+   * Counts, by role, the renewable leases that would have expired if a pause had begun with the
+   * snapshot.
+   */
   public Map<String, Long> renewableWithin(Duration pause) {
     Map<String, Long> sum = new TreeMap<>();
     renewableByRole

@@ -22,9 +22,9 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
  *
  * @param path with its namespace
  * @param mount as it is now
- * @param name its main record's name below the mount
+ * @param name the name of the item's main record below the mount
  * @param login the user's name or the role ID, which Vault locks out after failed logins
- * @param hasOldCredentials whether other systems may no longer accept its password
+ * @param hasOldCredentials whether other systems may no longer accept the item's password
  * @param identities the entity or group itself, and the others that change with it
  */
 public record MergedItem(
@@ -84,7 +84,7 @@ public record MergedItem(
         : !isPolicy();
   }
 
-  /** Returns whether it may be locked or have an old password after the restore. */
+  /** Returns whether the item may be locked or have an old password after the restore. */
   public boolean needsActivation() {
     return login.isPresent() || needsRotation();
   }

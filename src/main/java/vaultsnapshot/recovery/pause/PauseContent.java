@@ -19,9 +19,10 @@ import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 /**
  * What is recovered while the clients are paused.
  *
- * @param mounts those that are recovered as a whole
- * @param leftOut the keys of those of their records that aren't recovered
- * @param movedAside the new paths of the current mounts that give way to these, by their UUIDs
+ * @param mounts the mounts that are recovered as a whole
+ * @param leftOut the keys of those mounts' records that aren't recovered
+ * @param movedAside the new paths of the current mounts that give way to recovered mounts, by their
+ *     UUIDs
  * @param items the single items
  * @param alongside changes of further records. An item's own change of the same record wins
  */

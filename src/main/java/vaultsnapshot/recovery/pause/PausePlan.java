@@ -26,11 +26,11 @@ import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
 /**
  * What {@code recover} will do while the clients are paused. Computing it changes no data.
  *
- * @param mounts those that are recovered as a whole
+ * @param mounts the mounts that are recovered as a whole
  * @param items the single items
  * @param expected what the API must show afterwards
  * @param seesRequests whether the active node shows its running requests
- * @param auditDevices those that the active node must open again
+ * @param auditDevices the audit devices that the active node must open again
  * @param silentStandbys the nodes that can't be asked now
  */
 public record PausePlan(

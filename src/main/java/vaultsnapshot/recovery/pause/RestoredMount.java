@@ -44,7 +44,8 @@ public final class RestoredMount {
       if (problems.isEmpty() && mount.type().equals("database")) {
         problems.addAll(connect(api, mount.path()));
       }
-      // Their passwords may have been rotated between the snapshot and the disabling.
+      // Static roles' passwords may have been rotated between the snapshot and the mount's
+      // deletion.
       if (StalePasswords.hasStaticRoles(mount)) {
         for (String role :
             listRecursively(api, mount.path() + STATIC_ROLES.get(mount.type()) + "/")) {

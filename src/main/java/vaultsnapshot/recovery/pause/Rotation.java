@@ -87,7 +87,10 @@ public record Rotation(String path, Optional<Instant> due, Duration period, Dura
     return due.filter(time::isBefore).isEmpty();
   }
 
-  /** Returns when it and the following ones can run. Each one's delay moves all later ones. */
+  /**
+   * Returns when this rotation and the following ones can run. Each rotation's delay moves all
+   * later ones.
+   */
   Stream<BusyTime> busyTimesUntil(Instant end) {
     Stream<BusyTime> next = due.map(time -> new BusyTime(time, time.plus(delay))).stream();
     return period.compareTo(Duration.ofSeconds(1)) < 0

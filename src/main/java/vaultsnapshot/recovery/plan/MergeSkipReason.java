@@ -9,15 +9,15 @@ public enum MergeSkipReason implements Note.Code {
   /** Explains an {@link #EDITED_LATER}. The details name the other fields that were edited. */
   EDITED_BESIDE(Kind.CONFLICT),
   DELETED_LATER(Kind.CONFLICT),
-  /** Another item with its name was created after the incident. */
+  /** Another item with the same name was created after the incident. */
   CREATED_AGAIN(Kind.CONFLICT),
-  /** The incident created another item with its name, and that one was edited afterwards. */
+  /** The incident created another item with the same name, and that one was edited afterwards. */
   SUCCESSOR_EDITED(Kind.CONFLICT),
   /** The detail is the mount's old path. */
   ENGINE_DISABLED(Kind.CONFLICT),
-  /** Its mount is in another namespace now. The detail is the mount's old path. */
+  /** The item's mount is in another namespace now. The detail is the mount's old path. */
   ENGINE_ELSEWHERE(Kind.CONFLICT),
-  /** It differs, and its mount was in another namespace, where its changes can't be seen. */
+  /** The item differs, and its mount was in another namespace, where its changes can't be seen. */
   NOT_COMPARED(Kind.CONFLICT),
   /** The details name the fields that would only work with the old password. */
   BOUND_TO_PASSWORD(Kind.CONFLICT),
@@ -53,17 +53,17 @@ public enum MergeSkipReason implements Note.Code {
   NAMESPACE_CHANGED(Kind.IMPOSSIBLE),
   /** The detail is the path of the namespace. */
   NAMESPACE_LOCKED(Kind.IMPOSSIBLE),
-  /** It is a namespace with its own unseal keys. */
+  /** The item is a namespace with its own unseal keys. */
   OWN_KEYS(Kind.IMPOSSIBLE),
-  /** It is a salt, a mount's own key, or an unknown record of a built-in mount. */
+  /** The item is a salt, a mount's own key, or an unknown record of a built-in mount. */
   FIXED_RECORD(Kind.IMPOSSIBLE),
   /** The server was already disabling the mount in the first snapshot. */
   INCOMPLETE_ENGINE(Kind.IMPOSSIBLE),
   KV_UPGRADED(Kind.IMPOSSIBLE),
-  /** A snapshot has a record of it that can't be decrypted. */
+  /** A snapshot has a record of the item that can't be decrypted. */
   DAMAGED_IN_SNAPSHOT(Kind.IMPOSSIBLE),
   DAMAGED_IN_CLUSTER(Kind.IMPOSSIBLE),
-  /** It is a CA that was revoked. */
+  /** The item is a CA that was revoked. */
   REVOKED(Kind.IMPOSSIBLE),
 
   /**
@@ -79,9 +79,9 @@ public enum MergeSkipReason implements Note.Code {
   LINK_LEFT_OUT(Kind.NOTE),
   /** The detail is the path of the true copy that gets a membership of its original. */
   LINKED_TO_COPY(Kind.NOTE),
-  /** It is a KV secret that was deleted before the first snapshot. */
+  /** The item is a KV secret that was deleted before the first snapshot. */
   ALREADY_DELETED(Kind.NOTE),
-  /** It is a KV secret, CA or policy whose expiry was set before the first snapshot. */
+  /** The item is a KV secret, CA or policy whose expiry was set before the first snapshot. */
   EXPIRED(Kind.NOTE),
   /** The details are the numbers of a KV secret's older versions. */
   DESTROYED_VERSIONS(Kind.NOTE),
@@ -94,7 +94,7 @@ public enum MergeSkipReason implements Note.Code {
     CONFLICT,
     /** No option of {@code undo} takes it back. */
     IMPOSSIBLE,
-    /** It stays on purpose, and is no failure. */
+    /** The change is kept on purpose, which is no failure. */
     NOTE
   }
 
@@ -112,7 +112,7 @@ public enum MergeSkipReason implements Note.Code {
     return kind;
   }
 
-  /** Returns whether its details are paths. */
+  /** Returns whether this reason's details are paths. */
   public boolean hasPaths() {
     return switch (this) {
       case ENGINE_DISABLED,

@@ -104,7 +104,7 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
     return is(MergeSkipReason.KEPT_CREDENTIALS) && !values.contains("latest_version");
   }
 
-  /** Returns whether it only helps somebody who has mistyped a path. */
+  /** Returns whether this note only helps somebody who has mistyped a path. */
   public boolean isSpellingHint() {
     return is(Problem.PATH_SYNTAX) || is(Problem.SIMILAR_PATHS) || is(Problem.SAME_NAME_ELSEWHERE);
   }

@@ -40,7 +40,7 @@ public record PlannedChange(
     return sideEffects().anyMatch(SideEffect::isIrreversible);
   }
 
-  /** Returns whether it only completes a change that an interrupted run has made. */
+  /** Returns whether this change only completes a write that an interrupted run has made. */
   public boolean isFollowUp() {
     return action == Action.UPDATE
         && !pause

@@ -20,7 +20,7 @@ public enum SideEffect implements Note.Code {
   /** Value: its version in the snapshot. */
   RENUMBERED,
   METADATA_ONLY,
-  /** It has the wanted metadata and no version, as an interrupted run leaves it. */
+  /** The KV secret has the wanted metadata and no version, as an interrupted run leaves it. */
   HAS_NO_VERSION,
   /** Value: the version. */
   FROM_DESTROYED_VERSION,

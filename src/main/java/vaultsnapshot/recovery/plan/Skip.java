@@ -14,23 +14,23 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  */
 public record Skip(FullPath path, Category category, List<Note> reasons, List<FieldDiff> fields) {
 
-  /** What it means for the user. */
+  /** What a skip means for the user. */
   public enum Category {
-    /** Nothing at all is written until it is fixed. */
+    /** Nothing at all is written until the problem is fixed. */
     BLOCKER,
-    /** Writing it would lose later work. */
+    /** Writing the item would lose later work. */
     CONFLICT,
-    /** It can't be written, or the write failed. */
+    /** The item can't be written, or the write failed. */
     FAILED,
-    /** It is written, but won't work as before. */
+    /** The item is written, but won't work as before. */
     NEEDS_REPAIR,
-    /** The snapshot doesn't have it. */
+    /** The snapshot doesn't have the item. */
     ABSENT,
-    /** It differs, and the user hasn't asked to overwrite it. */
+    /** The item differs, and the user hasn't asked to overwrite it. */
     KEPT,
-    /** A part of it is left out by design. */
+    /** A part of the item is left out by design. */
     OMITTED,
-    /** It was created after the snapshot. */
+    /** The item was created after the snapshot. */
     ADDED
   }
 
@@ -53,7 +53,7 @@ public record Skip(FullPath path, Category category, List<Note> reasons, List<Fi
     };
   }
 
-  /** Sorts them, and leaves one for each path and category. Those without a reason are dropped. */
+  /** Sorts skips, and joins those with the same path and category. Drops skips without a reason. */
   public static List<Skip> join(List<Skip> all) {
     Map<Skip, Skip> joined =
         new TreeMap<>(Comparator.comparing(Skip::path).thenComparing(Skip::category));

@@ -50,7 +50,7 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
     /** The comparison is over, even if it has failed. */
     void compared();
 
-    /** These records of the snapshot can't be decrypted. */
+    /** Receives the snapshot's records that can't be decrypted. */
     void foundDamage(List<DamagedRecord> records);
   }
 
@@ -74,7 +74,7 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
   /**
    * Compares the snapshot with the cluster.
    *
-   * @param notices those that the planner can't know
+   * @param notices the notices that the planner can't know
    */
   public static RecoverRun planFor(
       Inputs inputs, RecoveryRequest request, PathsLeftOut withheld, List<Note> notices)

@@ -41,7 +41,7 @@ public record RecoveryPlan(
   }
 
   /**
-   * Returns whether it has items that never need a pause by themselves, other than roles and
+   * Returns whether the plan has items that never need a pause by themselves, other than roles and
    * repairs.
    */
   public boolean hasApiItems() {
@@ -50,7 +50,7 @@ public record RecoveryPlan(
             .anyMatch(key -> findings.writes(key) && !findings.isInPause(key));
   }
 
-  /** Returns whether it needs a pause, or writes roles instead of one. */
+  /** Returns whether the plan needs a pause, or writes roles instead of one. */
   public boolean hasRecords() {
     return !findings.pause().isEmpty();
   }

@@ -21,12 +21,12 @@ sealed interface Route {
   /** With all records of its mount, in a pause. */
   record WholeMount(NamespacedMount mount) implements Route {}
 
-  /** Not at all. No other snapshot would help. */
+  /** The path can't be recovered, and no other snapshot would help. */
   record Refused(Note reason) implements Route {}
 
   /**
-   * Not from this snapshot, which lacks the mount or its data. An older one may have it. The other
-   * routes find out while they read that the mount lacks a single item.
+   * This snapshot lacks the mount or its data, but an older snapshot may have it. The other routes
+   * find out while they read that the mount lacks a single item.
    */
   record Absent(List<Note> reasons) implements Route {}
 }

@@ -12,8 +12,9 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * A saved plan as its reviewer has seen it. It limits what a later run may write, and is never a
  * source of values.
  *
- * @param macs they stand for the states of the changes, which the file doesn't have
- * @param excludedInRequest those exclusions that the planner itself applies
+ * @param macs for each change, a MAC of the state that it replaces. The file doesn't contain those
+ *     states
+ * @param excludedInRequest the exclusions that the planner itself applies
  */
 public record ApprovedPlan(
     Plan plan,

@@ -43,8 +43,8 @@ public final class PlanMacs {
   }
 
   /**
-   * It also proves that the file lists bindings, so nobody can remove them and pass it off as
-   * older.
+   * Returns the MAC of the excluded paths. The MAC also proves that the file lists bindings, so
+   * nobody can remove them and pass the file off as an older one.
    */
   public String ofExclusions(Collection<FullPath> paths) {
     return of(exclusions(paths) + " with bindings");

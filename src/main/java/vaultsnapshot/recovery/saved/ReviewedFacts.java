@@ -27,7 +27,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * have fewer facts, as after an interrupted run.
  */
 final class ReviewedFacts {
-  /** These follow from the state, which the MAC covers. */
+  /** The notes that follow from an item's state, which the MAC covers. */
   private static final Set<Note.Code> IGNORED =
       Set.of(
           SideEffect.KEEPS_VERSION,
@@ -35,11 +35,17 @@ final class ReviewedFacts {
           SideEffect.RENUMBERED,
           SideEffect.HAS_NO_VERSION);
 
-  /** These describe the token that applies the plan, or a login that the snapshot already had. */
+  /**
+   * The notes that describe the token that applies the plan, or a login that the snapshot already
+   * had.
+   */
   private static final Set<Note.Code> HARMLESS =
       Set.of(Omission.UNREADABLE_LIMITS, SideEffect.REGAINS_ALIAS_MEMBERS);
 
-  /** Their values are wording, or counts that change all the time. */
+  /**
+   * The notes whose values aren't compared, because they are wording, or counts that change all the
+   * time.
+   */
   private static final Set<Note.Code> WITH_ANY_VALUES =
       Set.of(
           SideEffect.REVOKES_LEASES,

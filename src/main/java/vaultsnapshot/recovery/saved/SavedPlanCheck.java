@@ -205,7 +205,7 @@ public final class SavedPlanCheck {
                   case Omission.ALIAS_IDS -> change.changes("aliases");
                   case Omission.SCHEDULED_DELETION -> change.has(SideEffect.DELETED_AFTER);
                   case MergeSkipReason.KEPT_CREDENTIALS -> change.has(SideEffect.ROTATES_PASSWORD);
-                  // These only show once the item exists.
+                  // These omissions only appear once the item exists.
                   case Omission.UNSUPPORTED_FIELDS, Omission.UNREADABLE_TUNING ->
                       change.action() == Action.CREATE;
                   // A plan doesn't list an item as new while it has a change.

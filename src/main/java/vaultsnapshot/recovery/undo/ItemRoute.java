@@ -66,7 +66,8 @@ final class ItemRoute {
       difference = difference.failing(List.of(Problem.ROLE_ID_TAKEN.note()));
     }
 
-    // Its write would fail, and block the other access changes. A missing policy grants nothing.
+    // Writing an expired policy would fail, and block the other access changes. Leaving it out is
+    // safe, because a missing policy grants nothing.
     if (wanted.expected().isEmpty()
         && Policies.isPolicy(wanted.namespace(), wanted.item().path())
         && !isValidPolicy(wanted)) {

@@ -26,7 +26,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordReader;
 public final class LostOriginal {
   private final ChangedItem item;
 
-  /** The key as the first snapshot has it. A mount has none. */
+  /** The lost key as the first snapshot has it. Empty if the original is a mount. */
   private final Optional<ItemPart> key;
 
   private LostOriginal(ChangedItem item, Optional<ItemPart> key) {
@@ -113,7 +113,7 @@ public final class LostOriginal {
         last);
   }
 
-  /** Returns those that a snapshot has. */
+  /** Returns the originals that a snapshot contains. */
   public static List<LostOriginal> presentIn(OpenSnapshot snapshot, List<LostOriginal> originals)
       throws IOException {
     SnapshotMounts mounts = new SnapshotMounts(snapshot);

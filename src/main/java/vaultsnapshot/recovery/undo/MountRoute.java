@@ -27,7 +27,10 @@ import vaultsnapshot.recovery.write.MountItem;
  * is moved back through the API, because that also revokes its leases.
  */
 final class MountRoute {
-  /** These can hold new data, and do nothing by themselves at another path. */
+  /**
+   * The engine types that can be moved aside. They can hold new data, and do nothing by themselves
+   * at another path.
+   */
   private static final Set<String> MOVABLE =
       Set.of("kv", "generic", "transit", "pki", "ssh", "totp");
 

@@ -51,9 +51,9 @@ final class SecretReader {
   }
 
   /**
-   * Returns those that exist, by their IDs.
+   * Returns the secrets that exist in this snapshot, by ID.
    *
-   * @param secrets their main records in another snapshot, by their names
+   * @param secrets the secrets' main records in another snapshot, by name
    */
   Map<String, SecretState> read(Map<String, RecordName> secrets)
       throws IOException, InterruptedException {

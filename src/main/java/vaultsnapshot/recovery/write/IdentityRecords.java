@@ -33,7 +33,7 @@ public final class IdentityRecords {
   private final Map<String, byte[]> currentTotpKeys;
 
   /**
-   * @param pausesAnyway whether all of them go into the pause
+   * @param pausesAnyway whether all entities and groups go into the pause
    */
   public IdentityRecords(
       SnapshotMounts older, SnapshotMounts fresh, List<Revert> all, boolean pausesAnyway)

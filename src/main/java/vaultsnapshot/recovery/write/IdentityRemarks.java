@@ -25,7 +25,7 @@ public final class IdentityRemarks {
   private final RecordNames currentNames;
 
   /**
-   * @param currentNames those of a fresh snapshot, or else the old ones again
+   * @param currentNames the record names of a fresh snapshot, or {@code oldNames} without one
    */
   public IdentityRemarks(ThreeStates states, RecordNames oldNames, RecordNames currentNames) {
     this.states = states;

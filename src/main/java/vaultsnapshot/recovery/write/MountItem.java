@@ -27,7 +27,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvMount;
 /**
  * One item of a mount in a snapshot, for a selection that wants only a part of a deleted mount.
  *
- * @param keys those of all its records
+ * @param keys the keys of all the item's records
  * @param isMountsOwn whether the mount's other items need it, as they need its settings or its CA
  */
 public record MountItem(ItemRef item, Set<String> keys, boolean isMountsOwn) {

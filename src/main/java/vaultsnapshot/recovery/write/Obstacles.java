@@ -44,7 +44,7 @@ public final class Obstacles {
     BiConsumer<FullPath, Note> add =
         (path, reason) -> obstacles.add(new Skip(path, Skip.Category.BLOCKER, reason));
     for (NamespacedMount mount : pause.mounts()) {
-      // These are the errors with which merging the snapshots would fail.
+      // Merging the snapshots would fail with the same errors.
       MountConflicts.find(cluster.mounts(), mount, pause.movedAside().keySet())
           .obstacles()
           .forEach(error -> add.accept(mount.path(), Problem.ERROR.note(error)));

@@ -154,7 +154,10 @@ public final class Repairs {
     return repairs;
   }
 
-  /** These paths need no permission. A missing issuer or CRL gives status 500 or an empty field. */
+  /**
+   * Returns whether a PKI endpoint that needs no permission serves a field. A missing issuer or CRL
+   * gives status 500 or an empty field.
+   */
   private static boolean serves(LiveMount mount, String path, String field)
       throws IOException, InterruptedException {
     JsonObject response = mount.api().answerTo(mount.path() + path).json().orElse(Json.of());

@@ -24,7 +24,7 @@ import vaultsnapshot.stack.status.Problem.Severity;
 
 /** Finds the alarms of a stack that are on, or that can't alert anybody. */
 record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
-  /** It only shows the state. NewAuditProblemsAlarm sends the mail. */
+  /** The alarm that only shows a state. NewAuditProblemsAlarm sends the email. */
   private static final String WITHOUT_MAIL = "AuditProblemsAlarm";
 
   Health read() throws ExplainedException {

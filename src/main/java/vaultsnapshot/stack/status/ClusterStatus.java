@@ -88,7 +88,7 @@ public record ClusterStatus(
     return problems().isEmpty();
   }
 
-  /** Returns whether it is known that backups are off, overdue or failing. */
+  /** Returns whether backups are known to be off, overdue or failing. */
   public boolean hasFailed() {
     return problems().stream().anyMatch(problem -> problem.severity() == Problem.Severity.FAILED);
   }

@@ -112,7 +112,8 @@ public final class HttpTransport implements Closeable {
             .disableCookieManagement()
             .disableContentCompression()
             .disableAuthCaching()
-            // Otherwise the client never reuses connections with a client certificate.
+            // With connection state, Apache's client never reuses a connection that has a client
+            // certificate.
             .disableConnectionState()
             .build();
   }

@@ -46,7 +46,7 @@ public final class TlsSockets {
         return (name.contains("_") ? checkedByClient : checkedByJvm)
             .upgrade(socket, name, port, attachment, http);
       } catch (SSLException failure) {
-        // Only this type tells the caller that no request was sent.
+        // Only an SSLHandshakeException tells the caller that no request was sent.
         throw new SSLHandshakeException(failure.getMessage(), failure);
       }
     };

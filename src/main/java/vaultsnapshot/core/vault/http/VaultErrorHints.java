@@ -20,7 +20,7 @@ public final class VaultErrorHints {
   static final String GATEWAY =
       "Vault responded to earlier requests at this address, so a gateway in front of it replaced Vault's response or rejected this request. Turn off the gateway's custom error pages for Vault, and check its limits on paths, methods and requests. If the gateway requires authentication, check its headers in VAULT_HEADERS (for the Lambda function, 'headers' in the Secrets Manager secret)";
 
-  /** Stands for the errors of a response that has none. */
+  /** The placeholder for an error response without any messages. */
   static final String NO_MESSAGE = "no error message from Vault";
 
   /** The command for a token that lasts as long as backups renew it. */

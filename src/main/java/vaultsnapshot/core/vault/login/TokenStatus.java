@@ -13,13 +13,13 @@ import vaultsnapshot.core.vault.http.VaultErrorHints;
 /**
  * What {@code auth/token/lookup-self} says about a token.
  *
- * @param uses how often it still works; 0 is unlimited
+ * @param uses how often the token still works; 0 is unlimited
  * @param ttl zero only for root tokens
- * @param periodic whether renewals can keep it valid for ever
+ * @param periodic whether renewals can keep the token valid forever
  * @param namespace without a trailing slash
- * @param path the endpoint that issued it, in its namespace
- * @param entityId empty if it has no entity
- * @param identityPolicies those that it has through its entity and groups
+ * @param path the endpoint that issued the token, relative to its namespace
+ * @param entityId empty if the token has no entity
+ * @param identityPolicies the policies that the token has through its entity and groups
  */
 public record TokenStatus(
     long uses,

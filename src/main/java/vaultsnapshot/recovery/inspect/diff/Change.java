@@ -39,7 +39,7 @@ public record Change(
         Optional.empty());
   }
 
-  /** Returns whether it is a whole mount that was enabled, disabled or moved. */
+  /** Returns whether a whole mount was enabled, disabled or moved. */
   public boolean isMount() {
     return subject == Subject.ENGINE || subject == Subject.LOGIN_METHOD;
   }

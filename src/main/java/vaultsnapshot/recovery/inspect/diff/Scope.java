@@ -22,7 +22,7 @@ public record Scope(String namespace, List<String> paths) {
     this(namespace, List.of(path));
   }
 
-  /** Returns whether it contains an item, or all of a folder. */
+  /** Returns whether the scope contains an item, or all of a path prefix. */
   boolean contains(String fullPath) {
     if (paths.isEmpty()) {
       return fullPath.startsWith(namespace);
@@ -30,7 +30,7 @@ public record Scope(String namespace, List<String> paths) {
     return paths.stream().anyMatch(path -> isUnder(namespace + path, fullPath));
   }
 
-  /** Returns those of its paths that select one of these items. */
+  /** Returns the scope's paths that select at least one of the items. */
   public List<String> pathsTouching(List<ChangedItem> items) {
     List<String> touching = new ArrayList<>();
     for (String path : paths) {
@@ -51,7 +51,7 @@ public record Scope(String namespace, List<String> paths) {
     return fullPath.equals(own) || fullPath.startsWith(own.endsWith("/") ? own : own + "/");
   }
 
-  /** Returns whether it contains something of a folder. */
+  /** Returns whether the scope contains anything at or below {@code folder}. */
   boolean touches(String folder) {
     boolean isAbove =
         namespace.startsWith(folder)

@@ -47,7 +47,10 @@ public record SnapshotDiff(
     }
   }
 
-  /** Also finds the KV secrets that have expired. For that, it decrypts the metadata of all. */
+  /**
+   * Compares two snapshots, and also finds the KV secrets that have expired. That requires
+   * decrypting the metadata of every secret.
+   */
   public static SnapshotDiff withExpiries(OpenSnapshot from, OpenSnapshot to, Scope scope)
       throws IOException, InterruptedException {
     try (Side before = new Side(from);

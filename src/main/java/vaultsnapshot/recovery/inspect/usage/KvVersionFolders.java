@@ -24,7 +24,7 @@ final class KvVersionFolders {
   private static final int BATCH_SIZE = 32_768;
   private static final int VERSION_BYTES = Long.BYTES + Integer.BYTES;
 
-  /** So many versions of each batch are in memory. */
+  /** How many versions of each batch are held in memory. */
   private static final int READ_AHEAD = 256;
 
   private final StagedFile file;

@@ -13,7 +13,10 @@ import vaultsnapshot.recovery.write.api.ApiItem;
 
 /** The items of one engine in a snapshot. There can be too many to keep them in memory. */
 public interface ApiItems {
-  /** Reads those that {@link ApiItemSource#wants}. It must ask that for each item that it finds. */
+  /**
+   * Reads the items that {@link ApiItemSource#wants}. An implementation must call that method for
+   * each item that it finds.
+   */
   void read(Receiver<ApiItem> receiver) throws IOException, InterruptedException;
 
   /** Returns whether an item can need earlier ones, so that they are written one at a time. */
@@ -31,7 +34,9 @@ public interface ApiItems {
     return List.of();
   }
 
-  /** Fails if those settings would make the writes destroy more than the plan shows. */
+  /**
+   * Fails if the engine's current settings would make the writes destroy more than the plan shows.
+   */
   default void requirePlannedSettings() throws IOException, InterruptedException {}
 
   /** Says what can't be recovered if the engine itself is gone. */

@@ -67,7 +67,10 @@ public enum ApiKind {
     };
   }
 
-  /** They name each other, so none is an {@link ApiItem} that could be compared alone. */
+  /**
+   * Registers the paths of entities and groups without comparing them. They refer to each other, so
+   * none is an {@link ApiItem} that could be compared alone.
+   */
   private static void offerIdentities(ApiItemSource source) throws IOException {
     if (source.isCopy()) {
       throw new InvalidInputException("--to doesn't work for entities and groups");

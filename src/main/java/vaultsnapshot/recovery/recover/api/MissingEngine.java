@@ -111,7 +111,7 @@ final class MissingEngine {
         || live.api().readIfAllowed("sys/mounts").has(live.path());
   }
 
-  /** Enables it with its stored type, options and settings. */
+  /** Enables the engine with its stored type, options and settings. */
   private void enable() throws IOException, InterruptedException {
     JsonObject body =
         Json.of(

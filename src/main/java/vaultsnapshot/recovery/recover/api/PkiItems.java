@@ -37,7 +37,7 @@ public final class PkiItems implements ApiItems {
   private final PkiRoles roles;
 
   /**
-   * @param records those of the snapshot that match {@link #RECORDS}
+   * @param records the snapshot's records that match {@link #RECORDS}
    * @param wants is {@link ApiItemSource#wants}
    * @param selects is {@link ApiItemSource#selects}
    * @param oldPath the engine's path in the snapshot

@@ -121,7 +121,7 @@ final class IdentityDecisions {
   }
 
   /**
-   * @param writes its own, and the removal of those that give way to it
+   * @param writes the original's own write, and the removal of the identities that it replaces
    */
   private Difference describe(
       Identity original, List<Revert.EntityOrGroup> writes, Outcome merge, State state) {

@@ -72,7 +72,7 @@ public final class IdentityPlanner {
       Set<String> returning,
       Runnable onRead)
       throws IOException, InterruptedException {
-    // They are merged together, so either all of them can be overwritten or none.
+    // Entities and groups are merged together, so either all or none can be overwritten.
     this.request =
         paths.stream().allMatch(request::overwrites) ? request.with(Permission.OVERWRITE) : request;
     this.older = older;
@@ -135,9 +135,9 @@ public final class IdentityPlanner {
   }
 
   /**
-   * Adds its decisions to the findings.
+   * Adds the decisions about entities and groups to the findings.
    *
-   * @param refused the paths that other checks have refused. These stay as they are
+   * @param refused the paths that other checks have refused. Their items stay as they are
    */
   public PlannedIdentities plan(Findings findings, Set<String> refused) throws IOException {
     Outcome outcome =

@@ -71,7 +71,7 @@ final class LiveIdentities {
     }
     List<String> ends = old.linkedTo(original).stream().map(Identity::idPath).toList();
     if (current.isPresent() && original.isEntity()) {
-      // It gets no memberships, so its token doesn't need to be allowed to read groups.
+      // An existing entity gets no memberships, so the token needs no right to read groups.
       Task.unlessRefused(() -> readAll(ends));
       open.clear();
     } else {
@@ -131,7 +131,7 @@ final class LiveIdentities {
     boolean isNew = old.get(current.id()).isEmpty();
     Optional<Identity> original = isNew ? old.namesakeOf(current) : Optional.empty();
     original.map(Identity::idPath).ifPresent(open::add);
-    // Its memberships decide whether it is a true copy, or only the work of a login.
+    // An identity's memberships show whether it is a true copy, or was only created by a login.
     if (original.isPresent()
         || current.isFromLogin()
         || (chosen.contains(current.id()) && !current.isEntity())) {

@@ -41,12 +41,12 @@ public record PlannedIdentities(
     return lines.keySet().stream().anyMatch(findings::isInPause);
   }
 
-  /** Moves them into the pause, if they can be written there. */
+  /** Moves the entities and groups into the pause, if they can be written there. */
   public void putInPause(Findings findings, SnapshotMounts older) throws IOException {
     if (fresh.isEmpty() || isInPause(findings)) {
       return;
     }
-    // They name each other, so the first line stands for all records.
+    // Identities refer to each other, so the first line of the plan carries all their records.
     IdentityRecords records = new IdentityRecords(older, fresh.get(), List.copyOf(writes), true);
     PauseContent content = PauseContent.join(writes.stream().map(records::inPause).toList());
     for (String key : lines.keySet().stream().filter(findings::writes).toList()) {

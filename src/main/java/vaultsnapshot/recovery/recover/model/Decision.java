@@ -15,13 +15,13 @@ public record Decision(Action action, Difference difference) {
   public enum Action {
     ADD,
     REPLACE,
-    /** It differs, but the user hasn't asked to replace it. */
+    /** The item differs, but the user hasn't asked to replace it. */
     KEEP,
     /** Nothing is written, but the difference names what stays different. */
     NONE,
-    /** It is the same, but Vault will delete it. */
+    /** The item matches the snapshot, but Vault will delete it. */
     EXPIRES,
-    /** It can't be written. The remark says why. */
+    /** The item can't be written. The remark says why. */
     REFUSE
   }
 

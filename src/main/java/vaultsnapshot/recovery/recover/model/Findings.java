@@ -52,7 +52,7 @@ public final class Findings {
   /** What the pause would write of each item that it has compared. No other way compares these. */
   private final Map<String, PauseContent> inPause = new TreeMap<>();
 
-  /** Those of them that the API would have written, had the run not paused. */
+  /** The items in {@link #inPause} that the API would have written if the run needed no pause. */
   private final Set<String> insteadOfApi = new HashSet<>();
 
   /** The typed paths that match something in the snapshot. */

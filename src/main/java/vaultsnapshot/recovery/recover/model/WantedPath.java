@@ -53,7 +53,7 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
     return path.endsWith("/");
   }
 
-  /** Returns whether it goes to another path. */
+  /** Returns whether the item is recovered to another path. */
   public boolean isCopy() {
     return !path.equals(target);
   }
@@ -76,12 +76,15 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
     return path.matches("(?s)(.+/)?identity/(entity|group)/.*");
   }
 
-  /** Returns it with the namespace in front in which the user has typed it. */
+  /** Returns a copy with the prefix of the namespace in which the user typed the path. */
   public WantedPath withPrefix(String prefix) {
     return new WantedPath(prefix + path, prefix + target, onlyPlace);
   }
 
-  /** Returns it as {@link #of} spells it, now that the snapshot shows where its namespace ends. */
+  /**
+   * Returns the path as {@link #of} normalizes it, now that the snapshot shows where its namespace
+   * ends.
+   */
   public WantedPath spelledIn(String namespacePrefix) {
     if (onlyPlace || path.equals(namespacePrefix) || !target.startsWith(namespacePrefix)) {
       return this;
@@ -91,7 +94,7 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
         .withPrefix(namespacePrefix);
   }
 
-  /** Returns it with the spelling that the snapshot has for the same item. */
+  /** Returns a copy with the spelling that the snapshot has for the same item. */
   public WantedPath storedAs(String spelling) {
     return new WantedPath(spelling, isCopy() ? target : spelling, onlyPlace);
   }

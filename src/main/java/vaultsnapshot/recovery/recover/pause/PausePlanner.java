@@ -126,7 +126,7 @@ public final class PausePlanner {
     }
   }
 
-  /** Plans those items at these paths that records bring back more exactly than the API. */
+  /** Plans the items at these paths that stored records recover more exactly than the API. */
   public void planWhereApiIsNotExact(Map<WantedPath, NamespacedMount> paths)
       throws IOException, InterruptedException {
     Map<WantedPath, NamespacedMount> mounted = new LinkedHashMap<>();

@@ -53,7 +53,7 @@ final class RecordPlanner {
   private final Map<WantedPath, NamespacedMount> paths;
   private final Selection selection;
 
-  /** Those of the older snapshot. With them, items of moved mounts keep their paths. */
+  /** The record names of the older snapshot, so that items of moved mounts keep their paths. */
   private final RecordNames names;
 
   /** The mounts to search, by their folders. */

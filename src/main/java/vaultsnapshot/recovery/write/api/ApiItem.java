@@ -11,9 +11,9 @@ import vaultsnapshot.recovery.snapshot.Content;
  * A secret, key, CA, policy or setting of a snapshot. Each of its stored fields is written, or
  * computed by the server, or named in its {@link Difference}.
  *
- * @param name its path below its engine
- * @param inNewEngine its difference to an engine that doesn't exist yet
- * @param suffix tells it from another item with the same path
+ * @param name the item's path below its engine
+ * @param inNewEngine the item's difference to an engine that doesn't exist yet
+ * @param suffix distinguishes the item from another item with the same path
  */
 public record ApiItem(
     String name, Comparer comparer, Content<Difference> inNewEngine, String suffix) {

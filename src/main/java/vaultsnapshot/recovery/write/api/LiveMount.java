@@ -48,12 +48,12 @@ public record LiveMount(DataApi api, String path, JsonObject description, boolea
     return new LiveMount(api.in(mount.namespace()), entry.path(), entry.description(), true);
   }
 
-  /** Returns its path with its namespace. */
+  /** Returns the mount's path with its namespace. */
   public String fullPath() {
     return FullPath.of(api.namespace(), path).text();
   }
 
-  /** Returns its type, such as {@code KV v2} or {@code pki}. */
+  /** Returns the mount's type, such as {@code KV v2} or {@code pki}. */
   public String kind() {
     return Mount.kindOf(description);
   }
@@ -95,12 +95,16 @@ public record LiveMount(DataApi api, String path, JsonObject description, boolea
     return isVersioned() ? api.readIfAllowed(path + "config") : Json.of();
   }
 
-  /** Returns whether it accepts the data of a mount. KV v2 accepts that of KV v1 too. */
+  /**
+   * Returns whether this mount accepts another mount's data. KV v2 also accepts data from KV v1.
+   */
   public boolean accepts(Mount other) {
     return kind().equals(other.kind()) || (isVersioned() && other.kind().equals(Mount.KV_V1));
   }
 
-  /** Returns whether it is still at its path. Another mount can have other readers. */
+  /**
+   * Returns whether the same mount is still at this path. A different mount can have other readers.
+   */
   private boolean isUnchanged() throws IOException, InterruptedException {
     return find(api, path)
         .filter(now -> now.uuid().equals(uuid()) && now.kind().equals(kind()))

@@ -52,7 +52,7 @@ public final class LiveSecret {
   /**
    * Reads the secret's settings and versions if it is in KV v2.
    *
-   * @param name its path below the engine
+   * @param name the secret's path below the engine
    * @param engineConfig the live engine's settings that limit versions
    */
   public LiveSecret(LiveMount engine, String name, JsonObject engineConfig)
@@ -65,7 +65,7 @@ public final class LiveSecret {
   }
 
   /**
-   * Compares it with a secret of the snapshot.
+   * Compares the live secret with a secret of the snapshot.
    *
    * @param named whether the user named this secret
    * @param prefersUndelete whether to undelete the current version if it is the wanted one
@@ -127,7 +127,8 @@ public final class LiveSecret {
   }
 
   /**
-   * Compares it with a secret that has settings, but never had a version. A current value stays.
+   * Compares the live secret with a secret that has settings, but never had a version. A current
+   * value stays.
    */
   public LiveComparison compareWithoutValue(JsonObject settings) {
     List<Note> warning = limitsWith(settings).destruction(versions.count()).stream().toList();
@@ -144,9 +145,9 @@ public final class LiveSecret {
   }
 
   /**
-   * Returns whether its newest version is still the same. A version's value never changes.
+   * Returns whether the secret's newest version is still the same. A version's value never changes.
    *
-   * @param writtenAt an empty text if it had no version yet
+   * @param writtenAt an empty text if the secret had no version yet
    */
   public boolean isAsAt(long version, String writtenAt, boolean wasReadable) {
     return hasMetadata()
@@ -160,7 +161,10 @@ public final class LiveSecret {
     return versions.has(version) && versions.isDestroyed(version);
   }
 
-  /** Returns whether it has this value, and in KV v2 whether that came after the given version. */
+  /**
+   * Returns whether the secret has the wanted value, and in KV v2 whether that was written after
+   * version {@code previous}.
+   */
   public boolean hasNewValue(KvSecret wanted, long previous)
       throws IOException, InterruptedException {
     return (!engine.isVersioned() || versions.current() > previous)

@@ -119,7 +119,7 @@ public final class MountSettings {
             .orElse(Optional.empty());
     JsonObject live = settingsOf(mount, exact, wanted);
     Fields fields = Fields.ofApi().withDefaults(Json.of("token_type", TOKEN_TYPES.getFirst()));
-    // These can only be set when a mount is enabled.
+    // These settings can only be set when a mount is enabled.
     fields.ignores("force_no_cache plugin_name");
     JsonItem item = new JsonItem(wanted, fields).omitting(wanted.keySet());
     return new LiveComparison(
@@ -186,7 +186,7 @@ public final class MountSettings {
       changes.asMap().replace(name, new JsonPrimitive(0), new JsonPrimitive("system"));
     }
     if (changes.get("options") instanceof JsonObject options) {
-      // It keeps the options that aren't sent, and removes empty ones.
+      // The server keeps the options that aren't sent, and removes empty ones.
       Json.objectOrEmpty(live, "options")
           .keySet()
           .forEach(name -> options.asMap().putIfAbsent(name, new JsonPrimitive("")));

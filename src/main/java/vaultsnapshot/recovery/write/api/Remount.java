@@ -26,7 +26,7 @@ public final class Remount {
   private Remount() {}
 
   /**
-   * Moves it, and waits until the server has finished.
+   * Moves a mount, and waits until the server has finished.
    *
    * @param target the mount with its new namespace and path
    */

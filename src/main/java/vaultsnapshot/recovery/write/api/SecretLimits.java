@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.plan.SideEffect;
  * secret's wanted settings are written before its value.
  *
  * @param current the secret's settings now
- * @param wanted its settings afterwards
+ * @param wanted the secret's settings after the write
  * @param engine the settings of its engine at the time of the write
  */
 public record SecretLimits(JsonObject current, JsonObject wanted, JsonObject engine) {
