@@ -27,7 +27,8 @@ record ClientSettings(
       B builder, Apache5HttpClient.Builder http, AwsCredentialsProvider credentials) {
     new EmptyEndpoints(variables, files, profile).hideFrom(builder);
     trust.ifPresent(http::tlsTrustManagersProvider);
-    // From these, the SDK reads the profile's endpoints, and its FIPS and dual-stack settings.
+    // From the profile file and name, the SDK reads the profile's endpoints, and its FIPS and
+    // dual-stack settings.
     ClientOverrideConfiguration given = builder.overrideConfiguration();
     ClientOverrideConfiguration.Builder override =
         given.toBuilder().defaultProfileFile(files.all()).defaultProfileName(profile);

@@ -19,7 +19,7 @@ import vaultsnapshot.stack.Toml.Token;
  */
 public record InheritedSettings(
     SamConfig source, Map<String, String> copied, Map<Reason, List<String>> skipped) {
-  /** Setup chooses these for each stack, or they have no effect on this template. */
+  /** The settings that setup chooses for each stack, or that have no effect on this template. */
   private static final Set<String> NEVER_INHERITED =
       Set.of(
           "stack_name",

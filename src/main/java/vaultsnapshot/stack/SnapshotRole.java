@@ -39,7 +39,10 @@ record SnapshotRole(VaultSession admin, String name) {
 
   private static final Duration STANDBY_DELAY = Duration.ofSeconds(1);
 
-  /** With one of these, the login ends some day, or works only from some places. */
+  /**
+   * The role settings with which the function's credentials expire, or only work from some
+   * addresses.
+   */
   private static final List<String> LIMITS =
       List.of(
           "secret_id_ttl",

@@ -33,7 +33,10 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
   }
 
   public record Finding(Result result, String check, String text) {
-    /** Without it, the same failure has the same text in the check and in the status. */
+    /**
+     * Matches AWS's request ID. Without the ID, a failure has the same text in the check and in the
+     * status.
+     */
     private static final String REQUEST_ID =
         ", %1$s| \\(%1$s\\)".formatted(AwsAnswer.REQUEST_ID_PATTERN);
 

@@ -13,7 +13,7 @@ public final class AwsOptions {
   @Option(names = "--region", paramLabel = "NAME", description = "Use this AWS Region.")
   private Optional<String> region = Optional.empty();
 
-  /** Returns these options, and the others where these are missing. */
+  /** Returns these options, with each missing one taken from {@code others}. */
   public AwsOptions or(AwsOptions others) {
     AwsOptions both = new AwsOptions();
     both.profile = profile.or(() -> others.profile);

@@ -33,7 +33,9 @@ final class LineWrapper {
         .collect(Collectors.joining("\n"));
   }
 
-  /** Whatever its programs are, it is indented and writes into a file. */
+  /**
+   * Returns whether a line is a shell pipeline of any programs: indented, and writing to a file.
+   */
   private static boolean isPipeline(String line) {
     return line.matches("  .* > \\S+");
   }

@@ -44,7 +44,7 @@ public final class RedirectedOutput extends FilterOutputStream {
     out.write(bytes, offset, length);
   }
 
-  /** Call it after printing a question to this stream. */
+  /** Call this method after printing a question to this stream. */
   public static void showQuestion(OutputStream stream) throws InterruptedException {
     if (stream instanceof SafeOutput safe) {
       showQuestion(safe.target());

@@ -30,7 +30,7 @@ final class TarReader {
   private static final Pattern PAX_RECORD =
       Pattern.compile("\\G\\d+ ([^=\n]+)=([^\n]*)\n", Pattern.DOTALL);
 
-  /** All of these are required. {@link #unknown} reports other members. */
+  /** The members that every archive must have. {@link #unknown} reports other members. */
   static final List<String> KNOWN =
       List.of(
           ArchiveReader.META, ArchiveReader.STATE, ArchiveReader.SUMS, ArchiveReader.SEALED_SUMS);

@@ -26,7 +26,7 @@ public record EarlyDeletions(SnapshotCatalog catalog) {
   /** The template's default. It applies if a deleted snapshot's own settings are unknown. */
   private static final RetentionDays USUAL_DAYS = new RetentionDays(2, 14, 60, 400);
 
-  /** Returns their keys, the oldest first. */
+  /** Returns the keys of the snapshots that were deleted early, the oldest first. */
   public List<String> find() throws IOException, InterruptedException {
     Map<SnapshotName, DeletedObject> deleted = new TreeMap<>(SnapshotName.OLDEST_FIRST);
     for (DeletedObject object : catalog.bucket().listDeleted()) {

@@ -25,7 +25,10 @@ public record ListedSnapshot(
     return catalog.find(name).flatMap(found -> found.whyNotReadable(catalog.bucket().settings()));
   }
 
-  /** Whether its storage class is an archive. It can still be readable: {@link #whyNotReadable}. */
+  /**
+   * Returns whether the snapshot has an archive storage class. It can still be readable: see {@link
+   * #whyNotReadable}.
+   */
   public boolean isArchived() {
     return BucketObject.ARCHIVES.contains(storageClass);
   }

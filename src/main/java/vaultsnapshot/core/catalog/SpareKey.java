@@ -128,7 +128,7 @@ public record SpareKey(
         .getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Returns whether this is its KMS key, or a replica of it. */
+  /** Returns whether {@code arn} is the spare key's KMS key, or a replica of it. */
   public boolean isFor(String arn) {
     return SealEntries.withoutReplicaRegion(arn)
         .equals(SealEntries.withoutReplicaRegion(kmsKeyArn));

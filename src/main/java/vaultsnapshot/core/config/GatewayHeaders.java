@@ -18,7 +18,7 @@ public record GatewayHeaders(Map<String, Secret> byName) {
   private static final Pattern NAME = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
   private static final Pattern VALUE = Pattern.compile("[ -~\\t]*");
 
-  /** The client sets these itself. Vault's own command refuses X-Vault- too. */
+  /** Matches the headers that the client sets itself. Vault's CLI refuses X-Vault- headers too. */
   private static final Pattern RESERVED =
       Pattern.compile(
           "(?i)X-Vault-.*|Host|Connection|Expect|Content-Length|(Accept|Transfer)-Encoding");

@@ -31,7 +31,7 @@ public final class VaultAddressParser {
    */
   private static final Pattern PATH = Pattern.compile("(?:/(?!\\.\\.?(?:/|$))[\\w.~-]++)*+");
 
-  /** People copy these from their browser, or from a curl command. */
+  /** Matches the paths that users copy along with an address, from a browser or a curl command. */
   private static final Pattern PATH_OF_VAULT = Pattern.compile("/v1|/(ui|v1/sys)(/.*)?");
 
   private VaultAddressParser() {}

@@ -25,7 +25,7 @@ public final class BackgroundOutputStream extends OutputStream {
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("background-output").factory());
 
-  /** Each returns its array when that can be used again. */
+  /** The pending writes. Each returns its array when that can be used again. */
   private final Queue<Future<byte[]>> pending = new ArrayDeque<>();
 
   private byte[] piece = new byte[PIECE_BYTES];

@@ -179,7 +179,7 @@ public final class VaultClient implements AutoCloseable {
   /** Returns whether the server's program includes the web page at {@code /ui}. */
   public boolean hasWebPage(URI node) throws VaultException, InterruptedException {
     VaultResponse response = sender.send(node, VaultRequest.of(VaultOperation.WEB_PAGE, "/ui/"));
-    // Without it, the server answers 200 too, and explains how to get it.
+    // A server built without the UI also responds with 200, and a page that explains how to get it.
     return response.status() == 200 && !response.body().contains("is not available in this binary");
   }
 

@@ -13,7 +13,10 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
  * the line that matters.
  */
 final class AccessRule {
-  /** In these engines, all that isn't known to be harmless counts, also unknown records. */
+  /**
+   * Matches the mounts in which everything concerns access unless it is known to be harmless,
+   * including unknown records.
+   */
   private static final Pattern GUARDED = Pattern.compile("(?s)((auth|identity|sys)/.*)?");
 
   private static final Pattern HARMLESS =

@@ -6,7 +6,7 @@ package vaultsnapshot.recovery.apply;
  * rule or overlapping glob.
  */
 public enum Phase {
-  /** Changes all its records atomically, so they need no order. */
+  /** The pause changes all its records atomically, so they need no order. */
   PAUSE,
   /** Only reads: checks that the targets of the access phases are still as planned. */
   CHECK,

@@ -58,7 +58,7 @@ public record Difference(
   public enum Mark {
     /** Vault has another item with its name. */
     CREATED_AGAIN,
-    /** The write deletes it, so that its original can return. */
+    /** The write deletes the item, so that the original can return. */
     DELETES,
     /** The item has another ID after the write. A pause would keep the original ID. */
     NEW_ID

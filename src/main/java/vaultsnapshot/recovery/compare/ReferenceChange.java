@@ -12,7 +12,7 @@ public final class ReferenceChange {
   /** The IDs that the item names only afterwards. */
   final Set<String> gained;
 
-  /** The IDs that it names only now. */
+  /** The IDs that the item refers to now, but not afterwards. */
   final Set<String> dropped;
 
   /** The IDs that exist only afterwards. */
@@ -21,7 +21,7 @@ public final class ReferenceChange {
   /** The IDs that exist only now. */
   final Set<String> removed;
 
-  /** The current items that it replaces, as {@link ItemPart#id} identifies them. */
+  /** The current items that the write replaces, as {@link ItemPart#id} identifies them. */
   final Set<String> replacedItems;
 
   /** The item's {@link Dependencies} after the write. */

@@ -33,7 +33,7 @@ record Diagnosis(List<String> layers, Kind kind, Optional<List<String>> filters,
     return new Diagnosis(List.of(description), kind, Optional.empty(), advice);
   }
 
-  /** Puts a layer around it. */
+  /** Adds an outer layer, such as a compression, to the diagnosis. */
   Diagnosis inside(Format layer) {
     return new Diagnosis(join(List.of(layer.description), layers), kind, filters, advice);
   }

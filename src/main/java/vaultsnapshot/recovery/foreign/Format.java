@@ -132,7 +132,7 @@ enum Format {
 
   /** In an archive, the file of the latest kind counts. */
   enum Kind {
-    /** Unpacking it has failed. */
+    /** The file couldn't be unpacked. */
     BROKEN,
     /** Has nothing to do with a snapshot. */
     OTHER,

@@ -39,7 +39,7 @@ public final class FieldMerge {
       Pattern.compile(
           "(.*[._])?(ttl|ttl_duration)|(Max)?TTL|description|(custom_)?metadata|" + VALUE);
 
-  /** Each element of these lists is merged alone. */
+  /** The fields with lists of policies, whose elements are merged one by one. */
   private static final Set<String> POLICIES = Set.of("token_policies", "policies", "Policies");
 
   /** The server refuses a lifetime above its maximum. */
@@ -51,7 +51,10 @@ public final class FieldMerge {
           "default_ttl", "max_ttl",
           "config.default_lease_ttl", "config.max_lease_ttl");
 
-  /** Auth methods store these under a former name too, and use that if the new one is empty. */
+  /**
+   * The former names of fields. Auth methods store both, and use the former field if the new one is
+   * empty.
+   */
   private static final Map<String, List<String>> FORMER_NAMES =
       Map.of(
           "token_policies", List.of("policies", "Policies"),

@@ -70,7 +70,7 @@ final class IdentityDraft {
     return changed.getOrDefault(id, now.get(id));
   }
 
-  /** Returns all as they will be. */
+  /** Returns all entities and groups as they will be after the merge. */
   List<Identity> all() {
     return Stream.concat(now.all().stream().map(Identity::id), changed.keySet().stream())
         .distinct()

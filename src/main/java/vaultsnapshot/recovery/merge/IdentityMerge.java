@@ -232,7 +232,10 @@ public final class IdentityMerge {
     return store.linkedTo(identity).stream().map(Identity::id).collect(Collectors.toSet());
   }
 
-  /** One that keeps its current name can block the old name of the next one. */
+  /**
+   * Repeats until no names collide: an identity that keeps its current name can block another's old
+   * name.
+   */
   private void keepNamesUnique() {
     for (boolean hasChanged = true; hasChanged; ) {
       hasChanged = false;

@@ -12,7 +12,7 @@ package vaultsnapshot.recovery.merge;
 public record IdentityScope(boolean overwrites, boolean givesOldIds, boolean trustsNames) {
   public static final IdentityScope UNDO = new IdentityScope(true, true, false);
 
-  /** Returns whether one that was created again gives way to its original. */
+  /** Returns whether a recreated entity or group is replaced by its original. */
   boolean replacesNamesakes() {
     return overwrites && givesOldIds;
   }

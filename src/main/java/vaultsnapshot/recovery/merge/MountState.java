@@ -19,7 +19,9 @@ public record MountState(NamespacedMount mount, String folder, boolean isNewAndE
     return mount.path();
   }
 
-  /** Returns the folder of its namespace. A namespace that was created again has another one. */
+  /**
+   * Returns the storage prefix of the mount's namespace. A recreated namespace has a different one.
+   */
   String namespaceFolder() {
     return folder.substring(0, folder.length() - mount.entry().folder().length());
   }

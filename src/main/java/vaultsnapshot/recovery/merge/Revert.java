@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
 public sealed interface Revert {
   ItemRef item();
 
-  /** Returns the namespace that it writes to, without a slash at its end. */
+  /** Returns the namespace that this write goes to, without a trailing slash. */
   default String namespace() {
     return switch (this) {
       case WholeMount write -> write.original().namespace();

@@ -47,8 +47,8 @@ public final class ItemReadBack {
   }
 
   /**
-   * Call it before the pause. If the API shows an item without its record, the server has that item
-   * at another place, and will go on showing it.
+   * Call this method before the pause. If the API shows an item without its record, the server has
+   * that item at another place, and will go on showing it.
    */
   public static ItemReadBack begin(VaultSession cluster, List<ExpectedItem> items)
       throws IOException, InterruptedException {
@@ -61,7 +61,7 @@ public final class ItemReadBack {
     return readBack;
   }
 
-  /** Call it after the restore. */
+  /** Call this method after the restore. */
   Result finish(VaultSession cluster) throws IOException, InterruptedException {
     Map<ExpectedItem, String> problems = new ConcurrentHashMap<>();
     Set<String> unread = new ConcurrentSkipListSet<>();

@@ -90,7 +90,7 @@ public enum MergeSkipReason implements Note.Code {
 
   /** What follows from a reason. */
   public enum Kind {
-    /** Taking it back would lose later work. The user decides. */
+    /** Reverting the change would lose later work. The user decides. */
     CONFLICT,
     /** No option of {@code undo} takes it back. */
     IMPOSSIBLE,

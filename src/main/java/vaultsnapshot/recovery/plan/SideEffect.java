@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.plan;
 
 /** What a write does beyond changing fields. */
 public enum SideEffect implements Note.Code {
-  /** A different item has its name now. */
+  /** A different item has the original's name now. */
   RECREATED,
   LOSES_VALUE,
   /** Value: the current version of a KV secret. */

@@ -7,18 +7,18 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 /** The way by which a typed path is recovered. {@link Router} chooses it once for each path. */
 sealed interface Route {
   /**
-   * Through Vault's API, while the clients go on working. The pause may take its place if another
-   * path needs one, or with {@code --exact}.
+   * The path is recovered through Vault's API, while clients keep working. The pause may replace
+   * the API if another path needs one, or with {@code --exact}.
    *
    * @param mayBeWhole whether the pause then takes the whole mount, if that was disabled
-   * @param mayBeRecords whether it then takes the items that the API can't write exactly
+   * @param mayBeRecords whether the pause then takes the items that the API can't write exactly
    */
   record Api(NamespacedMount mount, boolean mayBeWhole, boolean mayBeRecords) implements Route {}
 
-  /** As the stored records of its items, in a pause. */
+  /** The path is recovered as stored records, in a pause. */
   record Records(NamespacedMount mount) implements Route {}
 
-  /** With all records of its mount, in a pause. */
+  /** The path is recovered with all records of its mount, in a pause. */
   record WholeMount(NamespacedMount mount) implements Route {}
 
   /** The path can't be recovered, and no other snapshot would help. */

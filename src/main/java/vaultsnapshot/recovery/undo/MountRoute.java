@@ -108,7 +108,7 @@ final class MountRoute {
         && fresh.countLeases(successor) == 0;
   }
 
-  /** Returns a path in its namespace that neither the cluster nor the snapshot uses. */
+  /** Returns a path in the mount's namespace that neither the cluster nor the snapshot uses. */
   private String freePath(NamespacedMount mount) throws IOException {
     List<String> used = new ArrayList<>(fresh.snapshot().namespaces());
     Stream.concat(fresh.all().stream(), older.all().stream())

@@ -141,7 +141,9 @@ final class TouchedItems {
     return found;
   }
 
-  /** What is stored by its ID can have a namesake at any key, and a CA needs its key. */
+  /**
+   * An item that is stored by ID can be recreated under any storage key, and a CA needs its key.
+   */
   private boolean isTouched(String path, RecordName name) {
     return items.contains(name.key())
         || name.type().form().isStoredById()

@@ -70,7 +70,7 @@ final class BucketStatus {
     if (!time.plus(stack.maxAge()).isBefore(now)) {
       return Health.good(Health.OK).at(time);
     }
-    // In these cases, the stack's schedule hasn't had its chance yet, or there is none.
+    // A new stack's schedule hasn't had its chance yet, and manual backups may have no schedule.
     boolean excused = stack.isNew(now) || newest.manual();
     return Health.bad(
             "overdue",
@@ -158,7 +158,7 @@ final class BucketStatus {
                   .formatted(MAX_AUDIT_AGE.toHours())));
     }
     messages.forEach(message -> problems.add(new Problem(Severity.WARNING, message)));
-    // A note of its own, because a problem can end with a command that people copy.
+    // The advice is a separate note, because a problem can end with a command that users copy.
     List<Finding> advice =
         messages.isEmpty() ? List.of() : List.of(new Finding(Result.NOTE, "audit", howToAudit()));
     return new Health(state, Optional.of(time), problems, advice);

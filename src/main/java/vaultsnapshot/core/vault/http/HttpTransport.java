@@ -53,7 +53,10 @@ import vaultsnapshot.core.config.VaultSettings;
 public final class HttpTransport implements Closeable {
   public static final int MAX_PARALLELISM = 64;
 
-  /** The pool opens only those that are needed. A rejected request can ask why on a second one. */
+  /**
+   * The pool only opens the connections that it needs. A rejected request can ask for the reason on
+   * a second connection.
+   */
   private static final int CONNECTIONS_PER_ADDRESS = 2 * MAX_PARALLELISM;
 
   private static final int CONNECTIONS = 2 * CONNECTIONS_PER_ADDRESS;

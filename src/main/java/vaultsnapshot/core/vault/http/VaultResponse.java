@@ -19,7 +19,7 @@ public record VaultResponse(
   private static final int MAX_ERROR_LENGTH = 1_000;
   private static final Set<Integer> TEMPORARY = Set.of(500, 502, 503, 504);
 
-  /** With these, a gateway asks for a login, or doesn't know the path. */
+  /** The statuses with which a gateway asks for a login, or rejects an unknown path. */
   private static final Set<Integer> REFUSALS = Set.of(401, 403, 404, 405, 407);
 
   /**

@@ -223,7 +223,7 @@ final class Comparison {
             && item.source().type().form() != Form.TUNING
             && item.paths().stream()
                 .anyMatch(path -> unreadable.covers(path) || byLaterPaths.covers(path)));
-    // Without its metadata, nothing shows to which secret a version belongs.
+    // Without a secret's metadata, nothing shows which versions belong to it.
     Set<String> mounts =
         Stream.concat(
                 earlier.records().stream(), KnownDamage.behind(after.snapshot).records().stream())

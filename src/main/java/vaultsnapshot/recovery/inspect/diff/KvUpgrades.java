@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 final class KvUpgrades {
   private KvUpgrades() {}
 
-  /** Returns whether these are the two forms of one secret. */
+  /** Returns whether two parts are the KV v1 and KV v2 forms of one secret. */
   static boolean isUpgrade(ItemPart one, ItemPart other) {
     return isVersioned(one) != isVersioned(other);
   }

@@ -22,7 +22,7 @@ public final class ApiItemSource {
   private final Predicate<String> search;
   private final Predicate<String> isWithheld;
 
-  /** Each item asks for it, and an undo can have 100,000 paths. */
+  /** Computed once, because it is needed for each item, and an undo can have 100,000 paths. */
   private final boolean isCopy;
 
   /**

@@ -154,7 +154,7 @@ public final class ApiPlanner {
     DataApi api = request.api().in(mount.namespace());
     Mount entry = mount.entry();
     if (!entry.hasUserData()) {
-      // Every cluster has it, also if the token may use only a part of it.
+      // Every cluster has this mount, even if the token may use only a part of it.
       if (!first.target().startsWith(mount.pathText())) {
         throw new InvalidInputException("--to must begin with " + request.show(mount.pathText()));
       }
@@ -215,7 +215,7 @@ public final class ApiPlanner {
     private final ApiItemSource source;
     private final ApiItems items;
 
-    /** The keys of its items that differ, and are to be written. */
+    /** The keys of the mount's items that differ, and are to be written. */
     private final Set<String> written = ConcurrentHashMap.newKeySet();
 
     MountSearch(NamespacedMount mount, LiveMount live, List<WantedPath> paths)

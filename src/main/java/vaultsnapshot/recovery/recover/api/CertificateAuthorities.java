@@ -276,7 +276,7 @@ final class CertificateAuthorities {
     if (id.isPresent()) {
       readLiveIssuer(id.get());
     } else if (unfinished.contains(issuer.id())) {
-      // The response with its new ID can have been lost.
+      // The response with the issuer's new ID may have been lost.
       readLiveIssuers();
     }
     return new LiveComparison(differenceOf(issuer), () -> write(issuer));

@@ -39,7 +39,9 @@ final class PkiKeys {
   /** The old IDs of the keys that this run has imported. Another key can have the same name. */
   private final Set<String> imported = ConcurrentHashMap.newKeySet();
 
-  /** The same for imports that have begun. Only their response identifies the key. */
+  /**
+   * The old IDs of the keys whose import was sent. Only an import's response identifies the key.
+   */
   private final Set<String> sent = ConcurrentHashMap.newKeySet();
 
   PkiKeys(LiveMount live) {

@@ -53,7 +53,7 @@ public final class IdentityPlanner {
 
   private final Map<String, MountState> currentMethods = new HashMap<>();
 
-  /** The wanted ones by their complete paths. The path of a local alias has its entity. */
+  /** The wanted entities and groups by full path. A local alias's path maps to its entity. */
   private final Map<String, Identity> wanted = new TreeMap<>();
 
   /**
@@ -174,10 +174,10 @@ public final class IdentityPlanner {
   }
 
   /**
-   * A merge without those that it can't bring back whole.
+   * A merge without the identities that can't be recovered completely.
    *
    * @param before the state that the merge starts from
-   * @param blocked why it can't, by their IDs in the snapshot
+   * @param blocked the reason for each such identity, by its ID in the snapshot
    */
   record Outcome(
       IdentityStore before,

@@ -126,7 +126,7 @@ final class LiveIdentities {
     Identity current = Identity.fromApi(answer);
     found.put(current.id(), current);
     asked.add(current.idPath());
-    // With all groups above it, the merge notices one that would contain itself.
+    // Read all ancestors, so that the merge notices a group that would contain itself.
     current.parents().forEach(id -> open.add("group/id/" + id));
     boolean isNew = old.get(current.id()).isEmpty();
     Optional<Identity> original = isNew ? old.namesakeOf(current) : Optional.empty();

@@ -105,7 +105,7 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
         path.replaceFirst("/?\\s*$", ""), target.replaceFirst("/?\\s*$", ""), onlyPlace);
   }
 
-  /** Returns where one of its items goes. */
+  /** Returns the target path of an item at or below this path. */
   public String targetOf(String item) {
     return target + item.substring(path.length());
   }

@@ -49,7 +49,7 @@ public final class MountSettings {
   private static final List<String> LIFETIMES = List.of("default_lease_ttl", "max_lease_ttl");
   private static final String LOCKOUT = "user_lockout_config";
 
-  /** By their stored numbers. */
+  /** The token types, indexed by the numbers that the server stores. */
   private static final List<String> TOKEN_TYPES =
       List.of("default-service", "service", "batch", "default-service", "default-batch");
 
