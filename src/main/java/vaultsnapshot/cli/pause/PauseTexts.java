@@ -23,6 +23,8 @@ public final class PauseTexts {
   private PauseTexts() {}
 
   /**
+   * Returns the estimate and the warnings that a plan shows for its pause.
+   *
    * @param isAuthentic whether the snapshot's sealed checksums were checked
    */
   public static PlanReport.Downtime downtime(PausePlan plan, boolean isAuthentic) {

@@ -79,6 +79,8 @@ public record CommandRenderer(
   }
 
   /**
+   * Returns the command that compares two snapshots.
+   *
    * @param to nothing means the running cluster
    */
   public String diff(String from, Optional<String> to, List<String> options) {

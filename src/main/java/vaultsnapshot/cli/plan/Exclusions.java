@@ -3,8 +3,8 @@ package vaultsnapshot.cli.plan;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.merge.UndoSelection;
@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * @param untypeable the paths that only the prompt or a saved plan can exclude, such as items in a
  *     moved mount
  */
-public record Exclusions(SortedSet<FullPath> typed, SortedSet<FullPath> untypeable) {
+public record Exclusions(NavigableSet<FullPath> typed, NavigableSet<FullPath> untypeable) {
   public static final Exclusions NONE = of(List.of(), List.of());
 
   public static Exclusions of(Collection<FullPath> typed, Collection<FullPath> untypeable) {
@@ -47,7 +47,7 @@ public record Exclusions(SortedSet<FullPath> typed, SortedSet<FullPath> untypeab
    * Returns the exclusions at or under the paths. Excluding an entity or group also keeps its
    * memberships in other groups as they are.
    */
-  static List<FullPath> affecting(List<FullPath> paths, SortedSet<FullPath> all) {
+  static List<FullPath> affecting(List<FullPath> paths, NavigableSet<FullPath> all) {
     List<FullPath> found = new ArrayList<>();
     for (FullPath path : paths) {
       FullPath folder = path.asFolder();

@@ -31,7 +31,7 @@ import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.write.api.HeldVersion;
 
-/** What {@code recover} can do for one KV v2 secret without decrypting the snapshot. */
+/** Offers a version of one KV v2 secret that Vault still holds, which needs no keys. */
 record HeldVersionOffer(
     SnapshotRecovery recovery, RecoveryRequest request, TemporarySnapshot file, Instant takenAt) {
 

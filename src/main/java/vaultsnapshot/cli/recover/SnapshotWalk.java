@@ -21,7 +21,6 @@ import vaultsnapshot.cli.recover.SearchPolicy.State;
 import vaultsnapshot.cli.recover.SearchPolicy.Step;
 import vaultsnapshot.cli.recover.SearchPolicy.Transition;
 import vaultsnapshot.cli.recover.SnapshotRecovery.Outcome;
-import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.OpenedSnapshot;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
@@ -305,12 +304,9 @@ final class SnapshotWalk implements AutoCloseable {
   }
 
   private OlderSnapshots listHistory() throws IOException, InterruptedException {
-    if (mode.needsSinglePlan() || !isSelectedByTime()) {
-      return OlderSnapshots.none(context);
-    }
-    try (CatalogConnection store = CatalogConnection.open(context)) {
-      return new OlderSnapshots(context, store.catalog().list());
-    }
+    return mode.needsSinglePlan() || !isSelectedByTime()
+        ? OlderSnapshots.none(context)
+        : OlderSnapshots.all(context);
   }
 
   /**

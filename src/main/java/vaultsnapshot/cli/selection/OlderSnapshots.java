@@ -15,11 +15,11 @@ import vaultsnapshot.core.text.Amounts;
  */
 public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newestFirst) {
 
-  /** Lists the snapshots before one that comes from the bucket. */
-  public static OlderSnapshots before(CommandContext context, String location)
+  /** Lists all snapshots in the bucket. */
+  public static OlderSnapshots all(CommandContext context)
       throws IOException, InterruptedException {
     try (CatalogConnection store = CatalogConnection.open(context)) {
-      return new OlderSnapshots(context, store.catalog().list()).before(location);
+      return new OlderSnapshots(context, store.catalog().list());
     }
   }
 
@@ -27,7 +27,7 @@ public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newest
     return new OlderSnapshots(context, List.of());
   }
 
-  /** Returns those before one of them. */
+  /** Returns the snapshots that are older than the one at this location. */
   public OlderSnapshots before(String location) {
     return new OlderSnapshots(
         context,

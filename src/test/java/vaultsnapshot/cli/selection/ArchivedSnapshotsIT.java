@@ -117,7 +117,7 @@ FROM                  UNTIL                 CHANGES
             false,
             InstantSource.system());
     List<String> keys = new ArrayList<>();
-    OlderSnapshots.before(context, "s3://" + bucket + "/" + NEWER).search(keys::add);
+    OlderSnapshots.all(context).before("s3://" + bucket + "/" + NEWER).search(keys::add);
     return keys;
   }
 
