@@ -106,6 +106,10 @@ public final class TryModuleChanges {
     set("VaultAddr", vault.vaultAddress());
     set("AlarmEmail", "you@example.com");
     set("Schedule", "none");
+    // LocalStack can't change the encryption of the stack's own bucket in place.
+    aws.createBucket("first");
+    set("ExistingBucketName", "first");
+    set("EncryptionKey", "sse-s3");
     set("AdministratorArns", ADMINISTRATOR);
     project.type("terraform init; terraform apply");
   }
@@ -179,17 +183,23 @@ public final class TryModuleChanges {
 
   /** The new value is unknown in the plan, which makes all of the stack's parameters unknown. */
   private void outputFollowsItsParameter() throws IOException, InterruptedException {
-    softly.assertThat(project.type("terraform output kms_key_arn")).contains(output("KeyArn"));
-    project.write("key.tf", "resource \"terraform_data\" \"key\" { input = \"sse-s3\" }\n");
+    softly.assertThat(project.type("terraform output kms_key_arn")).contains("none");
+    String key = aws.kmsKey("snapshots");
+    project.write(
+        "key.tf", "resource \"terraform_data\" \"key\" { input = \"%s\" }\n".formatted(key));
     set("EncryptionKey", "${terraform_data.key.output}");
 
     String output = project.type("terraform apply");
 
-    softly.assertThat(deployed("EncryptionKey")).isEqualTo("sse-s3");
+    softly.assertThat(deployed("EncryptionKey")).isEqualTo(key);
     softly
         .assertThat(output)
-        .contains("kms_key_arn = \"none\"")
+        .contains("kms_key_arn = \"%s\"".formatted(key))
         .doesNotContain("users_own must be");
+
+    aws.createBucket("second");
+    set("ExistingBucketName", "second");
+    softly.assertThat(project.type("terraform apply")).contains("users_own must be replaced");
   }
 
   /** The output changes as it would if a new template replaced the function's role. */
