@@ -24,11 +24,12 @@ import vaultsnapshot.recovery.snapshot.edit.RootTokens;
  * neither a root token nor recovery keys to keep.
  *
  * @param keepsRootTokens whether the target has root tokens, and they stay valid
- * @param carriedOver those of them that the snapshot doesn't have, the oldest first
- * @param ownAccessor of the token with which the command runs
+ * @param carriedOver the target's root tokens that the snapshot doesn't have, the oldest first
+ * @param ownAccessor the accessor of the command's token
  * @param keepsKeys whether the target has unseal or recovery keys, and they stay valid
- * @param tokenEnds whether the token with which the command runs ends
- * @param logins the snapshot's auth methods and root tokens. They are only read if that token ends
+ * @param tokenEnds whether the restore invalidates the command's token
+ * @param logins the snapshot's auth methods and root tokens. They are only read if {@code
+ *     tokenEnds}
  */
 public record Access(
     boolean keepsRootTokens,
@@ -39,7 +40,7 @@ public record Access(
     Optional<List<String>> logins) {
 
   /**
-   * @param token what the cluster says about the command's token; empty if it refuses that
+   * @param token what the cluster says about the command's token; empty if the lookup was refused
    * @param takenAt the snapshot's time
    * @param expiring the tokens and leases that have already expired when they are restored
    */
@@ -51,24 +52,44 @@ public record Access(
       Optional<Instant> takenAt,
       List<Lease> expiring)
       throws IOException {
+    // Only a rewritten snapshot leaves the target its own keys and root tokens.
     Optional<OpenSnapshot> kept = rewritten ? data.current() : Optional.empty();
-    boolean ends =
+    boolean isKeptRootToken =
+        rewritten && token.filter(own -> own.policies().equals(List.of("root"))).isPresent();
+    boolean tokenEnds =
         token.isPresent()
-            && !(rewritten && token.get().policies().equals(List.of("root")))
-            && (comparison.source() == ClusterComparison.Source.OTHER_CLUSTER
-                || takenAt.filter(time -> isStoredSince(token.get(), time)).isPresent()
-                || isAmong(token.get(), expiring, data));
+            && !isKeptRootToken
+            && isInvalidInSnapshot(token.get(), comparison, data, takenAt, expiring);
     Collection<RootTokens.Token> rootTokens =
         kept.isPresent() ? RootTokens.in(kept.get()).values() : List.of();
-    return new Access(
-        !rootTokens.isEmpty(),
-        rootTokens.isEmpty() ? List.of() : missingIn(data.snapshot().orElseThrow(), rootTokens),
-        token.flatMap(TokenStatus::accessor),
-        kept.isPresent() && (comparison.target().seal().isShamir() || hasRecoveryKeys(kept.get())),
-        ends,
-        ends && data.snapshot().isPresent()
+    boolean keepsRootTokens = !rootTokens.isEmpty();
+    List<RootTokens.Token> carriedOver =
+        keepsRootTokens ? missingIn(data.snapshot().orElseThrow(), rootTokens) : List.of();
+    boolean keepsKeys =
+        kept.isPresent() && (comparison.target().seal().isShamir() || hasRecoveryKeys(kept.get()));
+    Optional<List<String>> logins =
+        tokenEnds && data.snapshot().isPresent()
             ? Optional.of(logins(data.snapshot().get()))
-            : Optional.empty());
+            : Optional.empty();
+    return new Access(
+        keepsRootTokens,
+        carriedOver,
+        token.flatMap(TokenStatus::accessor),
+        keepsKeys,
+        tokenEnds,
+        logins);
+  }
+
+  private static boolean isInvalidInSnapshot(
+      TokenStatus token,
+      ClusterComparison comparison,
+      Decrypted data,
+      Optional<Instant> takenAt,
+      List<Lease> expiring)
+      throws IOException {
+    boolean isOtherCluster = comparison.source() == ClusterComparison.Source.OTHER_CLUSTER;
+    boolean isNewerThanSnapshot = takenAt.filter(time -> isStoredSince(token, time)).isPresent();
+    return isOtherCluster || isNewerThanSnapshot || isAmong(token, expiring, data);
   }
 
   private static List<RootTokens.Token> missingIn(
@@ -104,13 +125,14 @@ public record Access(
             .anyMatch(stored -> Json.text(stored, "accessor").equals(token.accessor()));
   }
 
-  /** This record isn't encrypted. */
+  /** Reads {@code core/recovery-config}, which isn't encrypted. */
   private static boolean hasRecoveryKeys(OpenSnapshot cluster) {
     byte[] settings = cluster.entries().getOrDefault("core/recovery-config", new byte[0]);
-    return Json.object(new String(settings, UTF_8))
+    long shares =
+        Json.object(new String(settings, UTF_8))
             .flatMap(json -> Json.wholeNumber(json, "secret_shares"))
-            .orElse(0L)
-        > 0;
+            .orElse(0L);
+    return shares > 0;
   }
 
   /** Only a login in the root namespace can lead to an administrator's token. */
