@@ -9,6 +9,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+import vaultsnapshot.recovery.snapshot.storage.Protos.KvVersionField;
 
 /**
  * Compares the secrets of an engine that was upgraded to KV v2 between two snapshots. Their records
@@ -45,7 +46,8 @@ final class KvUpgrades {
             hashes.put(
                 ids.get(key),
                 Sha256.hex(
-                    ProtobufMessage.read(key, content.read(), version -> version.bytes(1)))));
+                    ProtobufMessage.read(
+                        key, content.read(), version -> version.bytes(KvVersionField.DATA)))));
     return hashes;
   }
 }

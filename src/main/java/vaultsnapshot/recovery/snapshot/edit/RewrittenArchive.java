@@ -19,6 +19,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.UnknownContent;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+import vaultsnapshot.recovery.snapshot.storage.Protos.StorageEntryField;
 
 /**
  * An archive with other entries than the snapshot that it is made from. It needs no disk space,
@@ -117,8 +118,8 @@ public final class RewrittenArchive {
 
   static void writeEntry(OutputStream out, String key, byte[] value) throws IOException {
     ByteArrayOutputStream entry = new ByteArrayOutputStream();
-    ProtobufMessage.writeBytes(entry, 1, key.getBytes(StandardCharsets.UTF_8));
-    ProtobufMessage.writeBytes(entry, 2, value);
+    ProtobufMessage.writeBytes(entry, StorageEntryField.KEY, key.getBytes(StandardCharsets.UTF_8));
+    ProtobufMessage.writeBytes(entry, StorageEntryField.VALUE, value);
     writeEntry(out, entry.toByteArray());
   }
 

@@ -1,14 +1,13 @@
 package vaultsnapshot.recovery.snapshot.items;
 
 import com.google.gson.JsonObject;
+import java.util.List;
 import java.util.Map;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+import vaultsnapshot.recovery.snapshot.storage.Protos.AliasField;
 
-/**
- * The name of an entity or group at an auth method. The numbers of the fields are those of Vault's
- * {@code helper/identity/types.proto}.
- */
+/** The name of an entity or group at an auth method. */
 public final class Alias {
   private final ProtobufMessage stored;
 
@@ -19,43 +18,68 @@ public final class Alias {
   /** Reads an alias as the API shows it. */
   static Alias fromApi(JsonObject shown) {
     return new Alias(
-        Identity.texts(shown, Map.of("id", 1, "canonical_id", 2, "mount_accessor", 4, "name", 7))
-            .withMessages(12, Identity.pairs(Json.objectOrEmpty(shown, "custom_metadata")))
-            .withFlag(13, Json.flag(shown, "local").orElse(false)));
+        Identity.texts(
+                shown,
+                Map.of(
+                    "id",
+                    AliasField.ID,
+                    "canonical_id",
+                    AliasField.CANONICAL_ID,
+                    "mount_accessor",
+                    AliasField.MOUNT_ACCESSOR,
+                    "name",
+                    AliasField.NAME))
+            .withMessages(
+                AliasField.CUSTOM_METADATA,
+                Identity.pairs(Json.objectOrEmpty(shown, "custom_metadata")))
+            .withFlag(AliasField.LOCAL, Json.flag(shown, "local").orElse(false)));
   }
 
   ProtobufMessage stored() {
     return stored;
   }
 
-  public String id() {
-    return stored.text(1);
+  Alias withId(String id) {
+    return new Alias(stored.withTexts(AliasField.ID, List.of(id)));
   }
 
-  /** Returns the ID of its entity or group. */
+  Alias withOwner(String id) {
+    return new Alias(stored.withTexts(AliasField.CANONICAL_ID, List.of(id)));
+  }
+
+  public String id() {
+    return stored.text(AliasField.ID);
+  }
+
+  /** Returns the ID of the alias's entity or group. */
   public String owner() {
-    return stored.text(2);
+    return stored.text(AliasField.CANONICAL_ID);
   }
 
   public String accessor() {
-    return stored.text(4);
+    return stored.text(AliasField.MOUNT_ACCESSOR);
   }
 
-  /** Show it only through {@link RecordNames#describeAlias}, because it can be a role ID. */
+  /**
+   * Returns the name at the auth method. Show it only through {@link RecordNames#describeAlias},
+   * because it can be a role ID.
+   */
   public String name() {
-    return stored.text(7);
+    return stored.text(AliasField.NAME);
   }
 
   public JsonObject customMetadata() {
-    return Identity.map(stored.messages(12));
+    return Identity.map(stored.messages(AliasField.CUSTOM_METADATA));
   }
 
-  /** Returns whether its auth method is local, so that it is stored apart from its entity. */
+  /**
+   * Returns whether the auth method is local, so that the alias is stored apart from its entity.
+   */
   public boolean isLocal() {
-    return stored.number(13) != 0;
+    return stored.number(AliasField.LOCAL) != 0;
   }
 
-  /** Returns what identifies it also after it was created again. */
+  /** Returns the accessor and the name, which identify the alias even after it was recreated. */
   public String login() {
     return accessor() + "/" + name();
   }
@@ -67,7 +91,7 @@ public final class Alias {
         && customMetadata().equals(other.customMetadata());
   }
 
-  /** Returns its path below {@code identity/}. Only a local alias is an item of its own. */
+  /** Returns the alias's path below {@code identity/}. Only a local alias is an item of its own. */
   public String path() {
     return "entity-alias/id/" + id();
   }

@@ -17,11 +17,15 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+import vaultsnapshot.recovery.snapshot.storage.Protos.AliasField;
+import vaultsnapshot.recovery.snapshot.storage.Protos.EntityField;
+import vaultsnapshot.recovery.snapshot.storage.Protos.GroupField;
+import vaultsnapshot.recovery.snapshot.storage.Protos.LocalAliasesField;
+import vaultsnapshot.recovery.snapshot.storage.Protos.MapEntryField;
 
 /**
- * An entity, a group, or an alias that is stored apart from its entity. The numbers of the fields
- * are those of Vault's {@code helper/identity/types.proto}. A changed copy keeps all other fields
- * as they are stored.
+ * An entity, a group, or an alias that is stored apart from its entity. A changed copy keeps all
+ * other fields as they are stored.
  */
 public final class Identity {
   /** The name of a change in which aliases were deleted and created again. */
@@ -50,26 +54,28 @@ public final class Identity {
   }
 
   public static Identity group(ProtobufMessage stored) {
-    boolean isExternal = stored.text(12).equals("external");
+    boolean isExternal = stored.text(GroupField.TYPE).equals("external");
     return new Identity(isExternal ? Kind.EXTERNAL_GROUP : Kind.INTERNAL_GROUP, stored);
   }
 
-  /** Reads an entity or group as the API shows it. That has no MFA secrets. */
+  /** Reads an entity or group as the API shows it. The API doesn't show MFA secrets. */
   public static Identity fromApi(JsonObject shown) {
     List<ProtobufMessage> metadata = pairs(Json.objectOrEmpty(shown, "metadata"));
     List<String> policies = Json.texts(shown, "policies");
     if (!shown.has("type")) {
       return entity(
-              texts(shown, Map.of("id", 2, "name", 3))
-                  .withMessages(4, metadata)
-                  .withTexts(8, policies)
-                  .withFlag(11, Json.flag(shown, "disabled").orElse(false)))
+              texts(shown, Map.of("id", EntityField.ID, "name", EntityField.NAME))
+                  .withMessages(EntityField.METADATA, metadata)
+                  .withTexts(EntityField.POLICIES, policies)
+                  .withFlag(EntityField.DISABLED, Json.flag(shown, "disabled").orElse(false)))
           .withAliases(Json.objects(shown, "aliases").stream().map(Alias::fromApi));
     }
     return group(
-            texts(shown, Map.of("id", 1, "name", 2, "type", 12))
-                .withTexts(3, policies)
-                .withMessages(6, metadata))
+            texts(
+                    shown,
+                    Map.of("id", GroupField.ID, "name", GroupField.NAME, "type", GroupField.TYPE))
+                .withTexts(GroupField.POLICIES, policies)
+                .withMessages(GroupField.METADATA, metadata))
         .withParents(Json.texts(shown, "parent_group_ids"))
         .withMembers(Json.texts(shown, "member_entity_ids"))
         .withAliases(
@@ -80,7 +86,9 @@ public final class Identity {
   }
 
   /**
-   * @param numbers those of the message's fields, by their names in the API
+   * Copies text fields of an API response into a new message.
+   *
+   * @param numbers the message's field numbers, by the fields' names in the API
    */
   static ProtobufMessage texts(JsonObject shown, Map<String, Integer> numbers) {
     ProtobufMessage message = ProtobufMessage.empty();
@@ -93,7 +101,8 @@ public final class Identity {
 
   static List<ProtobufMessage> pairs(JsonObject map) {
     return map.keySet().stream()
-        .map(key -> texts(map, Map.of(key, 2)).withTexts(1, List.of(key)))
+        .map(key ->
+            texts(map, Map.of(key, MapEntryField.VALUE)).withTexts(MapEntryField.KEY, List.of(key)))
         .toList();
   }
 
@@ -113,45 +122,66 @@ public final class Identity {
     return kind == Kind.INTERNAL_GROUP || kind == Kind.EXTERNAL_GROUP;
   }
 
+  private int idField() {
+    return switch (kind) {
+      case ENTITY -> EntityField.ID;
+      case INTERNAL_GROUP, EXTERNAL_GROUP -> GroupField.ID;
+      case LOCAL_ALIAS -> AliasField.ID;
+    };
+  }
+
+  private int policiesField() {
+    return isEntity() ? EntityField.POLICIES : GroupField.POLICIES;
+  }
+
+  private int aliasesField() {
+    return isEntity() ? EntityField.ALIASES : GroupField.ALIAS;
+  }
+
   public String id() {
-    return stored.text(isEntity() ? 2 : 1);
+    return stored.text(idField());
   }
 
   public String name() {
-    return kind == Kind.LOCAL_ALIAS ? "" : stored.text(isEntity() ? 3 : 2);
+    return kind == Kind.LOCAL_ALIAS
+        ? ""
+        : stored.text(isEntity() ? EntityField.NAME : GroupField.NAME);
   }
 
   public List<String> policies() {
-    return kind == Kind.LOCAL_ALIAS ? List.of() : stored.texts(isEntity() ? 8 : 3);
+    return kind == Kind.LOCAL_ALIAS ? List.of() : stored.texts(policiesField());
   }
 
   public boolean isDisabled() {
-    return isEntity() && stored.number(11) != 0;
+    return isEntity() && stored.number(EntityField.DISABLED) != 0;
   }
 
   public JsonObject metadata() {
-    return map(kind == Kind.LOCAL_ALIAS ? List.of() : stored.messages(isEntity() ? 4 : 6));
+    return map(
+        kind == Kind.LOCAL_ALIAS
+            ? List.of()
+            : stored.messages(isEntity() ? EntityField.METADATA : GroupField.METADATA));
   }
 
   public List<Alias> aliases() {
     if (kind == Kind.LOCAL_ALIAS) {
       return List.of(new Alias(stored));
     }
-    return stored.messages(isEntity() ? 1 : 11).stream().map(Alias::new).toList();
+    return stored.messages(aliasesField()).stream().map(Alias::new).toList();
   }
 
-  /** Returns the IDs of an internal group's entities. Logins set those of external groups. */
+  /** Returns the IDs of an internal group's entities. Logins set an external group's members. */
   public List<String> members() {
     return kind == Kind.INTERNAL_GROUP ? storedMembers() : List.of();
   }
 
   List<String> storedMembers() {
-    return isGroup() ? stored.texts(5) : List.of();
+    return isGroup() ? stored.texts(GroupField.MEMBER_ENTITY_IDS) : List.of();
   }
 
   /** Returns the IDs of the groups that contain a group. */
   public List<String> parents() {
-    return isGroup() ? stored.texts(4) : List.of();
+    return isGroup() ? stored.texts(GroupField.PARENT_GROUP_IDS) : List.of();
   }
 
   /** Returns the IDs of the MFA methods for which an entity has a secret. */
@@ -162,12 +192,14 @@ public final class Identity {
   private Map<String, ProtobufMessage> mfaSecrets() {
     Map<String, ProtobufMessage> secrets = new TreeMap<>();
     if (isEntity()) {
-      stored.messages(10).forEach(pair -> secrets.put(pair.text(1), pair));
+      stored
+          .messages(EntityField.MFA_SECRETS)
+          .forEach(pair -> secrets.put(pair.text(MapEntryField.KEY), pair));
     }
     return secrets;
   }
 
-  /** Returns its path below {@code identity/}. */
+  /** Returns the path below {@code identity/} that has the identity's name. */
   public String path() {
     return switch (kind) {
       case ENTITY -> "entity/name/" + name();
@@ -176,45 +208,46 @@ public final class Identity {
     };
   }
 
-  /** Returns its {@link #path}, and those of its local aliases. */
+  /** Returns the identity's {@link #path}, and the paths of its local aliases. */
   public Stream<String> itemPaths() {
     return Stream.concat(
         Stream.of(path()), aliases().stream().filter(Alias::isLocal).map(Alias::path));
   }
 
-  /** Returns its path below {@code identity/} by its ID. */
+  /** Returns the path below {@code identity/} that has the identity's ID. */
   public String idPath() {
     return (isEntity() ? "entity/id/" : "group/id/") + id();
   }
 
-  /** Returns its name as the server tells names apart. */
+  /** Returns a key for comparing names as the server does, ignoring case. */
   public String nameKey() {
     return path().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns its aliases as the server tells aliases apart. */
+  /** Returns the {@link #loginKey} of each alias. */
   public List<String> loginKeys() {
     return aliases().stream().map(this::loginKey).toList();
   }
 
-  /** Returns all that its aliases may not share with others: their logins and their IDs. */
+  /** Returns what must be unique about this identity's aliases: their logins and their IDs. */
   List<String> aliasKeys() {
     return Stream.concat(loginKeys().stream(), aliases().stream().map(Alias::id)).toList();
   }
 
-  /** Returns what no other alias may have. */
+  /** Returns a key for comparing aliases as the server does. No two aliases may share it. */
   public String loginKey(Alias alias) {
     return (isEntity() ? "entity " : "group ") + alias.login().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns whether a login gives an entity such a name. */
+  /** Returns whether a name has the form that Vault generates for an entity at its first login. */
   public static boolean isGenerated(String name) {
     return GENERATED_NAME.matcher(name).matches();
   }
 
-  /** Returns whether it is an entity that a login has created, and that nobody has set up. */
+  /** Returns whether this is an entity that a login has created, and that nobody has set up. */
   public boolean isFromLogin() {
-    return isEntity() && isGenerated(name()) && policies().isEmpty() && metadata().isEmpty();
+    boolean hasGeneratedName = isEntity() && isGenerated(name());
+    return hasGeneratedName && policies().isEmpty() && metadata().isEmpty();
   }
 
   private Identity with(ProtobufMessage changed) {
@@ -222,10 +255,10 @@ public final class Identity {
   }
 
   private Identity withAliases(Stream<Alias> aliases) {
-    return with(stored.withMessages(isEntity() ? 1 : 11, aliases.map(Alias::stored).toList()));
+    return with(stored.withMessages(aliasesField(), aliases.map(Alias::stored).toList()));
   }
 
-  /** Returns it with this alias. An entity can have only one at each auth method. */
+  /** Returns a copy with this alias. An entity can have only one alias per auth method. */
   public Identity withAlias(Alias alias) {
     Stream<Alias> others =
         aliases().stream().filter(other -> !other.accessor().equals(alias.accessor()));
@@ -233,65 +266,65 @@ public final class Identity {
   }
 
   /**
-   * Returns it with other IDs for itself, its members and its parents, also after {@link #forApi}.
+   * Returns a copy with other IDs for itself, its members and its parents. The alias IDs that
+   * {@link #forApi} derives from the owner's ID change too.
    */
   public Identity withIds(UnaryOperator<String> ids) {
-    List<String> own = List.of(ids.apply(id()));
-    return with(stored.withTexts(isEntity() ? 2 : 1, own))
+    String newId = ids.apply(id());
+    Stream<Alias> aliases =
+        aliases().stream()
+            .map(alias -> alias.withOwner(newId).withId(alias.id().replace(id(), newId)));
+    return with(stored.withTexts(idField(), List.of(newId)))
         .withMembers(storedMembers().stream().map(ids).toList())
         .withParents(parents().stream().map(ids).toList())
-        .withAliases(
-            aliases().stream()
-                .map(alias ->
-                    new Alias(
-                        alias
-                            .stored()
-                            .withTexts(2, own)
-                            .withTexts(1, List.of(alias.id().replace(id(), own.getFirst()))))));
+        .withAliases(aliases);
   }
 
   /**
-   * Returns what the API can write of it. That is no MFA secret and no ID of an alias, so the owner
-   * and the login identify each alias.
+   * Returns a copy with only what the API can write. The API can't write MFA secrets or alias IDs,
+   * so each alias is identified by its owner and login instead.
    */
   public Identity forApi() {
     return withMfaSecrets(Map.of())
-        .withAliases(
-            aliases().stream()
-                .map(alias ->
-                    new Alias(alias.stored().withTexts(1, List.of(id() + " " + alias.login())))));
+        .withAliases(aliases().stream().map(alias -> alias.withId(id() + " " + alias.login())));
   }
 
   public Identity withoutAlias(String id) {
     return withAliases(aliases().stream().filter(alias -> !alias.id().equals(id)));
   }
 
-  /** Returns it without aliases, members and parents. */
+  /** Returns a copy without aliases, members and parents. */
   public Identity withoutLinks() {
     return withAliases(Stream.of()).withMembers(List.of()).withParents(List.of());
   }
 
-  /** Returns its {@link #fields} that name nothing else, and aren't credentials. */
+  /** Returns the {@link #fields} that refer to no other item, and aren't credentials. */
   public JsonObject settings() {
     return Json.of(
         "name", name(), "disabled", isDisabled(), "policies", policies(), "metadata", metadata());
   }
 
   /**
-   * Returns it with other {@link #settings}.
+   * Returns a copy with other {@link #settings}.
    *
-   * @param source has each setting that differs, except for the policies
+   * @param source the identity from which each changed setting is copied, except for the policies
    */
   public Identity withSettings(JsonObject settings, Identity source) {
     Map<String, Integer> numbers =
         isEntity()
-            ? Map.of("name", 3, "metadata", 4, "disabled", 11)
-            : Map.of("name", 2, "metadata", 6);
-    ProtobufMessage changed =
-        stored.withTexts(isEntity() ? 8 : 3, Json.texts(settings, "policies"));
+            ? Map.of(
+                "name",
+                EntityField.NAME,
+                "metadata",
+                EntityField.METADATA,
+                "disabled",
+                EntityField.DISABLED)
+            : Map.of("name", GroupField.NAME, "metadata", GroupField.METADATA);
+    ProtobufMessage changed = stored.withTexts(policiesField(), Json.texts(settings, "policies"));
     JsonObject own = settings();
     for (Map.Entry<String, Integer> field : numbers.entrySet()) {
-      if (!own.get(field.getKey()).equals(settings.get(field.getKey()))) {
+      boolean differs = !own.get(field.getKey()).equals(settings.get(field.getKey()));
+      if (differs) {
         changed = changed.withFieldOf(source.stored, field.getValue());
       }
     }
@@ -300,40 +333,49 @@ public final class Identity {
 
   /** Returns the IDs of the entities that were merged into this one. */
   public List<String> mergedIds() {
-    return isEntity() ? stored.texts(7) : List.of();
+    return isEntity() ? stored.texts(EntityField.MERGED_ENTITY_IDS) : List.of();
   }
 
   public Identity withMergedIds(Collection<String> ids) {
-    return isEntity() ? with(stored.withTexts(7, ids)) : this;
+    return isEntity() ? with(stored.withTexts(EntityField.MERGED_ENTITY_IDS, ids)) : this;
   }
 
   public Identity withMembers(Collection<String> ids) {
-    return isGroup() ? with(stored.withTexts(5, ids)) : this;
+    return isGroup() ? with(stored.withTexts(GroupField.MEMBER_ENTITY_IDS, ids)) : this;
   }
 
   public Identity withParents(Collection<String> ids) {
-    return isGroup() ? with(stored.withTexts(4, ids)) : this;
+    return isGroup() ? with(stored.withTexts(GroupField.PARENT_GROUP_IDS, ids)) : this;
   }
 
-  /** Returns whether a later state lacks one of its MFA secrets. */
+  /** Returns whether a later state lacks one of this entity's MFA secrets. */
   public boolean hasLostMfaSecretsIn(Identity later) {
-    Map<String, ProtobufMessage> others = later.mfaSecrets();
-    return mfaSecrets().entrySet().stream()
-        .anyMatch(secret ->
-            !Arrays.equals(
-                secret.getValue().bytes(2),
-                others.getOrDefault(secret.getKey(), ProtobufMessage.empty()).bytes(2)));
+    Map<String, ProtobufMessage> laterSecrets = later.mfaSecrets();
+    for (Map.Entry<String, ProtobufMessage> secret : mfaSecrets().entrySet()) {
+      byte[] ownValue = secret.getValue().bytes(MapEntryField.VALUE);
+      byte[] laterValue =
+          laterSecrets
+              .getOrDefault(secret.getKey(), ProtobufMessage.empty())
+              .bytes(MapEntryField.VALUE);
+      if (!Arrays.equals(ownValue, laterValue)) {
+        return true;
+      }
+    }
+    return false;
   }
 
-  /** Returns it with the secret that another entity has, for each of these MFA methods. */
+  /**
+   * Returns a copy whose secret for each MFA method comes from the entity that {@code sources}
+   * names.
+   */
   public Identity withMfaSecrets(Map<String, Identity> sources) {
     List<ProtobufMessage> secrets = new ArrayList<>();
     sources.forEach(
         (method, entity) -> secrets.add(Objects.requireNonNull(entity.mfaSecrets().get(method))));
-    return isEntity() ? with(stored.withMessages(10, secrets)) : this;
+    return isEntity() ? with(stored.withMessages(EntityField.MFA_SECRETS, secrets)) : this;
   }
 
-  /** Returns what a kind of bucket stores of it. */
+  /** Returns the part of this identity that a kind of bucket stores. */
   public Optional<ProtobufMessage> storedIn(IdentityBucket.Kind bucket) {
     if (isGroup()) {
       return bucket == IdentityBucket.Kind.GROUPS ? Optional.of(stored) : Optional.empty();
@@ -346,7 +388,7 @@ public final class Identity {
       case LOCAL_ALIASES ->
           local.isEmpty()
               ? Optional.empty()
-              : Optional.of(ProtobufMessage.empty().withMessages(1, local));
+              : Optional.of(ProtobufMessage.empty().withMessages(LocalAliasesField.ALIASES, local));
       case GROUPS -> Optional.empty();
     };
   }
@@ -358,7 +400,9 @@ public final class Identity {
         .filter(alias -> !alias.customMetadata().isEmpty())
         .forEach(alias -> customMetadata.add(alias.accessor(), alias.customMetadata()));
     JsonObject secrets = new JsonObject();
-    mfaSecrets().forEach((method, pair) -> secrets.addProperty(method, Sha256.hex(pair.bytes(2))));
+    mfaSecrets()
+        .forEach((method, pair) ->
+            secrets.addProperty(method, Sha256.hex(pair.bytes(MapEntryField.VALUE))));
     return Json.of(
         "name",
         name(),
@@ -397,11 +441,14 @@ public final class Identity {
 
   /** Returns whether two states have the same aliases, but under other IDs. */
   public static boolean hasOtherAliasIds(ItemPart one, ItemPart other) {
-    return one.fields().get("aliases").equals(other.fields().get("aliases"))
-        && !one.fields().get(ALIAS_IDS).equals(other.fields().get(ALIAS_IDS));
+    boolean hasSameLogins = one.fields().get("aliases").equals(other.fields().get("aliases"));
+    return hasSameLogins && !one.fields().get(ALIAS_IDS).equals(other.fields().get(ALIAS_IDS));
   }
 
-  /** Compares it as {@code diff} does. The fields say how to get back to this state. */
+  /**
+   * Compares this identity with a later state, as {@code diff} does. The fields say how to get back
+   * to this state.
+   */
   public ItemComparison compareWithLater(Identity later) {
     return ItemComparison.backward(asItem(), later.asItem());
   }
@@ -419,7 +466,7 @@ public final class Identity {
 
   static JsonObject map(List<ProtobufMessage> pairs) {
     Map<String, String> sorted = new TreeMap<>();
-    pairs.forEach(pair -> sorted.put(pair.text(1), pair.text(2)));
+    pairs.forEach(pair -> sorted.put(pair.text(MapEntryField.KEY), pair.text(MapEntryField.VALUE)));
     JsonObject map = new JsonObject();
     sorted.forEach(map::addProperty);
     return map;

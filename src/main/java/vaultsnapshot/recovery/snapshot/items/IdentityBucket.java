@@ -15,12 +15,15 @@ import java.util.Optional;
 import org.apache.commons.compress.compressors.snappy.FramedSnappyCompressorInputStream;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+import vaultsnapshot.recovery.snapshot.storage.Protos.AnyField;
+import vaultsnapshot.recovery.snapshot.storage.Protos.BucketField;
+import vaultsnapshot.recovery.snapshot.storage.Protos.BucketItemField;
+import vaultsnapshot.recovery.snapshot.storage.Protos.LocalAliasesField;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
  * A record with many entities, groups or local aliases. It is Vault's protobuf message {@code
- * Bucket}: field 1 is its name, and field 2 repeats the items. Each item has an ID, and a message
- * with its type.
+ * Bucket}, in which each item has an ID, and a message with its type.
  */
 public final class IdentityBucket {
   private static final String TYPES = "type.googleapis.com/identity.";
@@ -60,9 +63,10 @@ public final class IdentityBucket {
   public static IdentityBucket read(String key, byte[] content) throws ExplainedException {
     IdentityBucket bucket = new IdentityBucket();
     try {
-      for (ProtobufMessage item : ProtobufMessage.parse(decompress(content)).messages(2)) {
-        bucket.items.put(item.text(1), item);
-        bucket.identities.addAll(identitiesIn(item.message(2)));
+      for (ProtobufMessage item :
+          ProtobufMessage.parse(decompress(content)).messages(BucketField.ITEMS)) {
+        bucket.items.put(item.text(BucketItemField.ID), item);
+        bucket.identities.addAll(identitiesIn(item.message(BucketItemField.MESSAGE)));
       }
     } catch (IOException | RuntimeException otherForm) {
       throw StoredJson.unknownForm(key);
@@ -71,12 +75,14 @@ public final class IdentityBucket {
   }
 
   private static List<Identity> identitiesIn(ProtobufMessage typed) throws IOException {
-    String type = typed.text(1).substring(typed.text(1).lastIndexOf('.') + 1);
-    ProtobufMessage message = typed.message(2);
+    String typeUrl = typed.text(AnyField.TYPE_URL);
+    String type = typeUrl.substring(typeUrl.lastIndexOf('.') + 1);
+    ProtobufMessage message = typed.message(AnyField.VALUE);
     return switch (type) {
       case "Entity" -> List.of(Identity.entity(message));
       case "Group" -> List.of(Identity.group(message));
-      case "LocalAliases" -> message.messages(1).stream().map(Identity::localAlias).toList();
+      case "LocalAliases" ->
+          message.messages(LocalAliasesField.ALIASES).stream().map(Identity::localAlias).toList();
       default -> throw new IOException("Unknown type of identity");
     };
   }
@@ -105,17 +111,20 @@ public final class IdentityBucket {
     }
     ProtobufMessage typed =
         ProtobufMessage.empty()
-            .withTexts(1, List.of(TYPES + kind.type))
-            .withMessages(2, List.of(message.get()));
+            .withTexts(AnyField.TYPE_URL, List.of(TYPES + kind.type))
+            .withMessages(AnyField.VALUE, List.of(message.get()));
     items.put(
-        id, ProtobufMessage.empty().withTexts(1, List.of(id)).withMessages(2, List.of(typed)));
+        id,
+        ProtobufMessage.empty()
+            .withTexts(BucketItemField.ID, List.of(id))
+            .withMessages(BucketItemField.MESSAGE, List.of(typed)));
   }
 
   /** Returns the record's content. The server also reads it without compression. */
   public byte[] toBytes(String name) {
     return ProtobufMessage.empty()
-        .withTexts(1, List.of(name))
-        .withMessages(2, items.values())
+        .withTexts(BucketField.KEY, List.of(name))
+        .withMessages(BucketField.ITEMS, items.values())
         .toBytes();
   }
 }

@@ -6,16 +6,16 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Predicate;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+import vaultsnapshot.recovery.snapshot.storage.Protos.MfaConfigField;
+import vaultsnapshot.recovery.snapshot.storage.Protos.MfaEnforcementField;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /** Reads what a decrypted record contains of its items. */
@@ -29,7 +29,7 @@ public final class RecordReader {
   }
 
   /**
-   * Reads a record. If it hasn't the form that the table expects, it counts as unknown.
+   * Reads a record. If it doesn't have the form that the table expects, it counts as unknown.
    *
    * @param takenAt the snapshot's time
    */
@@ -96,50 +96,27 @@ public final class RecordReader {
     return new ItemPart(source, source.type(), "record " + source.key(), source.path(), hash());
   }
 
-  /** A secret can have the same path, so the ID is another. */
+  /** A secret can have the same path as its engine's settings, so their ID is the storage key. */
   private ItemPart kvSettings() {
-    JsonObject settings = KvMetadata.settings(ProtobufMessage.parse(content), 1);
-
+    JsonObject settings = KvMetadata.engineSettings(ProtobufMessage.parse(content));
     return new ItemPart(source, source.type(), source.key(), source.path(), settings);
   }
 
   private ItemPart kvSecret(Instant takenAt) {
     KvMetadata secret = new KvMetadata(content);
-    ProtobufMessage message = ProtobufMessage.parse(content);
-    // A deletion can be planned for the future. The snapshot's time is rounded to seconds.
-    Predicate<ProtobufMessage> isDeleted =
-        version -> time(version, 2).filter(at -> !at.isAfter(takenAt.plusSeconds(1))).isPresent();
     JsonObject fields =
         Json.of(
             "version", secret.currentVersion(),
-            "oldest_version", message.number(4),
-            "created_time", time(message, 5).map(Instant::toString),
-            "deleted_versions", versions(message, isDeleted),
-            "destroyed_versions", versions(message, version -> version.number(3) != 0),
+            "oldest_version", secret.storedOldestVersion(),
+            "created_time", secret.createdAt().map(Instant::toString),
+            "deleted_versions", secret.deletedVersions(takenAt),
+            "destroyed_versions", secret.destroyedVersions(),
             "stored_versions", secret.readableVersions());
     fields.asMap().putAll(secret.settings().asMap());
     ItemPart part = below(secret.name(), fields);
     part.isSoftDeleted = secret.isDeleted(takenAt);
-    part.changedAt =
-        message.messages(2).stream()
-            .max(Comparator.comparingLong(entry -> entry.number(1)))
-            .map(entry -> entry.message(2))
-            .flatMap(newest -> time(newest, isDeleted.test(newest) ? 2 : 1));
+    part.changedAt = secret.changedAt(takenAt);
     return part;
-  }
-
-  private static List<Long> versions(ProtobufMessage metadata, Predicate<ProtobufMessage> test) {
-    return metadata.messages(2).stream()
-        .filter(entry -> test.test(entry.message(2)))
-        .map(entry -> entry.number(1))
-        .sorted()
-        .toList();
-  }
-
-  private static Optional<Instant> time(ProtobufMessage message, int field) {
-    ProtobufMessage time = message.message(field);
-    return Optional.of(Instant.ofEpochSecond(time.number(1), time.number(2)))
-        .filter(Instant.EPOCH::isBefore);
   }
 
   private List<ItemPart> mounts() throws IOException {
@@ -179,31 +156,44 @@ public final class RecordReader {
     return StoredJson.parse(source.key(), content);
   }
 
-  /** The numbers of the fields are those of Vault's {@code helper/identity/mfa/types.proto}. */
   private JsonObject mfaMethod() {
     ProtobufMessage method = ProtobufMessage.parse(content);
-    return Json.of("name", method.text(2), ItemPart.DATA, Sha256.hex(method.without(2).toBytes()));
+    return Json.of(
+        "name",
+        method.text(MfaConfigField.NAME),
+        ItemPart.DATA,
+        Sha256.hex(method.without(MfaConfigField.NAME).toBytes()));
   }
 
   private ItemPart mfaEnforcement() {
     ProtobufMessage enforcement = ProtobufMessage.parse(content);
+    // The hash covers every field that is not listed by name, except for the ID.
+    ProtobufMessage otherFields =
+        enforcement.without(
+            MfaEnforcementField.NAME,
+            MfaEnforcementField.MFA_METHOD_IDS,
+            MfaEnforcementField.AUTH_METHOD_ACCESSORS,
+            MfaEnforcementField.AUTH_METHOD_TYPES,
+            MfaEnforcementField.IDENTITY_GROUP_IDS,
+            MfaEnforcementField.IDENTITY_ENTITY_IDS,
+            MfaEnforcementField.ID);
     return named(
-        enforcement.text(1),
+        enforcement.text(MfaEnforcementField.NAME),
         Json.of(
             "name",
-            enforcement.text(1),
+            enforcement.text(MfaEnforcementField.NAME),
             "mfa_method_ids",
-            enforcement.texts(3),
+            enforcement.texts(MfaEnforcementField.MFA_METHOD_IDS),
             "auth_method_accessors",
-            enforcement.texts(4),
+            enforcement.texts(MfaEnforcementField.AUTH_METHOD_ACCESSORS),
             "auth_method_types",
-            enforcement.texts(5),
+            enforcement.texts(MfaEnforcementField.AUTH_METHOD_TYPES),
             "identity_group_ids",
-            enforcement.texts(6),
+            enforcement.texts(MfaEnforcementField.IDENTITY_GROUP_IDS),
             "identity_entity_ids",
-            enforcement.texts(7),
+            enforcement.texts(MfaEnforcementField.IDENTITY_ENTITY_IDS),
             ItemPart.DATA,
-            Sha256.hex(enforcement.without(1, 3, 4, 5, 6, 7, 8).toBytes())));
+            Sha256.hex(otherFields.toBytes())));
   }
 
   private JsonObject hash() {

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,17 +15,33 @@ import java.util.TreeMap;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+import vaultsnapshot.recovery.snapshot.storage.Protos.KeyMetadataField;
+import vaultsnapshot.recovery.snapshot.storage.Protos.KvConfigField;
+import vaultsnapshot.recovery.snapshot.storage.Protos.MapEntryField;
+import vaultsnapshot.recovery.snapshot.storage.Protos.OpenBaoKvField;
+import vaultsnapshot.recovery.snapshot.storage.Protos.TimeField;
+import vaultsnapshot.recovery.snapshot.storage.Protos.VersionMetadataField;
 
 /** Reads the metadata of a KV v2 secret, which is Vault's protobuf message {@code KeyMetadata}. */
 public final class KvMetadata {
   private final String name;
   private final long currentVersion;
+  private final long storedOldestVersion;
+
+  /** Decoded on demand, because only comparisons need the time. */
+  private final byte[] encodedCreatedTime;
+
   private final List<Version> versions = new ArrayList<>(1);
   private final Settings settings;
   private final Map<String, String> custom = new TreeMap<>();
 
   /** A missing time is {@link Instant#EPOCH}. */
-  private record Version(long number, Instant created, Instant deletion, boolean destroyed) {}
+  private record Version(long number, Instant created, Instant deletion, boolean destroyed) {
+    /** A deletion can be scheduled for the future. The snapshot's time is rounded to seconds. */
+    boolean isDeletedBy(Instant takenAt) {
+      return deletion.isAfter(Instant.EPOCH) && !deletion.isAfter(takenAt.plusSeconds(1));
+    }
+  }
 
   /**
    * The settings that secrets and engines have in common.
@@ -37,16 +54,29 @@ public final class KvMetadata {
       long deleteAfterSeconds,
       boolean metadataCasRequired,
       List<Integer> unknown) {
-    Settings(ProtobufMessage message, int firstField) {
-      this(
-          message.number(firstField),
-          message.number(firstField + 1) > 0,
-          message.message(firstField + 2).number(1),
-          requiresMetadataCas(message),
-          // After the settings, a secret has its custom metadata, and in Vault who changed it last.
-          // OpenBao's own fields are 400 and 401.
-          message.fieldNumbers(
-              field -> field > (firstField == 1 ? 3 : 11) && field != 400 && field != 401));
+    static Settings ofSecret(ProtobufMessage metadata) {
+      return new Settings(
+          metadata.number(KeyMetadataField.MAX_VERSIONS),
+          metadata.number(KeyMetadataField.CAS_REQUIRED) > 0,
+          metadata.message(KeyMetadataField.DELETE_VERSION_AFTER).number(TimeField.SECONDS),
+          requiresMetadataCas(metadata),
+          unknownFields(metadata, KeyMetadataField.LAST_UPDATED_BY));
+    }
+
+    static Settings ofEngine(ProtobufMessage config) {
+      return new Settings(
+          config.number(KvConfigField.MAX_VERSIONS),
+          config.number(KvConfigField.CAS_REQUIRED) > 0,
+          config.message(KvConfigField.DELETE_VERSION_AFTER).number(TimeField.SECONDS),
+          requiresMetadataCas(config),
+          unknownFields(config, KvConfigField.DELETE_VERSION_AFTER));
+    }
+
+    private static List<Integer> unknownFields(ProtobufMessage message, int lastKnown) {
+      return message.fieldNumbers(field ->
+          field > lastKnown
+              && field != OpenBaoKvField.METADATA_CAS_REQUIRED
+              && field != OpenBaoKvField.CURRENT_METADATA_VERSION);
     }
 
     JsonObject json() {
@@ -60,7 +90,7 @@ public final class KvMetadata {
               duration(deleteAfterSeconds),
               "metadata_cas_required",
               metadataCasRequired ? Optional.of(true) : Optional.empty());
-      // No server shows these, so a recovery names them as lost.
+      // No server shows unknown fields, so a recovery names them as lost.
       unknown.forEach(field -> json.addProperty("unknown_field_" + field, true));
       return json;
     }
@@ -72,19 +102,23 @@ public final class KvMetadata {
   }
 
   private KvMetadata(ProtobufMessage message) {
-    name = message.text(1);
-    currentVersion = message.number(3);
-    settings = new Settings(message, 7);
-    for (ProtobufMessage entry : message.messages(2)) {
-      ProtobufMessage version = entry.message(2);
+    name = message.text(KeyMetadataField.KEY);
+    currentVersion = message.number(KeyMetadataField.CURRENT_VERSION);
+    storedOldestVersion = message.number(KeyMetadataField.OLDEST_VERSION);
+    encodedCreatedTime = message.bytes(KeyMetadataField.CREATED_TIME);
+    settings = Settings.ofSecret(message);
+    for (ProtobufMessage entry : message.messages(KeyMetadataField.VERSIONS)) {
+      ProtobufMessage version = entry.message(MapEntryField.VALUE);
       versions.add(
           new Version(
-              entry.number(1),
-              instant(version.message(1)),
-              instant(version.message(2)),
-              version.number(3) != 0));
+              entry.number(MapEntryField.KEY),
+              instant(version.message(VersionMetadataField.CREATED_TIME)),
+              instant(version.message(VersionMetadataField.DELETION_TIME)),
+              version.number(VersionMetadataField.DESTROYED) != 0));
     }
-    message.messages(10).forEach(pair -> custom.put(pair.text(1), pair.text(2)));
+    message
+        .messages(KeyMetadataField.CUSTOM_METADATA)
+        .forEach(pair -> custom.put(pair.text(MapEntryField.KEY), pair.text(MapEntryField.VALUE)));
   }
 
   /** Reads the decrypted content of the entry {@code key}. */
@@ -209,6 +243,36 @@ public final class KvMetadata {
     return versions.stream().mapToLong(Version::number).min().orElse(0);
   }
 
+  /**
+   * Returns the field {@code oldest_version}. Use {@link #oldestVersion} for a version that exists.
+   */
+  public long storedOldestVersion() {
+    return storedOldestVersion;
+  }
+
+  /** Returns when the secret's metadata was created. */
+  public Optional<Instant> createdAt() {
+    return Optional.of(instant(ProtobufMessage.parse(encodedCreatedTime)))
+        .filter(Instant.EPOCH::isBefore);
+  }
+
+  /** Returns when the newest version was deleted, or else when it was written. */
+  public Optional<Instant> changedAt(Instant takenAt) {
+    return versions.stream()
+        .max(Comparator.comparingLong(Version::number))
+        .map(newest -> newest.isDeletedBy(takenAt) ? newest.deletion() : newest.created())
+        .filter(Instant.EPOCH::isBefore);
+  }
+
+  /** Returns the versions whose deletion time had passed when the snapshot was taken. */
+  public List<Long> deletedVersions(Instant takenAt) {
+    return versions.stream()
+        .filter(version -> version.isDeletedBy(takenAt))
+        .map(Version::number)
+        .sorted()
+        .toList();
+  }
+
   public List<Long> destroyedVersions() {
     return versions.stream().filter(Version::destroyed).map(Version::number).sorted().toList();
   }
@@ -239,18 +303,14 @@ public final class KvMetadata {
     return json;
   }
 
-  /**
-   * Returns the settings that secrets and engines have in common.
-   *
-   * @param firstField the number of the message's field {@code max_versions}
-   */
-  public static JsonObject settings(ProtobufMessage message, int firstField) {
-    return new Settings(message, firstField).json();
+  /** Reads a KV v2 engine's settings, and returns them as the API has them. */
+  public static JsonObject engineSettings(ProtobufMessage config) {
+    return Settings.ofEngine(config).json();
   }
 
   /** Reads a setting that only OpenBao has, from a secret's metadata or an engine's settings. */
   public static boolean requiresMetadataCas(ProtobufMessage message) {
-    return message.number(400) > 0;
+    return message.number(OpenBaoKvField.METADATA_CAS_REQUIRED) > 0;
   }
 
   /** Formats seconds as the server does, such as {@code 1h0m0s}. -1 means never. */
@@ -278,6 +338,7 @@ public final class KvMetadata {
   }
 
   private static Instant instant(ProtobufMessage timestamp) {
-    return Instant.ofEpochSecond(timestamp.number(1), timestamp.number(2));
+    return Instant.ofEpochSecond(
+        timestamp.number(TimeField.SECONDS), timestamp.number(TimeField.NANOS));
   }
 }

@@ -21,12 +21,14 @@ import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+import vaultsnapshot.recovery.snapshot.storage.Protos.UpgradeInfoField;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /** Reads the KV secrets of a namespace in a snapshot. */
 public record KvSecrets(Namespace namespace) {
   /**
-   * Neither the server nor the CLI reads such a name as another one, or as the engine's settings.
+   * Matches the secret names that neither the server nor the CLI could read as a different name, or
+   * as the engine's settings.
    */
   private static final Pattern PLAIN_NAME =
       Pattern.compile("(?!data/|metadata/|config/?$)\\w[\\w.-]*(/\\w[\\w.-]*)*/?");
@@ -75,7 +77,7 @@ public record KvSecrets(Namespace namespace) {
     }
   }
 
-  /** Returns the engines that it has read. */
+  /** Returns the engines that were read. */
   private List<KvMount> listReadable(String path, Consumer<ListedSecret> found) throws IOException {
     String folder = path.isEmpty() ? "" : path + "/";
     List<KvMount> mounts =
@@ -123,9 +125,11 @@ public record KvSecrets(Namespace namespace) {
 
   private boolean hasFinishedUpgrade(KvMount mount) throws IOException {
     try (EntryReader reader = namespace.open()) {
-      // Field 2 of the message UpgradeInfo is "done".
       return reader.find(mount.storage() + "upgrading")
-          && ProtobufMessage.read(reader.key(), namespace.decrypt(reader), info -> info.number(2))
+          && ProtobufMessage.read(
+                  reader.key(),
+                  namespace.decrypt(reader),
+                  info -> info.number(UpgradeInfoField.DONE))
               != 0;
     }
   }
@@ -152,8 +156,7 @@ public record KvSecrets(Namespace namespace) {
       // An engine whose settings were never changed has no such entry.
       byte[] settings =
           reader.find(mount.get().storage() + "config") ? namespace.decrypt(reader) : new byte[0];
-      return ProtobufMessage.read(
-          engine.path(), settings, message -> KvMetadata.settings(message, 1));
+      return ProtobufMessage.read(engine.path(), settings, KvMetadata::engineSettings);
     }
   }
 

@@ -24,6 +24,7 @@ import vaultsnapshot.recovery.snapshot.Content;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+import vaultsnapshot.recovery.snapshot.storage.Protos.KvVersionField;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
@@ -66,7 +67,7 @@ public final class KvVersions {
     Set<String> keys = new HashSet<>();
     KvNames.of(namespace, mount)
         .ifPresent(known -> names.forEach(name -> keys.add(known.metadataKey(name))));
-    // Otherwise all are searched, in case that a server encrypts names in another way.
+    // If a computed key is missing, search all secrets: a server may encrypt names differently.
     boolean hasAll = namespace.snapshot().getAll(keys).size() == names.size();
     read(hasAll ? keys : List.of(mount.namePrefix()), filter, receiver);
   }
@@ -123,7 +124,9 @@ public final class KvVersions {
               receiver.accept(
                   version.secret().name(),
                   ProtobufMessage.read(
-                      versions.path(version), content.read(), message -> message.bytes(1))));
+                      versions.path(version),
+                      content.read(),
+                      message -> message.bytes(KvVersionField.DATA))));
     }
     // Writing such a secret fails with the reason. The others go on.
     versions.unsalted.forEach(lost -> receiver.accept(lost.secret().name(), new byte[0]));
@@ -167,7 +170,9 @@ public final class KvVersions {
 
   private static String createdTime(String key, Content<byte[]> version) throws IOException {
     return ProtobufMessage.read(
-        key, version.read(), message -> KvMetadata.time(message.message(2)));
+        key,
+        version.read(),
+        message -> KvMetadata.time(message.message(KvVersionField.CREATED_TIME)));
   }
 
   /**
@@ -192,7 +197,8 @@ public final class KvVersions {
   private KvSecret secret(Version version, Content<byte[]> content, Instant takenAt)
       throws IOException {
     String path = path(version);
-    byte[] data = ProtobufMessage.read(path, content.read(), message -> message.bytes(1));
+    byte[] data =
+        ProtobufMessage.read(path, content.read(), message -> message.bytes(KvVersionField.DATA));
     return new KvSecret(
         path,
         Arrays.equals(data, NO_DATA) ? JsonNull.INSTANCE : StoredJson.parse(path, data),

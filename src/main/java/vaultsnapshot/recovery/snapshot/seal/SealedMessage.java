@@ -8,17 +8,15 @@ import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.storage.AesGcm;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+import vaultsnapshot.recovery.snapshot.storage.Protos.BlobInfoField;
+import vaultsnapshot.recovery.snapshot.storage.Protos.KeyInfoField;
 
 /**
- * A message that the cluster's seal encrypted. It is the protobuf message {@code BlobInfo}, with
- * the fields 1 ciphertext, 2 nonce and 5 key information, which has the fields 3 key id and 5
- * encrypted AES key. With Shamir, the ciphertext begins with the nonce.
+ * A message that the cluster's seal encrypted. It is the protobuf message {@code BlobInfo}. With
+ * Shamir, the ciphertext begins with the nonce.
  */
 @SuppressWarnings("ArrayRecordComponent") // Messages are never compared.
 public record SealedMessage(byte[] bytes) {
-  private static final int CIPHERTEXT = 1;
-  private static final int NONCE = 2;
-  private static final int KEY_INFORMATION = 5;
 
   /** Returns whether Vault Enterprise wrote the message. It adds text around it. */
   public boolean isFromEnterprise() {
@@ -27,7 +25,7 @@ public record SealedMessage(byte[] bytes) {
 
   public boolean isWellFormed() {
     try {
-      ProtobufMessage.parse(bytes).message(KEY_INFORMATION);
+      ProtobufMessage.parse(bytes).message(BlobInfoField.KEY_INFO);
       return true;
     } catch (BufferUnderflowException otherFormat) {
       return false;
@@ -51,20 +49,23 @@ public record SealedMessage(byte[] bytes) {
   }
 
   public byte[] wrappedKey() {
-    return ProtobufMessage.parse(bytes).message(KEY_INFORMATION).bytes(5);
+    return ProtobufMessage.parse(bytes)
+        .message(BlobInfoField.KEY_INFO)
+        .bytes(KeyInfoField.WRAPPED_KEY);
   }
 
   byte[] ciphertext() {
-    return ProtobufMessage.parse(bytes).bytes(CIPHERTEXT);
+    return ProtobufMessage.parse(bytes).bytes(BlobInfoField.CIPHERTEXT);
   }
 
   SealedMessage withCiphertext(byte[] ciphertext) {
-    return new SealedMessage(ProtobufMessage.replace(bytes, Map.of(CIPHERTEXT, ciphertext)));
+    return new SealedMessage(
+        ProtobufMessage.replace(bytes, Map.of(BlobInfoField.CIPHERTEXT, ciphertext)));
   }
 
   /** Returns the ID of the seal's key, such as the ARN of a KMS key; empty with Shamir. */
   public String keyId() {
-    return ProtobufMessage.parse(bytes).message(KEY_INFORMATION).text(3);
+    return ProtobufMessage.parse(bytes).message(BlobInfoField.KEY_INFO).text(KeyInfoField.KEY_ID);
   }
 
   /** Returns the AES key of this message. The caller overwrites it after use. */
@@ -97,8 +98,8 @@ public record SealedMessage(byte[] bytes) {
       return Optional.empty();
     }
     ProtobufMessage message = ProtobufMessage.parse(bytes);
-    byte[] nonce = message.bytes(NONCE);
-    byte[] ciphertext = message.bytes(CIPHERTEXT);
+    byte[] nonce = message.bytes(BlobInfoField.IV);
+    byte[] ciphertext = message.bytes(BlobInfoField.CIPHERTEXT);
     byte[] nonceAndCiphertext = Arrays.copyOf(nonce, nonce.length + ciphertext.length);
     System.arraycopy(ciphertext, 0, nonceAndCiphertext, nonce.length, ciphertext.length);
     return AesGcm.decrypt(key, nonceAndCiphertext, 0, new byte[0]);
@@ -107,14 +108,14 @@ public record SealedMessage(byte[] bytes) {
   /** Returns a message with other content that the same key opens. */
   public SealedMessage withContent(byte[] content, byte[] key) {
     byte[] encrypted = AesGcm.encrypt(key, content, new byte[0]);
-    int nonceBytes = ProtobufMessage.parse(bytes).bytes(NONCE).length;
+    int nonceBytes = ProtobufMessage.parse(bytes).bytes(BlobInfoField.IV).length;
     return new SealedMessage(
         ProtobufMessage.replace(
             bytes,
             Map.of(
-                CIPHERTEXT,
+                BlobInfoField.CIPHERTEXT,
                 Arrays.copyOfRange(encrypted, nonceBytes, encrypted.length),
-                NONCE,
+                BlobInfoField.IV,
                 Arrays.copyOf(encrypted, nonceBytes))));
   }
 }

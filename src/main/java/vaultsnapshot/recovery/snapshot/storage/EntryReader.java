@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.archive.ArchiveContent;
 import vaultsnapshot.core.archive.ArchiveReader;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.recovery.snapshot.storage.Protos.StorageEntryField;
 
 /** Reads the entries of an archive, one at a time. */
 public final class EntryReader implements Closeable {
@@ -85,7 +86,7 @@ public final class EntryReader implements Closeable {
         throw new DamagedArchiveException(
             "its Vault data (state.bin) contains an entry that can't be parsed");
       }
-      key = entry.bytes(1);
+      key = entry.bytes(StorageEntryField.KEY);
       keyText = null;
     }
     return next.isPresent();
@@ -109,7 +110,7 @@ public final class EntryReader implements Closeable {
   }
 
   public byte[] value() {
-    return entry.bytes(2);
+    return entry.bytes(StorageEntryField.VALUE);
   }
 
   @Override

@@ -14,7 +14,9 @@ import java.util.function.Function;
 import java.util.function.IntPredicate;
 import vaultsnapshot.core.errors.ExplainedException;
 
-/** Reads a protobuf message. Fields have numbers, and missing fields are 0 or empty. */
+/**
+ * Reads a protobuf message. {@link Protos} has the field numbers. Missing fields are 0 or empty.
+ */
 public final class ProtobufMessage {
   private static final Field MISSING = new Field(0, 0, 0, 0, 0);
 
@@ -109,7 +111,7 @@ public final class ProtobufMessage {
     return new ProtobufMessage(bytes, text.start(), text.end());
   }
 
-  /** Returns a repeated field. Map entries are messages with the key in field 1, the value in 2. */
+  /** Returns a repeated message, or the entries of a map. */
   public List<ProtobufMessage> messages(int field) {
     List<ProtobufMessage> messages = new ArrayList<>();
     for (Field text : fields) {
