@@ -129,7 +129,10 @@ final class OptionalDecryption implements AutoCloseable {
     release();
   }
 
-  /** Closes it early. Afterwards, nothing can be read from the result of {@link #open}. */
+  /**
+   * Closes the decrypted snapshots early. Afterwards, nothing can be read from the result of {@link
+   * #open}.
+   */
   void release() throws IOException {
     unsealer.close();
     while (!closers.isEmpty()) {

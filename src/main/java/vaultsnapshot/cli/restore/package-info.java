@@ -1,4 +1,7 @@
-/** The commands that replace all data of a cluster, and {@code raft}. */
+/**
+ * The commands that replace all data of a cluster, and {@code raft}. Start reading at {@code
+ * RestoreCommand}.
+ */
 @NullMarked
 package vaultsnapshot.cli.restore;
 

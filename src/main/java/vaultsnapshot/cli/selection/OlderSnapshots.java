@@ -49,7 +49,7 @@ public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newest
     return newestFirst.isEmpty();
   }
 
-  /** Returns their number and size. */
+  /** Returns the number of snapshots and their total size. */
   public String describe() {
     long bytes = newestFirst.stream().mapToLong(ListedSnapshot::sizeBytes).sum();
     return "%s (%s)"
@@ -62,7 +62,7 @@ public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newest
     boolean read(String key) throws IOException, InterruptedException;
   }
 
-  /** Reads them from the newest to the oldest, and names those that it skips. */
+  /** Reads the snapshots from newest to oldest, and tells the user which ones it skips. */
   public void search(Reader reader) throws IOException, InterruptedException {
     for (int i = 0; i < newestFirst.size(); i++) {
       ListedSnapshot snapshot = newestFirst.get(i);
@@ -72,7 +72,7 @@ public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newest
       if (unreadable.isPresent()) {
         context.note("Not searched: %s. %s".formatted(key, unreadable.get()));
       } else if (snapshot.name().beforeRestore()) {
-        // Its values may be the wrong ones that made the restore necessary.
+        // A backup taken just before a restore can contain the bad data that led to the restore.
         context.note(
             "Skipped %s, which was taken just before a restore and may contain bad data. To use it anyway, add --snapshot %s"
                 .formatted(key, key));

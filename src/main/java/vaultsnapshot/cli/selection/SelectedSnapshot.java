@@ -22,12 +22,12 @@ public interface SelectedSnapshot extends AutoCloseable {
   /** Returns the file's path, or {@code s3://BUCKET/KEY}. */
   String location();
 
-  /** Returns the name of its cluster's folder in the bucket, or of the file. */
+  /** Returns the name of the cluster's prefix in the bucket, or of the file. */
   String title();
 
   long sizeBytes();
 
-  /** Returns the time when it was taken, or nothing for a damaged file. */
+  /** Returns the time when the snapshot was taken, or nothing for a damaged file. */
   default Optional<Instant> takenAt() throws InterruptedException {
     try (InputStream in = open(Deadlines.lookUp());
         ArchiveReader archive = new ArchiveReader(in)) {
@@ -37,12 +37,12 @@ public interface SelectedSnapshot extends AutoCloseable {
     }
   }
 
-  /** Returns when S3 stored it, if it comes from there. */
+  /** Returns when S3 stored the snapshot, or nothing for a local file. */
   default Optional<Instant> storedAt() throws IOException, InterruptedException {
     return Optional.empty();
   }
 
-  /** Returns the ID of its cluster, if the object's metadata contains it. */
+  /** Returns the ID of the snapshot's cluster, if the object's metadata contains it. */
   default Optional<String> clusterId() {
     return Optional.empty();
   }
@@ -55,7 +55,7 @@ public interface SelectedSnapshot extends AutoCloseable {
     return Optional.empty();
   }
 
-  /** Names its cluster, if the object's metadata does. */
+  /** Returns the snapshot's cluster, if the S3 object's metadata names one. */
   default Optional<String> cluster() {
     return Optional.empty();
   }

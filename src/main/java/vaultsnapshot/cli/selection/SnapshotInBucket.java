@@ -54,7 +54,7 @@ public record SnapshotInBucket(CatalogConnection store, BucketObject version)
     return name().isPresent();
   }
 
-  /** Snapshots of other tools have none. */
+  /** Returns the parsed object key, or nothing for a snapshot that another tool named. */
   Optional<SnapshotName> name() {
     return SnapshotName.parse(store.settings().cluster(), version.key());
   }

@@ -1,4 +1,7 @@
-/** Finds the snapshot that an argument selects, copies it, and decrypts it. */
+/**
+ * Finds the snapshot that an argument selects, copies it, and decrypts it. Start reading at {@code
+ * SnapshotSelector}, and then at {@code OpenedSnapshot}.
+ */
 @NullMarked
 package vaultsnapshot.cli.selection;
 

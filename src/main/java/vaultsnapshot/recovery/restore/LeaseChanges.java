@@ -22,8 +22,9 @@ import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 /**
  * What a restore does to tokens and leases.
  *
- * @param expiring those that have run out in the snapshot, or belong to a token that has
- * @param forgotten those that the snapshot doesn't have
+ * @param expiring the tokens and leases that have expired in the snapshot, or belong to a token
+ *     that has
+ * @param forgotten the tokens and leases that the snapshot doesn't have
  * @param revived the tokens that were revoked or used up since the snapshot
  * @param revivedRootTokens the same for root tokens without a lease, by their times of creation
  */

@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
 final class MountTableCheck {
   private static final long DEFAULT_LIMIT_BYTES = 1 << 20;
 
-  /** Vault adds its own mounts and fields to the list, and compresses it in its own way. */
+  /** Vault adds its own mounts and fields to the list, and compresses the list in its own way. */
   private static final double SAFE_SHARE = 0.9;
 
   private MountTableCheck() {}

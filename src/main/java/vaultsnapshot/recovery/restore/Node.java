@@ -9,10 +9,10 @@ import vaultsnapshot.core.vault.RaftPeer;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 
 /**
- * A node that people may have to restart.
+ * A node that the operator may have to restart.
  *
- * @param raftAddress its host and port for traffic between nodes
- * @param address what it tells clients, its {@code api_addr}
+ * @param raftAddress the node's host and port for traffic between nodes
+ * @param address the node's {@code api_addr}
  * @param sharesAddress whether other nodes have that address too, which then is a load balancer's
  */
 public record Node(String id, String raftAddress, URI address, boolean sharesAddress) {
@@ -28,7 +28,9 @@ public record Node(String id, String raftAddress, URI address, boolean sharesAdd
         .toList();
   }
 
-  /** Returns its machine. Unlike the address for clients, the Raft address is never shared. */
+  /**
+   * Returns the node's host name. Unlike the address for clients, the Raft address is never shared.
+   */
   public String host() {
     String host = raftAddress.replaceFirst(":\\d+$", "");
     // A single node often keeps the example 127.0.0.1 in its configuration.

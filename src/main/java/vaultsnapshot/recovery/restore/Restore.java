@@ -212,7 +212,7 @@ public final class Restore {
             : snapshot;
     IoRunnable onceDelivered =
         () -> {
-          // Otherwise the end would queue behind buffered bytes, and arrive long after the checks.
+          // Drain the buffers first, or the archive's end would arrive long after the checks.
           awaitDelivery.run();
           try {
             beforeEnd.run();

@@ -5,7 +5,10 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /** How {@code restore} sends a snapshot to a cluster. */
 public enum RestoreMethod {
-  /** With its own seal. This needs no keys, and the cluster gets the snapshot's keys and tokens. */
+  /**
+   * The snapshot is sent unchanged, with its own seal. This needs no keys, and the cluster gets the
+   * snapshot's keys and tokens.
+   */
   PLAIN,
   /** Changed for the cluster, which keeps its keys and root tokens. */
   REWRITTEN;

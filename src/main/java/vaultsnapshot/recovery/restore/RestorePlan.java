@@ -154,7 +154,8 @@ public record RestorePlan(
           sealed, restarts, pause, MountCheck.NOT_POSSIBLE, PolicyCheck.NOT_POSSIBLE);
     }
     MountCheck mounts = MountCheck.ofAll(restore.session(), target().openBao());
-    // The user has accepted those that the plan names, and the result names them again.
+    // The user has accepted the refused policies that the plan names, and the result names them
+    // again.
     PolicyCheck policies =
         PolicyCheck.ofAll(restore.session(), target().openBao())
             .without(replacement().report().refusedPolicies());

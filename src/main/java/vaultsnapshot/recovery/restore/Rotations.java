@@ -19,11 +19,14 @@ import vaultsnapshot.recovery.restore.SharedSecrets.StoredKey;
 public record Rotations(List<LostKey> keys, List<String> passwords, List<String> due) {
   /** How a key can be recovered from the backup of the current data. */
   public enum Repair {
-    /** It takes nothing away that the restore has brought back. */
+    /** Recovering the key removes nothing that the restore brought back. */
     SAFE,
-    /** The same, but its namespace must be created first. */
+    /** Like {@link #SAFE}, but the key's namespace must be created first. */
     IN_NEW_NAMESPACE,
-    /** It was trimmed or created again, so it would replace versions that the snapshot has. */
+    /**
+     * The key was trimmed or recreated, so recovering it would replace versions that the snapshot
+     * has.
+     */
     REPLACES_VERSIONS
   }
 
@@ -31,8 +34,8 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
    * A key that only the current data has, or has in these versions.
    *
    * @param versions empty if the whole key disappears
-   * @param pathToRecover its own, or that of its mount if that disappears too
-   * @param missingNamespaces its namespace and that one's parents, if the snapshot lacks them
+   * @param pathToRecover the key's path, or its mount's path if the mount disappears too
+   * @param missingNamespaces the key's namespace and its parents, if the snapshot lacks them
    */
   public record LostKey(
       String path,

@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 /**
  * What a restore does to the secret IDs of AppRoles.
  *
- * @param revived those that were destroyed or used up since the snapshot
+ * @param revived the secret IDs that were destroyed or used up since the snapshot
  * @param needed the roles whose clients may have no secret ID for their next login: it is for few
  *     uses, or newer than the snapshot
  */

@@ -27,7 +27,7 @@ public final class TargetCheck {
   /**
    * Runs all checks, and returns what the plan must show.
    *
-   * @param cluster its deadline must be enough to download a snapshot
+   * @param cluster a session whose deadline leaves time to download a snapshot
    * @throws ExplainedException if the restore must not begin
    */
   public static List<TargetWarning> runAll(
@@ -79,7 +79,10 @@ public final class TargetCheck {
             .formatted(snapshot, target.version()));
   }
 
-  /** It only warns, because scripts must keep working after an upgrade of the server. */
+  /**
+   * An untested version is only a warning, because scripts must keep working after a server
+   * upgrade.
+   */
   private static Optional<TargetWarning> checkTested(ServerVersion server, ServerVersion snapshot) {
     if (TestedVersions.areOlderThan(server)) {
       return Optional.of(new TargetWarning.UntestedServer(server));
@@ -124,7 +127,8 @@ public final class TargetCheck {
     try {
       cluster.downloadTo(OutputStream.nullOutputStream(), _ -> {});
     } catch (VaultException refusedOrCut) {
-      // That says nothing about the seal, and --no-backup is for a cluster that sends no snapshot.
+      // A failed download says nothing about the seal, and --no-backup exists for clusters that
+      // send no snapshot.
     }
   }
 

@@ -7,7 +7,10 @@ import vaultsnapshot.recovery.snapshot.ServerVersion;
 
 /** A risk that {@link TargetCheck} has found. The restore can still work, so it goes on. */
 public sealed interface TargetWarning {
-  /** Neither product supports going back to an older version with newer data. */
+  /**
+   * The snapshot is from a newer version than the server. Neither product supports such a
+   * downgrade.
+   */
   record NewerSnapshot(ServerVersion snapshot, ServerVersion server) implements TargetWarning {}
 
   /** The server is newer than all versions of the tests. */
@@ -46,6 +49,6 @@ public sealed interface TargetWarning {
     return !(this instanceof SlowUpload || this instanceof UnmeasuredUpload);
   }
 
-  /** These nodes are non-voters only in the snapshot, or only in the cluster. */
+  /** The nodes that are non-voters only in the snapshot, or only in the cluster. */
   record OtherNonVoters(List<String> nodeIds) implements TargetWarning {}
 }

@@ -21,7 +21,10 @@ public record FullPath(String text) implements Comparable<FullPath> {
     return of(namespace, "").text();
   }
 
-  /** Returns it as people type it in a namespace. Outside that, it has a slash in front. */
+  /**
+   * Returns the path as a user types it in a namespace. A path outside that namespace gets a
+   * leading slash.
+   */
   public String typedIn(String namespace) {
     String prefix = prefixOf(namespace);
     return text.startsWith(prefix) ? text.substring(prefix.length()) : "/" + text;

@@ -22,7 +22,10 @@ public record Lease(
     Optional<Instant> end,
     boolean isRenewable) {
 
-  /** Returns what has issued it, with its namespace, such as {@code team/database/creds/app}. */
+  /**
+   * Returns the path that issued the lease, with its namespace, such as {@code
+   * team/database/creds/app}.
+   */
   public String path() {
     return namespace + id.substring(0, Math.max(0, id.lastIndexOf('/')));
   }
@@ -32,7 +35,7 @@ public record Lease(
     return path() + loginRole.map(name -> " (role " + name + ")").orElse("");
   }
 
-  /** Returns whether it has run out at this time, unless a client renews it. */
+  /** Returns whether the lease has expired at this time, unless a client renews it. */
   public boolean endsBy(Instant time) {
     return end.filter(last -> !last.isAfter(time)).isPresent();
   }

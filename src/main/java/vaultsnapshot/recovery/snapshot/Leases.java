@@ -20,8 +20,8 @@ public final class Leases {
   private Leases() {}
 
   /**
-   * Passes on those of all namespaces that the cluster's keys open, in the order of the archive.
-   * Batch tokens aren't stored, and the first root token has no lease.
+   * Passes on the leases of all namespaces that the cluster's keys open, in the order of the
+   * archive. Batch tokens aren't stored, and the first root token has no lease.
    */
   public static void forEach(OpenSnapshot snapshot, Consumer<Lease> receiver) throws IOException {
     Map<String, String> namespaces = new HashMap<>(Map.of(FOLDER, ""));

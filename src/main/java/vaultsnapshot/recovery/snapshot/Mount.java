@@ -76,7 +76,7 @@ public record Mount(String table, JsonObject description) {
     return (isAuthMethod() ? "auth/" : "") + text("path");
   }
 
-  /** Returns it at another {@link #path}. */
+  /** Returns a copy of this mount at another {@link #path}. */
   public Mount at(String path) {
     JsonObject moved = description.deepCopy();
     moved.addProperty("path", isAuthMethod() ? path.substring("auth/".length()) : path);
@@ -96,7 +96,7 @@ public record Mount(String table, JsonObject description) {
   /**
    * Returns a mount's type and version, such as {@code KV v2} or {@code pki}.
    *
-   * @param mount its description in a mount table or in a response of the server
+   * @param mount the mount's entry in a mount table or in a response of the server
    */
   public static String kindOf(JsonObject mount) {
     String type = Json.text(mount, "type").orElse("");
@@ -107,12 +107,12 @@ public record Mount(String table, JsonObject description) {
     return version.equals(Optional.of("2")) ? KV_V2 : KV_V1;
   }
 
-  /** Returns its type, and for KV its version too. */
+  /** Returns the mount's type, and for KV its version too. */
   public String kind() {
     return kindOf(description);
   }
 
-  /** Returns its plugin's place in the catalog, such as {@code auth/ldap}. */
+  /** Returns the catalog path of the mount's plugin, such as {@code auth/ldap}. */
   public String plugin() {
     // Before Vault 1.0, all external plugins had the type "plugin".
     String name =
@@ -123,7 +123,7 @@ public record Mount(String table, JsonObject description) {
     return (isAuthMethod() ? "auth/" : "secret/") + name;
   }
 
-  /** Returns the folder of its entries in its namespace. */
+  /** Returns the storage prefix of the mount's entries within its namespace. */
   public String folder() {
     return rootType().equals("system")
         ? "sys/"
@@ -168,14 +168,16 @@ public record Mount(String table, JsonObject description) {
         });
   }
 
-  /** Returns whether it works without other systems and without a plugin. */
+  /** Returns whether the mount works without other systems and without a plugin. */
   public boolean isSelfContained() {
     String version = Json.text(description, "plugin_version").orElse("");
     return SELF_CONTAINED.contains(rootType())
         && (version.isEmpty() || version.contains("builtin"));
   }
 
-  /** Returns its description and those settings that aren't the default, as the API has them. */
+  /**
+   * Returns the mount's description and the settings that aren't the default, as the API has them.
+   */
   public JsonObject settings() {
     JsonObject settings = Json.objectOrEmpty(description, "config").deepCopy();
     settings
@@ -193,12 +195,15 @@ public record Mount(String table, JsonObject description) {
         : stored;
   }
 
-  /** Returns whether it isn't in a namespace of Vault Enterprise. */
+  /** Returns whether the mount is outside all namespaces of Vault Enterprise. */
   boolean isInRootNamespace() {
     return Set.of("", "root").contains(Json.text(description, "namespace_id").orElse(""));
   }
 
-  /** Returns the folder of its entries, below {@code logical/} or {@code auth/}. */
+  /**
+   * Returns the mount's UUID, which names its storage prefix below {@code logical/} or {@code
+   * auth/}.
+   */
   public String uuid() {
     return text("uuid");
   }
@@ -210,7 +215,7 @@ public record Mount(String table, JsonObject description) {
    * @param key the entry's key in the folder
    */
   public boolean isOwnWork(String key) {
-    // In these mounts, users choose the keys.
+    // In KV and cubbyhole mounts, users choose the keys.
     return !Set.of("kv", "generic", "cubbyhole").contains(type())
         && OWN_WORK.matcher(key).lookingAt();
   }

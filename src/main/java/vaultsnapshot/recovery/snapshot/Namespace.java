@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 public final class Namespace {
   public static final String LIST = "core/namespaces/";
 
-  /** OpenBao stores them beside {@code sys/}, although its API has them in that mount. */
+  /** OpenBao stores workflows beside {@code sys/}, although its API has them in that mount. */
   public static final String WORKFLOWS = "workflows/";
 
   private final OpenSnapshot snapshot;
@@ -124,7 +124,7 @@ public final class Namespace {
     }
   }
 
-  /** Returns its path without a slash at its end. It is empty for the root namespace. */
+  /** Returns the namespace's path without a trailing slash. The root namespace's path is empty. */
   public String path() {
     return path;
   }

@@ -14,7 +14,9 @@ public final class NamespaceFolders {
 
   private record Stored(String uuid, String path) {}
 
-  /** Returns them by their paths, except those below a namespace with its own keys. */
+  /**
+   * Returns the namespaces' storage prefixes by path, except below a namespace with its own keys.
+   */
   synchronized Map<String, String> of(OpenSnapshot snapshot) throws IOException {
     if (byPath == null) {
       Map<String, String> folders = new TreeMap<>();

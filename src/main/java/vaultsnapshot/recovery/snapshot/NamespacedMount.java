@@ -8,7 +8,10 @@ import vaultsnapshot.core.text.Json;
  * @param namespace without a slash at its end; empty for the root namespace
  */
 public record NamespacedMount(String namespace, Mount entry) {
-  /** Returns its path with its namespace, because several namespaces can have the same one. */
+  /**
+   * Returns the mount's path with its namespace, because several namespaces can have the same mount
+   * path.
+   */
   public String pathText() {
     return path().text();
   }
@@ -17,7 +20,7 @@ public record NamespacedMount(String namespace, Mount entry) {
     return FullPath.of(namespace, entry.path());
   }
 
-  /** Returns the path of its settings. */
+  /** Returns the path of the mount's settings. */
   public FullPath tuningPath() {
     return FullPath.of(
         namespace, (entry.isAuthMethod() ? "sys/" : "sys/mounts/") + entry.path() + "tune");
@@ -28,12 +31,12 @@ public record NamespacedMount(String namespace, Mount entry) {
     return new NamespacedMount(namespace, entry.at(path));
   }
 
-  /** Returns its namespace as the beginning of a path. */
+  /** Returns the mount's namespace as a path prefix. */
   public String namespacePrefix() {
     return FullPath.prefixOf(namespace);
   }
 
-  /** Returns what identifies it also after it was moved. It changes when it is enabled again. */
+  /** Returns the mount's UUID, which survives a move, but changes if the mount is enabled again. */
   public String uuid() {
     return entry.uuid();
   }

@@ -42,8 +42,8 @@ public final class SealedSnapshot {
       "The cluster's keys don't decrypt this snapshot. Either it comes from another cluster, or this cluster lost the key when it was rolled back to an older snapshot. Use another snapshot, or run 'vault-snapshot restore' with this snapshot's own unseal keys to replace all data.";
 
   /**
-   * These open the other entries, or describe the cluster. The list of locked users in {@code
-   * core/login/} is left out, because it can be long.
+   * Matches the entries that decrypt other entries, or describe the cluster. The list of locked
+   * users in {@code core/login/} is left out, because it can be long.
    */
   private static final Pattern CORE_ENTRIES =
       Pattern.compile(
@@ -52,7 +52,10 @@ public final class SealedSnapshot {
               + "|"
               + ServerVersion.VAULT_POLICY);
 
-  /** These folders can have millions of entries, but none of those above. */
+  /**
+   * Matches the storage prefixes that can have millions of entries, but none of {@link
+   * #CORE_ENTRIES}.
+   */
   private static final Pattern LARGE_FOLDERS =
       Pattern.compile(
           "(namespaces/[^/]+/)?(auth|logical|core/login|sys/expire|sys/token/(id|accessor|parent))/");

@@ -100,7 +100,6 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
     return Version.parse(version.toString().replaceFirst("[-+].*", ""));
   }
 
-  /** Returns whether it is Vault Enterprise. */
   public boolean isEnterprise() {
     return number.map(Version::toString).orElse("").contains("ent");
   }

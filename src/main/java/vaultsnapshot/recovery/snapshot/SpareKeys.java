@@ -27,7 +27,9 @@ public final class SpareKeys {
   private final SealedSnapshot snapshot;
   private final List<SpareKey> candidates;
 
-  /** Keeps those of {@code all} whose KMS key both sealed messages of the snapshot name. */
+  /**
+   * Keeps the spare keys in {@code all} whose KMS key both sealed messages of the snapshot name.
+   */
   public SpareKeys(SealedSnapshot snapshot, List<SpareKey> all) throws IOException {
     this.snapshot = snapshot;
     Seal seal = snapshot.seal();
@@ -112,13 +114,16 @@ public final class SpareKeys {
     return spare.rootKeyEntrySha256().equals(snapshot.sha256(SealEntries.ROOT_KEY));
   }
 
-  /** Returns whether one was made with the recovery keys of the snapshot's time. */
+  /** Returns whether a spare key was made with the recovery keys of the snapshot's time. */
   public boolean hasRecoveryKeysOfSnapshot() {
     String stored = snapshot.sha256(SealEntries.RECOVERY_KEY);
     return candidates.stream().anyMatch(spare -> spare.recoveryKeyEntrySha256().equals(stored));
   }
 
-  /** Returns when those with the snapshot's root key were created, or else all of them. */
+  /**
+   * Returns the creation times of the spare keys that have the snapshot's root key, or of all
+   * candidates if none has.
+   */
   public String times() {
     List<SpareKey> fitting = candidates.stream().filter(this::hasRootKeyOfSnapshot).toList();
     return Problems.firstOf(

@@ -29,7 +29,9 @@ public final class TestedVersions {
         .orElseThrow();
   }
 
-  /** Returns whether it is newer than all tested versions. A patch release never is. */
+  /**
+   * Returns whether {@code version} is newer than all tested versions. A patch release never is.
+   */
   public static boolean areOlderThan(ServerVersion version) {
     return newestFor(version).isOlderThan(version.minor());
   }

@@ -20,23 +20,25 @@ public record DamagedRecord(
   /** What the record does to a server that starts with it. */
   public enum Risk {
     OWN_ITEM,
-    /** It seals the cluster, but can be left out without granting access. */
+    /** A damaged lease seals the cluster, but can be left out without granting access. */
     LEASE,
-    /** It can seal the cluster, or nobody has shown that it can't. */
+    /** The record can seal the cluster, or isn't known to be harmless. */
     CLUSTER
   }
 
   /** What the record means for a command that compares items. */
   public enum Reading {
-    /** The items at its path can't be compared. */
+    /** The items at the record's path can't be compared. */
     ITEM_UNREADABLE,
-    /** Comparisons don't need it: a token, a lease, or an earlier version of a KV secret. */
+    /**
+     * Comparisons don't need the record: a token, a lease, or an earlier version of a KV secret.
+     */
     SKIPPED,
-    /** A command that needs it fails. */
+    /** A command that needs the record fails. */
     FAILS
   }
 
-  /** Returns its path in another snapshot, where its mount can be elsewhere. */
+  /** Returns the record's path in another snapshot, where its mount can be elsewhere. */
   String pathIn(RecordNames names) {
     RecordName there = names.of(key);
     return names.hasUserMount(there.folder()) && path.startsWith(mount)

@@ -28,9 +28,12 @@ final class EncryptedRecords {
     ENCRYPTED,
     /** Servers store some records of {@code core/} in plain text, or encrypted by the seal. */
     ENCRYPTED_IF_HEADER,
-    /** It is in a namespace that has its own keys, or is being deleted. */
+    /** The record is in a namespace that has its own keys, or is being deleted. */
     OTHER_KEYS,
-    /** Such as the chunks of a large write, and the leftovers of a disabled mount. */
+    /**
+     * The record may have any form. Examples are the chunks of a large write, and the leftovers of
+     * a disabled mount.
+     */
     NONE
   }
 

@@ -80,7 +80,7 @@ record DataFilter(
       } else if (purpose == Purpose.MOVE) {
         report.addTask("After the restore, unseal these namespaces with their own keys", path);
       } else {
-        // Their leases and static roles can't be found without these keys.
+        // Without a namespace's own keys, its leases and static roles can't be found.
         report.addLeftOut("Namespaces with their own unseal keys", path);
         dependents.addLeftOut(path);
       }
@@ -234,7 +234,8 @@ record DataFilter(
   }
 
   /**
-   * Otherwise, a copy would delete the original's database and cloud users, or change passwords.
+   * Keeps a copy from deleting the original cluster's database and cloud users, or changing their
+   * passwords.
    */
   private void filterForCopy(String namespace, MountEntry entry) {
     if (entry.is("system", LEASES)) {

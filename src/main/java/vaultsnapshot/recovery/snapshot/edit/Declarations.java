@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
 public final class Declarations {
   public static final Declarations NONE = new Declarations(List.of(), List.of());
 
-  /** Their options can contain passwords. */
+  /** The audit devices, whose options can contain passwords. */
   private final List<JsonObject> devices;
 
   private final List<Plugin> plugins;

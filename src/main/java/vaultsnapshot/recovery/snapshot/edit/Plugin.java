@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
 /**
  * The plugin of an engine, auth method or database connection.
  *
- * @param name its place in the catalog, such as {@code auth/ldap}
+ * @param name the plugin's path in the catalog, such as {@code auth/ldap}
  * @param version empty for a plugin that is built in, or was registered without one
  */
 public record Plugin(String name, String version) {
@@ -24,7 +24,7 @@ public record Plugin(String name, String version) {
       Pattern.compile(SnapshotRewriter.PLUGIN_CATALOG + "(.+?)(?:/(v\\d[^/]*))?");
 
   public Plugin {
-    // Such a version belongs to the server, and changes with it.
+    // A "builtin" version belongs to the server, and changes with each upgrade.
     version = version.contains("builtin") ? "" : version;
   }
 
@@ -52,7 +52,7 @@ public record Plugin(String name, String version) {
     return SnapshotRewriter.PLUGIN_CATALOG + name + (version.isEmpty() ? "" : "/" + version);
   }
 
-  /** Returns its name and version for people. */
+  /** Returns the plugin's name and version for messages. */
   public String title() {
     return Printable.line((name.replaceFirst(".*?/", "") + " " + version).strip());
   }

@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /** Converts the data that Vault and OpenBao store differently, and names what only one can hold. */
 final class ProductConversion {
-  /** Each product writes its own. */
+  /** The records that each product writes for itself. */
   private static final List<String> OF_ONE_PRODUCT =
       List.of("core/root-key", "core/master", "core/versions/");
 
@@ -223,7 +223,8 @@ final class ProductConversion {
       changes.remove(entry.key());
     } else if (entry.name().matches("config/(issuers|migrationLog)")
         && !changes.isRemoved(entry.key())) {
-      // Both follow the CAs. The first is missing if no CA ever was the default.
+      // Both records are stored after the CAs. config/issuers is missing if no CA was ever the
+      // default.
       keepDefaultSshIssuer(entry);
     } else if (entry.name().startsWith("roles/")) {
       // In Vault, the role would sign with the wrong CA.

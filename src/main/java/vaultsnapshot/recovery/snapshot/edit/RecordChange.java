@@ -4,11 +4,11 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * A record that gets other content. Nothing means that there is no such record.
+ * A record that gets other content. Empty content means that the record doesn't exist.
  *
- * @param item the path of the item that it belongs to
+ * @param item the path of the item that the record belongs to
  * @param mountId the UUID of the item's mount
- * @param before its decrypted content when the plan was made
+ * @param before the record's decrypted content when the plan was made
  */
 public record RecordChange(
     String item, String mountId, String key, Optional<byte[]> before, Optional<byte[]> after) {

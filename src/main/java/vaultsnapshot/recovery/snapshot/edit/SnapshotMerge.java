@@ -52,7 +52,7 @@ public final class SnapshotMerge {
   /** The folders of the lost mounts' entries. */
   private final List<String> folders = new ArrayList<>();
 
-  /** By their keys. */
+  /** The changed records by storage key. */
   private final Map<String, RecordChange> records = new HashMap<>();
 
   /** The empty and half removed mounts that the lost ones replace. */
@@ -69,9 +69,10 @@ public final class SnapshotMerge {
   /**
    * What the merged snapshot gets.
    *
-   * @param mounts those of the older snapshot that are recovered as a whole
-   * @param leftOut the keys of those of their records that aren't recovered
-   * @param movedAside the new paths of the current mounts that give way to these, by their UUIDs
+   * @param mounts the older snapshot's mounts that are recovered as a whole
+   * @param leftOut the keys of those mounts' records that aren't recovered
+   * @param movedAside the new paths of the current mounts that give way to recovered mounts, by
+   *     their UUIDs
    * @param records if two have the same key, the later one counts
    */
   public record Changes(
@@ -381,7 +382,7 @@ public final class SnapshotMerge {
     }
   }
 
-  /** It is asked for each of millions of keys, so it has a loop instead of a stream. */
+  /** The predicate runs for each of millions of keys, so it uses a loop instead of a stream. */
   private static Predicate<String> inFolders(List<String> folders) {
     return key -> {
       for (String folder : folders) {

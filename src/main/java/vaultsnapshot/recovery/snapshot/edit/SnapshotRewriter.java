@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.storage.Keyring;
 public final class SnapshotRewriter {
   static final String PLUGIN_CATALOG = "core/plugin-catalog/";
 
-  /** These describe a cluster's seal and keys, so the target keeps its own. */
+  /** The records that describe a cluster's seal and keys. The target keeps its own. */
   private static final List<String> SEAL =
       List.of(
           "core/seal-config",
@@ -31,7 +31,7 @@ public final class SnapshotRewriter {
           "core/unseal-keys-backup",
           "core/recovery-keys-backup");
 
-  /** These describe a cluster's nodes, so the target keeps its own. */
+  /** The records that describe a cluster's nodes. The target keeps its own. */
   private static final List<String> NODES =
       List.of(
           "core/raft/tls",
@@ -43,7 +43,7 @@ public final class SnapshotRewriter {
   private static final List<String> IDENTITY =
       List.of(OpenSnapshot.CLUSTER, "core/cluster/local/name");
 
-  /** The target writes these again when a node becomes active. */
+  /** The records that the target writes again when a node becomes active. */
   private static final List<String> OBSOLETE =
       List.of("core/lock", "core/leader/", "core/seal-gen-info");
 
@@ -54,11 +54,13 @@ public final class SnapshotRewriter {
 
   /** What the target becomes. */
   public enum Purpose {
-    /** It replaces the snapshot's cluster. */
+    /** The target replaces the snapshot's cluster. */
     MOVE,
-    /** It runs beside the snapshot's cluster, and must not change other systems by itself. */
+    /**
+     * The target runs beside the snapshot's cluster, and must not change other systems by itself.
+     */
     COPY,
-    /** It is a copy that never connects to other systems. */
+    /** The target is a copy that never connects to other systems. */
     ISOLATED
   }
 

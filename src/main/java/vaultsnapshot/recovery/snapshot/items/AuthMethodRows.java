@@ -84,7 +84,7 @@ final class AuthMethodRows {
             .shows("bind_secret_id secret_id_num_uses secret_id_bound_cidrs")
             .showsDurations("secret_id_ttl")
             .withCredentials("role_id hmac_key")
-            // The server fills it in when it first reads the role.
+            // The server fills in this field when it first reads the role.
             .ignores("secret_id_prefix")
             // Unlike the role ID, nobody can set it.
             .isCreatedAgainIf(Recreation.changes("hmac_key")),
@@ -98,7 +98,7 @@ final class AuthMethodRows {
     return List.of(
         login("(?:cel/)?role/.+", "$0")
             .shows("role_type user_claim groups_claim bound_audiences bound_subject")
-            // OpenBao stores it when it first reads an older role.
+            // OpenBao stores this default when it first reads an older role.
             .withDefaults(Json.of("callback_mode", "client")),
         json("config", "$0")
             .shows("default_role")

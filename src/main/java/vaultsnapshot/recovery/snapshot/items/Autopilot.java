@@ -7,7 +7,7 @@ import vaultsnapshot.core.text.Json;
 
 /** The settings of Raft's autopilot. They belong to no mount. */
 public final class Autopilot {
-  /** Its path below {@code sys/}. */
+  /** The path of autopilot's configuration below {@code sys/}. */
   public static final String NAME = "storage/raft/autopilot/configuration";
 
   public static final String RECORD = "core/raft/autopilot/configuration";

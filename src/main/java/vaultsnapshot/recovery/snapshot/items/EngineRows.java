@@ -169,7 +169,7 @@ final class EngineRows {
             .shows("allowed_domains_list allow_any_name allow_subdomains allow_localhost")
             .shows("allow_bare_domains allow_glob_domains key_type key_bits issuer")
             .showsDurations("ttl_duration max_ttl_duration")
-            // OpenBao stores these when it first uses an older role.
+            // OpenBao stores these defaults when it first uses an older role.
             .withDefaults(Json.of("not_before_bound", "permit", "not_after_bound", "permit")),
         json("cel/role/(.+)", "cel/roles/$1"),
         row(Form.NAMED_JSON, "config/(issuer/.+)", "$1")

@@ -32,7 +32,7 @@ public record FieldChange(
     return new FieldChange(name, credential, from, to, lost, gained);
   }
 
-  /** Returns it with names in the place of the IDs in its lists. */
+  /** Returns a copy whose lists have names instead of IDs. */
   public FieldChange naming(UnaryOperator<String> names) {
     return withMembers(
         removed.stream().map(names).sorted().toList(), added.stream().map(names).sorted().toList());
@@ -43,7 +43,7 @@ public record FieldChange(
     return new FieldChange(name, credential, to, from, added, removed);
   }
 
-  /** Returns it as a line of a plan, such as {@code change token_ttl from 1m to 1h}. */
+  /** Returns this change as a line of a plan, such as {@code change token_ttl from 1m to 1h}. */
   public String asStep() {
     StringBuilder text = new StringBuilder("change " + name);
     from.ifPresent(before -> text.append(" from " + before + " to " + to.orElseThrow()));

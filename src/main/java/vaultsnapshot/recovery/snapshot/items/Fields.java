@@ -225,7 +225,7 @@ public final class Fields {
     }
   }
 
-  /** Returns those of some fields that differ, even if the server changes them by itself. */
+  /** Returns which of {@code fields} differ, including fields that the server changes by itself. */
   public List<String> differing(Collection<String> fields, JsonObject one, JsonObject other) {
     boolean hasSameAddress =
         isSet(one.get(addressField)) && one.get(addressField).equals(other.get(addressField));

@@ -29,7 +29,7 @@ public final class ItemPart {
   private final String path;
   private final JsonObject fields;
 
-  // These are set only while the record is read.
+  // The following fields are only assigned while the record is read.
   Instant takenAt = Instant.EPOCH;
   boolean isSoftDeleted;
   boolean isAutomatic;
@@ -76,7 +76,7 @@ public final class ItemPart {
     return type.form() != Form.COMPANION && type.form() != Form.ROLE_ID;
   }
 
-  /** Returns whether it is a KV secret that has no readable newest version. */
+  /** Returns whether the item is a KV secret that has no readable newest version. */
   public boolean isSoftDeleted() {
     return isSoftDeleted;
   }
@@ -102,7 +102,7 @@ public final class ItemPart {
     return describedMount;
   }
 
-  /** Returns the time of its snapshot. */
+  /** Returns the time of the snapshot that this part was read from. */
   public Instant takenAt() {
     return takenAt;
   }
@@ -145,7 +145,7 @@ public final class ItemPart {
     return List.copyOf(ids);
   }
 
-  /** Returns what it has in common with an item that was created again in its place. */
+  /** Returns a key that the item shares with one that was recreated in its place. */
   public String nameKey() {
     if (type.form() == Form.MFA_METHOD || type.form() == Form.MFA_ENFORCEMENT) {
       String own = Json.text(fields, "name").orElse("");

@@ -53,7 +53,10 @@ public final class ItemTable {
           .withCredentials("mfa_secrets")
           .ignores(Identity.ALIAS_IDS);
 
-  /** In these auth methods, an alias has a person's or service's name. In AppRole, the role ID. */
+  /**
+   * The auth methods whose aliases are the names of people or services, and may be shown. An
+   * AppRole alias is a role ID.
+   */
   static final Set<String> SHOWN_ALIASES =
       Set.of("userpass", "ldap", "jwt", "oidc", "cert", "kubernetes", "github", "okta", "radius");
 
@@ -93,7 +96,7 @@ public final class ItemTable {
             .shows("cleanup_dead_servers min_quorum max_trailing_logs last_contact_threshold")
             .shows("dead_server_last_contact_threshold server_stabilization_time")
             .withDefaults(Autopilot.defaults()),
-        // Their names contain role IDs.
+        // The keys of lockout records contain role IDs.
         noise("core/login/.*", "lockouts"),
         noise("pki-certificate-counts/.*", "counters"),
         // The keyring is written again every few minutes, with a counter.

@@ -5,7 +5,7 @@ import vaultsnapshot.core.text.Json;
 
 /** How rate limit quotas are stored. */
 public final class Quotas {
-  /** Their folder below {@code sys/}, in the API and in the storage. */
+  /** The prefix of rate limit quotas below {@code sys/}, in the API and in storage. */
   public static final String FOLDER = "quotas/rate-limit/";
 
   /** The names of the quotas that a pause adds begin like this. */

@@ -18,7 +18,10 @@ public record RecordName(
     return storageFolder() + name;
   }
 
-  /** Returns what its key has before its name. Workflows lie outside their mount's folder. */
+  /**
+   * Returns the part of the record's key before its name. Workflows are stored outside their
+   * mount's prefix.
+   */
   public String storageFolder() {
     return name.startsWith(Namespace.WORKFLOWS) && folder.endsWith("sys/")
         ? folder.substring(0, folder.length() - "sys/".length())
@@ -30,7 +33,7 @@ public record RecordName(
     return (type.path().startsWith("/") ? namespace : mountPath) + itemName();
   }
 
-  /** Returns its path below its mount, or below its namespace if the row says so. */
+  /** Returns the item's path below its mount, or below its namespace if the row says so. */
   public String itemName() {
     return type.fill(type.path().startsWith("/") ? type.path().substring(1) : type.path(), name);
   }
@@ -45,7 +48,6 @@ public record RecordName(
     return folder + name.substring(0, name.lastIndexOf('/') + 1);
   }
 
-  /** Returns whether it is the record of a token. */
   public boolean isToken() {
     return folder.endsWith("sys/") && name.startsWith("token/id/");
   }
@@ -58,17 +60,17 @@ public record RecordName(
     return type.isKey() && name.startsWith("policy/");
   }
 
-  /** Returns whether it has all versions of a transit key. */
+  /** Returns whether the record has all versions of a transit key. */
   public boolean isTransitArchive() {
     return type.form() == RecordType.Form.COMPANION && name.startsWith("archive/");
   }
 
-  /** Returns whether it belongs to an auth method. */
+  /** Returns whether the record belongs to an auth method. */
   public boolean isOfAuthMethod() {
     return folder.matches("(namespaces/[^/]+/)?auth/.+");
   }
 
-  /** Returns whether it lists the certificates that an auth method refuses. */
+  /** Returns whether the record lists the certificates that an auth method refuses. */
   public boolean isRevocationList() {
     return isOfAuthMethod() && name.startsWith("crls/");
   }

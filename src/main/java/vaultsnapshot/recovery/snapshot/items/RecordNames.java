@@ -24,7 +24,7 @@ public final class RecordNames {
   private final Map<String, Owner> byAccessor = new HashMap<>();
 
   /**
-   * @param isSelfContained whether it makes its own keys, and needs no other system
+   * @param isSelfContained whether the mount makes its own keys, and needs no other system
    */
   private record Owner(String path, String type, boolean isBuiltIn, boolean isSelfContained) {}
 

@@ -76,15 +76,22 @@ public final class RecordType {
     LOCKED,
     /** Comes and goes while the cluster works. */
     NOISE,
-    /** The table doesn't know it. Its path is the mount's path and its name in the storage. */
+    /**
+     * The table doesn't know the record. Its path is the mount's path and its name in the storage.
+     */
     UNKNOWN;
 
-    /** Returns whether its item exists also without a record, and then has its defaults. */
+    /**
+     * Returns whether an item of this form exists even without a record, and then has its defaults.
+     */
     public boolean hasDefaults() {
       return this == SETTINGS || this == KV_SETTINGS || this == AUTOPILOT;
     }
 
-    /** Returns whether its key has the item's ID. One that is created again gets another record. */
+    /**
+     * Returns whether the storage key contains the item's ID, so that a recreated item gets another
+     * record.
+     */
     public boolean isStoredById() {
       return this == NAMED_JSON
           || this == MFA_METHOD
@@ -278,7 +285,9 @@ public final class RecordType {
     return form.isStoredById() || (!recreation.equals(Recreation.UNKNOWN) && form != Form.OIDC_KEY);
   }
 
-  /** Returns whether users give its items their names, as for roles. A mount has one config. */
+  /**
+   * Returns whether users name the items of this type, as they do roles. A mount has one config.
+   */
   public boolean hasManyItems() {
     return names.pattern().contains(".+");
   }

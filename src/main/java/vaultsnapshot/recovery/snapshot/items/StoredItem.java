@@ -186,7 +186,7 @@ public final class StoredItem {
         });
   }
 
-  /** Returns what identifies it in all snapshots. */
+  /** Returns what identifies the item in all snapshots. */
   public String id() {
     return first.id();
   }
@@ -196,7 +196,7 @@ public final class StoredItem {
     return main.orElse(first).path();
   }
 
-  /** Returns the name of its main record, or else of any other. */
+  /** Returns the name of the item's main record, or else of any other. */
   public RecordName source() {
     return main.orElse(first).source();
   }
@@ -206,12 +206,12 @@ public final class StoredItem {
     return main;
   }
 
-  /** Returns the fields of its main record as they are compared. */
+  /** Returns the fields of the item's main record as they are compared. */
   public JsonObject fields() {
     return main.orElseThrow().fields();
   }
 
-  /** Returns a copy of its main record as it is stored. */
+  /** Returns a copy of the item's main record as it is stored. */
   public JsonObject json() throws IOException {
     String key = source().key();
     return StoredJson.parse(key, Objects.requireNonNull(records.get(key)));

@@ -22,7 +22,7 @@ import vaultsnapshot.core.text.Json;
  * </table>
  */
 public final class Upgrades {
-  /** The server writes these policies itself, and refuses changes. */
+  /** The policies that the server writes itself, and refuses to change. */
   static final Set<String> OWN_POLICIES = Set.of("root", "response-wrapping");
 
   /** Built into Vault, but an ordinary policy name in OpenBao. */

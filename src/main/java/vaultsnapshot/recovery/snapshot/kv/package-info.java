@@ -1,4 +1,4 @@
-/** Reads the secrets of KV engines from a snapshot. */
+/** Reads the secrets of KV engines from a snapshot. Start reading at {@code KvSecrets}. */
 @NullMarked
 package vaultsnapshot.recovery.snapshot.kv;
 

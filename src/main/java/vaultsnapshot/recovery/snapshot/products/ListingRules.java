@@ -102,7 +102,10 @@ public final class ListingRules {
     return rules;
   }
 
-  /** Both products still accept the older form {@code policy = "read"}. */
+  /**
+   * Matches a rule that grants a capability. Both products still accept the older form {@code
+   * policy = "read"}.
+   */
   private static Pattern grants(String capability, String olderValues) {
     return Pattern.compile(
         "capabilities\"?\\s*[=:]\\s*\\[[^\\]]*\"%s\"|policy\"?\\s*[=:]\\s*\"(%s)\""

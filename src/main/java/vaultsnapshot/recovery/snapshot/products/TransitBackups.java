@@ -34,7 +34,7 @@ public record TransitBackups(Namespace namespace, Mount engine) {
         // The server creates import/wrapping-key itself, whenever it needs one.
         if (!name.contains("/")) {
           Content<byte[]> policy = namespace.content(policies);
-          // Both folders have the same order.
+          // policy/ and archive/ are sorted alike, so the archive reader only moves forward.
           Optional<Content<byte[]>> archive =
               archives.find(folder + "archive/" + name)
                   ? Optional.of(namespace.content(archives))

@@ -1,4 +1,7 @@
-/** How Vault and OpenBao differ in what they store and allow. */
+/**
+ * How Vault and OpenBao differ in what they store and allow. Start reading at {@code
+ * ProductOptions}.
+ */
 @NullMarked
 package vaultsnapshot.recovery.snapshot.products;
 

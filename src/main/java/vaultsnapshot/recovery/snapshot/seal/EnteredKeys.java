@@ -20,7 +20,7 @@ public final class EnteredKeys implements AutoCloseable {
   /** Uses keys, and doesn't keep them. */
   @FunctionalInterface
   public interface Opener<T> {
-    /** Throws {@link WrongKeyException} if they are wrong. */
+    /** Throws {@link WrongKeyException} if the keys are wrong. */
     T open(List<byte[]> keys) throws IOException;
   }
 

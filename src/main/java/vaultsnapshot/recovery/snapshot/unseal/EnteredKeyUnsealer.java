@@ -36,7 +36,7 @@ final class EnteredKeyUnsealer implements AutoCloseable {
       try {
         return snapshot.unseal(lastKeys.get());
       } catch (WrongKeyException otherKeys) {
-        // The user enters them.
+        // Fall through, and ask the user for the keys.
       }
     }
     OpenSnapshot opened =

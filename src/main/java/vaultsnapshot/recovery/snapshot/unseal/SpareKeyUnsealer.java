@@ -84,7 +84,7 @@ final class SpareKeyUnsealer implements AutoCloseable {
         dialog.show(new UnsealNotice.UsedSpareKeyAgain(snapshot.source()));
         return opened;
       } catch (WrongKeyException otherKeys) {
-        // The user enters them.
+        // Fall through, and ask the user for the keys.
       }
     }
     dialog.show(new UnsealNotice.UsesSpareKey(snapshot.source()));
