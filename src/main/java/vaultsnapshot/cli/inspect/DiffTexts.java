@@ -237,6 +237,12 @@ record DiffTexts(
     if (paths.isEmpty()) {
       return Optional.empty();
     }
+    if (reverted.stream().anyMatch(item -> item.change().hasCredentials())) {
+      // Whether the old credentials are wanted, and what they would destroy, only shows in a plan.
+      return Optional.of(
+          "The last edit changed passwords or keys, in the interval ending %s. 'recover' and 'undo' only revert those with --old-credentials. The snapshot before it is %s"
+              .formatted(interval.until(), SafeText.word(interval.from())));
+    }
     // For a folder or a mount, --overwrite would also revert later work.
     boolean areFewItems =
         paths.size() <= MAX_TYPED && paths.stream().noneMatch(path -> path.endsWith("/"));
@@ -250,8 +256,11 @@ record DiffTexts(
     return commands()
         .render(command)
         .map(line ->
-            "To revert the last change (in the interval ending %s), run:%s"
-                .formatted(interval.until(), line));
+            "To revert the last edit or deletion (in the interval ending %s)%s, run:%s"
+                .formatted(
+                    interval.until(),
+                    areFewItems ? ", and any later writes to the same items" : "",
+                    line));
   }
 
   private List<FullPath> complete(List<String> paths) {

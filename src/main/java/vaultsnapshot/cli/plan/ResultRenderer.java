@@ -133,8 +133,8 @@ public record ResultRenderer(
         .formatted(
             Amounts.count(countNeedingOverwrite(), "item"),
             undoAdvice()
-                .orElseGet(
-                    () -> "To replace it anyway, " + report.suggestions().adding(Flag.OVERWRITE)));
+                .orElseGet(() ->
+                    "To replace that data anyway, " + report.suggestions().adding(Flag.OVERWRITE)));
   }
 
   private Optional<String> undoAdvice() {

@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.plan;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -185,6 +186,11 @@ record Sections(PlanReport report) {
     List<String> notes = new ArrayList<>();
     if (change.writeTimes().areOutside() && change.isIrreversible()) {
       notes.add(Times.outside(report.window()));
+    }
+    List<Instant> written = change.writeTimes().all();
+    if (written.stream().anyMatch(report.window()::excludes)
+        && !written.stream().allMatch(report.window()::excludes)) {
+      notes.add("also reverts what was written " + Times.outside(report.window()));
     }
     if (change.access().isPresent() && change.isIrreversible()) {
       notes.add("access change");

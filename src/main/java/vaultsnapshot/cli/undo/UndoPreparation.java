@@ -18,6 +18,7 @@ import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.selection.UncoveredTime;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.undo.UndoTimes.WritesOutside;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -38,7 +39,7 @@ record UndoPreparation(
 
   /**
    * @param end the second snapshot, unless that is the running cluster
-   * @param isRefused whether a script's end time is overrun. Only a dry run gets this far
+   * @param isRefused whether a script's end time is overrun
    */
   private record Span(Incident incident, Optional<PlanReport.Snapshot> end, boolean isRefused) {}
 
@@ -47,18 +48,21 @@ record UndoPreparation(
         TemporarySnapshot file = TemporarySnapshot.copyAndHash(context(), times.first());
         OpenSnapshot from = open(file, reader.readWithAnyToken().snapshot())) {
       PlanReport.Snapshot start = describe(file, from);
-      Span span = readSpan(from, start.takenAt(), reader.readWithAnyToken().snapshot());
+      Span span = readSpan(from, reader.readWithAnyToken().snapshot());
       if (!span.isRefused()) {
         PreparedUndo prepared = prepare(span, new OpenedSnapshot(file, from), start, reader);
         refuseUnreviewedWrites(prepared);
         return execution.run(prepared);
       }
+      WritesOutside outside = WritesOutside.NONE;
       try {
-        execution.showOnly(prepare(span, new OpenedSnapshot(file, from), start, reader));
+        PreparedUndo prepared = prepare(span, new OpenedSnapshot(file, from), start, reader);
+        showDryRun(prepared);
+        outside = writesOutside(prepared);
       } catch (ExplainedException noPlan) {
-        context().note("The plan can't be shown. " + Failures.sentence(noPlan));
+        context().note("The changes can't be planned. " + Failures.sentence(noPlan));
       }
-      throw refusalOfLaterEnd(start.takenAt());
+      throw refusalOfLaterEnd(start.takenAt(), outside);
     }
   }
 
@@ -134,7 +138,7 @@ record UndoPreparation(
    *
    * @param fresh the first snapshot of the running cluster. It has the keys for the others
    */
-  private Span readSpan(OpenSnapshot from, Instant start, OpenSnapshot fresh)
+  private Span readSpan(OpenSnapshot from, OpenSnapshot fresh)
       throws IOException, InterruptedException {
     Optional<UncoveredTime.Next> next = times.uncovered().flatMap(UncoveredTime::next);
     try (SelectedSnapshot later =
@@ -149,11 +153,11 @@ record UndoPreparation(
                         .orElse("the running cluster at " + access().address()));
       }
       if (end.isEmpty()) {
-        return spanOf(from, fresh, Optional.empty(), checkLaterEnd(fresh, from, start, fresh));
+        return spanOf(from, fresh, Optional.empty(), overrunsEnd(fresh, from, fresh));
       }
       try (TemporarySnapshot file = TemporarySnapshot.copyAndHash(context(), end.get());
           OpenSnapshot to = open(file, fresh)) {
-        boolean isRefused = checkLaterEnd(to, from, start, fresh);
+        boolean isRefused = overrunsEnd(to, from, fresh);
         return spanOf(from, to, Optional.of(describe(file, to)), isRefused);
       }
     }
@@ -170,50 +174,49 @@ record UndoPreparation(
   /**
    * Only a person who reviews the plan may accept changes from after their end time.
    *
-   * @return whether this is a dry run that must be refused after it has shown its plan
+   * @return whether the run must be refused
    */
-  private boolean checkLaterEnd(
-      OpenSnapshot end, OpenSnapshot from, Instant start, OpenSnapshot keys)
+  private boolean overrunsEnd(OpenSnapshot end, OpenSnapshot from, OpenSnapshot keys)
       throws IOException, InterruptedException {
-
-    if (times.uncovered().isEmpty()
-        || execution.allows(Question.WIDER_PERIOD)
-        || isSameAsSelected(end, from, keys)) {
-      return false;
-    }
-    if (!execution.interaction().dryRun()) {
-      throw refusalOfLaterEnd(start);
-    }
-    return true;
+    return times.uncovered().isPresent()
+        && !execution.allows(Question.WIDER_PERIOD)
+        && !isSameAsSelected(end, from, keys);
   }
 
   /** Only a person who reviews the plan may accept the loss of writes outside their times. */
   private void refuseUnreviewedWrites(PreparedUndo prepared)
       throws IOException, InterruptedException {
-    Set<FullPath> outside = prepared.plan().writtenOutside();
-    if (outside.isEmpty()
+    if (prepared.plan().writtenOutside().isEmpty()
         || !prepared.plan().canApply()
         || execution.interaction().saved()
         || execution.allows(Question.WIDER_PERIOD)) {
       return;
     }
-    if (execution.interaction().dryRun()) {
-      execution.showOnly(prepared);
-    }
-    throw times.refusalOfWritesOutside(
-        outside.stream().map(path -> path.typedIn(target.namespace())).toList(),
-        prepared.planned().canExclude(outside),
-        prepared.inputs().snapshots());
+    showDryRun(prepared);
+    throw times.refusalOf(writesOutside(prepared), prepared.inputs().snapshots());
   }
 
-  private InvalidInputException refusalOfLaterEnd(Instant start) {
+  private WritesOutside writesOutside(PreparedUndo prepared) throws IOException {
+    Set<FullPath> secrets = prepared.plan().writtenOutside();
+    return new WritesOutside(
+        secrets.stream().map(path -> path.typedIn(target.namespace())).toList(),
+        prepared.planned().canExclude(secrets));
+  }
+
+  private void showDryRun(PreparedUndo refused) throws IOException, InterruptedException {
+    if (execution.interaction().dryRun()) {
+      execution.showOnly(refused);
+    }
+  }
+
+  private InvalidInputException refusalOfLaterEnd(Instant start, WritesOutside outside) {
     String review =
         execution.interaction().dryRun()
             ? ""
             : " To review these changes first, repeat your command with --dry-run. To keep a change, add --exclude PATH.";
     return new InvalidInputException(
         "No snapshot matches your end time, so the cluster was not changed.\n%s%s\n%s"
-            .formatted(times.offer(start), review, times.commands(start)));
+            .formatted(times.offer(start), review, times.commands(start, outside)));
   }
 
   /** If nothing has changed around the end time, both ends give the same result. */

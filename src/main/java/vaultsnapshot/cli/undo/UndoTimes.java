@@ -33,6 +33,32 @@ record UndoTimes(
     Optional<UncoveredTime> uncovered,
     List<String> command) {
 
+  /**
+   * The secrets that a plan would revert, although they were only written outside the typed times.
+   *
+   * @param secrets their paths as the user types them
+   * @param canExclude whether {@code --exclude} can name exactly these secrets
+   */
+  record WritesOutside(List<String> secrets, boolean canExclude) {
+    static final WritesOutside NONE = new WritesOutside(List.of(), true);
+
+    private String describe() {
+      return "%s that %s only written outside your times (%s)"
+          .formatted(
+              Amounts.count(secrets.size(), "secret"),
+              secrets.size() == 1 ? "was" : "were",
+              Problems.firstOf(secrets.stream().map(Printable::shellWord).toList(), ", "));
+    }
+
+    private List<String> excludeFrom(List<String> command) {
+      List<String> words = new ArrayList<>(command);
+      words.addAll(
+          command.contains("--") ? command.indexOf("--") : command.size(),
+          secrets.stream().flatMap(path -> Stream.of("--exclude", path)).toList());
+      return words;
+    }
+  }
+
   /** Checks the arguments, before the user enters any key. */
   static UndoTimes of(
       String typedFrom,
@@ -81,13 +107,18 @@ record UndoTimes(
   }
 
   /** Returns the commands between which the user must choose. */
-  String commands(Instant firstTime) {
+  String commands(Instant firstTime, WritesOutside outside) {
     UncoveredTime end = uncovered.orElseThrow();
+    List<String> words = endingAt(end.next().map(UncoveredTime.Next::key));
+    // The command has another end time, so it would no longer notice the writes after the typed
+    // one.
+    String exception =
+        outside.secrets().isEmpty()
+            ? ""
+            : (outside.canExclude() ? ", except " : ", including ") + outside.describe();
     String later =
-        (TimeConverter.timeOfDay(typedFrom).filter(firstTime::isBefore).isPresent()
-                ? "This command reverts all of those changes, but stops first if it finds a secret that was only written before your start time. To use it, run:\n  "
-                : "To revert all of those changes, run:\n  ")
-            + commandEndingAt(end.next().map(UncoveredTime.Next::key));
+        "To revert all of those changes%s, run:\n  %s"
+            .formatted(exception, line(outside.canExclude() ? outside.excludeFrom(words) : words));
     return selectsOneSnapshot()
         ? later
         : "%s\nIf the incident was over by %s, this command reverts every change from %s until then:\n  %s"
@@ -95,37 +126,22 @@ record UndoTimes(
                 later,
                 end.snapshotTime(),
                 firstTime,
-                commandEndingAt(Optional.of(end.snapshotTime().toString())));
+                line(endingAt(Optional.of(end.snapshotTime().toString()))));
   }
 
-  /**
-   * @param secrets their paths as the user types them
-   * @param canExclude whether {@code --exclude} can name exactly those secrets
-   */
-  InvalidInputException refusalOfWritesOutside(
-      List<String> secrets, boolean canExclude, List<PlanReport.Snapshot> snapshots) {
-    List<String> excluding = new ArrayList<>(command);
-    excluding.addAll(
-        command.contains("--") ? command.indexOf("--") : command.size(),
-        secrets.stream().flatMap(path -> Stream.of("--exclude", path)).toList());
+  InvalidInputException refusalOf(WritesOutside outside, List<PlanReport.Snapshot> snapshots) {
     List<String> wider =
         endingAt(snapshots.stream().skip(1).map(PlanReport.Snapshot::location).findFirst());
     wider.set(wider.indexOf(typedFrom), first.location());
     return new InvalidInputException(
-        "The plan would revert %s that %s only written outside your times, so the cluster was not changed: %s\n%s\nTo revert those writes too, start at the snapshot of %s:\n  %s"
+        "The plan would revert %s, so the cluster was not changed.\n%s\nTo revert those writes too, start at the snapshot of %s:\n  %s"
             .formatted(
-                Amounts.count(secrets.size(), "secret"),
-                secrets.size() == 1 ? "was" : "were",
-                Problems.firstOf(secrets.stream().map(Printable::shellWord).toList(), ", "),
-                canExclude
-                    ? "To keep those writes, run:\n  " + line(excluding)
+                outside.describe(),
+                outside.canExclude()
+                    ? "To keep those writes, run:\n  " + line(outside.excludeFrom(command))
                     : "To keep those writes, list the other changes in a file, and pass it to --paths.",
                 snapshots.getFirst().takenAt(),
                 line(wider)));
-  }
-
-  private String commandEndingAt(Optional<String> end) {
-    return line(endingAt(end));
   }
 
   private List<String> endingAt(Optional<String> end) {

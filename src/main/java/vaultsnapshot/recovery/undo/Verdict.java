@@ -22,7 +22,6 @@ import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.snapshot.items.FieldChange;
 
 /**
  * How the cluster is after an undo.
@@ -86,12 +85,7 @@ public record Verdict(Merge merge, SnapshotDiff since) {
   private List<Note> whatStays() {
     List<Note> notices = new ArrayList<>();
     notices.add(Notice.ADDED_SINCE.about(pathsOf(change -> change.kind() == Change.Kind.ADDED)));
-    notices.add(
-        Notice.CREDENTIALS_CHANGED_SINCE.about(
-            pathsOf(change ->
-                !change.createdAgain()
-                    && (change.isOnlyOfCredentials()
-                        || change.fields().stream().anyMatch(FieldChange::credential)))));
+    notices.add(Notice.CREDENTIALS_CHANGED_SINCE.about(pathsOf(change -> change.hasCredentials())));
     notices.removeIf(notice -> notice.paths().isEmpty());
     if (since.newSecretIds() + since.newTokens() > 0) {
       notices.add(Notice.ISSUED_SINCE.note(since.newSecretIds(), since.newTokens()));

@@ -72,4 +72,10 @@ public record Change(
     /** A namespace with its own unseal keys. */
     LOCKED_NAMESPACE
   }
+
+  /** Returns whether the passwords or keys of an item that still exists have changed. */
+  public boolean hasCredentials() {
+    return !createdAgain
+        && (isOnlyOfCredentials() || fields.stream().anyMatch(FieldChange::credential));
+  }
 }

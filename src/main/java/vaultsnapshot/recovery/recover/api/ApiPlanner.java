@@ -80,7 +80,7 @@ public final class ApiPlanner {
     LiveMount live = destination(mount, typed.getFirst());
     if (!live.accepts(mount.entry())) {
       throw new ExplainedException(
-          "Can't recover into a different type of mount: %s was in %s, but %s is %s now. Use --to to recover into a mount of the original type. Or disable the current mount, which deletes all its data, and retry."
+          "Can't recover into a different type of mount: %s was in %s, but %s is %s now. Use --to to recover into a mount of the original type."
               .formatted(
                   request.show(typed.getFirst().path()),
                   mount.entry().kind(),

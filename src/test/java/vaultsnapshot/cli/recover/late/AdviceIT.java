@@ -81,7 +81,10 @@ final class AdviceIT {
             "kv2",
             "plain",
             "kv1",
-            "pki", "pki", "ca", "pki",
+            "pki",
+            "pki",
+            "ca",
+            "pki",
             "ssh",
             "ssh",
             "transit",
@@ -99,8 +102,15 @@ final class AdviceIT {
     vault.write("plain/jump", "{'value':'first'}");
     vault.write("auth/userpass/users/ann", "{'password':'right'}");
     vault.write("pki/root/generate/internal", "{'common_name':'CA','key_type':'ec'}");
-    String issuer = vault.write("ca/root/generate/internal", "{'common_name':'CA','key_type':'ec'}").get("issuer_id").getAsString();
-    vault.write("ca/roles/by-id", "{'issuer_ref':'%s','allow_any_name':true,'key_type':'ec','ttl':60}", issuer);
+    String issuer =
+        vault
+            .write("ca/root/generate/internal", "{'common_name':'CA','key_type':'ec'}")
+            .get("issuer_id")
+            .getAsString();
+    vault.write(
+        "ca/roles/by-id",
+        "{'issuer_ref':'%s','allow_any_name':true,'key_type':'ec','ttl':60}",
+        issuer);
     sshKey = vault.write("ssh/config/ca", "{'key_type':'ed25519'}").get("public_key").getAsString();
     Stream.of("transit", "other").forEach(mount -> vault.write(mount + "/keys/cards", "{}"));
     entity = vault.identity("entity", "bob", "{}");
@@ -174,12 +184,17 @@ final class AdviceIT {
   void roleOfARecreatedCaIssuesAgainInAScript() {
     String screen = output(cluster.script("recover ca/ --yes"), 0);
 
-    output(cluster.script(commands(screen, "ca/roles/by-id").getFirst().replace("vault-snapshot ", "") + " --yes"), 0);
+    output(
+        cluster.script(
+            commands(screen, "ca/roles/by-id").getFirst().replace("vault-snapshot ", "")
+                + " --yes"),
+        0);
 
     assertThat(vault.write("ca/issue/by-id", "{'common_name':'web'}").has("certificate")).isTrue();
   }
 
-  @Test void untouchedPkiMountIsOfferedNoDowntime() {
+  @Test
+  void untouchedPkiMountIsOfferedNoDowntime() {
     String screen = run(0, "recover pki/", "n");
 
     assertThat(screen).contains("pki/config/keys").doesNotContain("downtime");
@@ -244,6 +259,25 @@ final class AdviceIT {
     commands(lastOlderPlan, " recover ").forEach(command -> paste(command, "y"));
     assertThat(Stream.of("a", "a2", "b", "mid", "new").map(name -> cluster.get("carry/" + name)))
         .containsExactly("right", "right", "rotated", "right", "right");
+  }
+
+  @Test
+  void historyOfAPasswordHasNoCommandThatWouldKeepIt() {
+    String password = output(cluster.script("diff --since 3h --path auth/userpass/"), 0);
+    String folder =
+        output(
+            cluster.script(
+                "diff --since 6h --path ssh/ --path secret/carry/a --path secret/saved/early"),
+            0);
+
+    assertThat(password).contains("only revert those with --old-credentials");
+    assertThat(commands(password + folder, " recover ")).isEmpty();
+    assertThat(commands(folder, " undo ")).hasSize(1);
+    assertThat(
+            commands(
+                output(cluster.script("diff --since 6h --path plain/jump"), 0),
+                "recover plain/jump --overwrite"))
+        .hasSize(1);
   }
 
   @Test

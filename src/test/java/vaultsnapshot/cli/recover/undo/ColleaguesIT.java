@@ -40,7 +40,7 @@ import vaultsnapshot.support.servers.Terminal;
 final class ColleaguesIT {
   private static final String HOST = "127.0.0.1";
   private static final List<String> FOLDERS =
-      List.of("twice", "deleted", "keep", "revert", "saved");
+      List.of("twice", "deleted", "keep", "revert", "saved", "overrun", "both");
 
   @AutoClose private static OperatedCluster vault;
   private static Map<String, String> variables;
@@ -64,13 +64,15 @@ final class ColleaguesIT {
     backUp();
     nextSecond();
     Stream.of("keep", "revert", "saved").forEach(folder -> put(folder + "/other", "earlier"));
+    put("both/db", "earlier");
     start = nextSecond();
     FOLDERS.forEach(folder -> put(folder + "/db", "wrong"));
     Stream.of("fields/once", "app/db")
         .forEach(name -> vault.write("secret/data/" + name, "{'data':{'password':'old'}}"));
     end = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     nextSecond();
-    Stream.of("twice/other", "deleted/other", "deleted/purged").forEach(name -> put(name, "later"));
+    Stream.of("overrun/other", "twice/other", "deleted/other", "deleted/purged")
+        .forEach(name -> put(name, "later"));
     vault.write("secret/data/app/db", "{'data':{'password':'rotated'}}");
     nextSecond();
     nextBackup = backUp();
@@ -219,6 +221,21 @@ final class ColleaguesIT {
         0);
 
     assertThat(valuesIn(folder)).containsExactly("right", expected);
+  }
+
+  @Test
+  void commandForAnOverrunEndTimeKeepsALaterWrite() {
+    String refusal = output(script(undoInScript("overrun").replace(nextBackup, end.toString())), 2);
+
+    output(script(refusal.replaceFirst("(?s).*?run:\n  ([^\n]*).*", "$1")), 0);
+
+    assertThat(valuesIn("overrun")).containsExactly("right", "later");
+  }
+
+  @Test
+  void rowSaysIfOneOfItsWritesWasOutsideTheTimes() {
+    assertThat(output(script(undoInScript("both") + " --dry-run"), 0))
+        .contains("also reverts what was written before");
   }
 
   @Test
