@@ -239,7 +239,7 @@ final class DeployIT {
 
   @Test
   void samFindsTheStackWithoutItsName() throws Exception {
-    Page page = Page.read("docs/reference/sam.md");
+    Page page = Page.read("docs/setup/sam.md");
     assertThat(stack.sam(page.command("sam remote invoke"))).contains("\"checked\"");
     // The command fails if it doesn't find the stack.
     stack.sam(page.command("sam logs"));

@@ -12,8 +12,7 @@ import vaultsnapshot.support.simulation.Thing.Kind;
 public record KnownDifferences(
     Map<String, Thing> from, Map<String, Thing> now, List<String> paths) {
   /**
-   * Returns the row of the table in {@code docs/recover/get-data-back.md} that applies, if any
-   * does.
+   * Returns the row of the last table in {@code docs/reference/items.md} that applies, if any does.
    */
   public Optional<String> find() {
     Map<String, Boolean> rows = new LinkedHashMap<>();

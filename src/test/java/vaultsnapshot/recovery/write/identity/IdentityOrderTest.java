@@ -46,7 +46,7 @@ import vaultsnapshot.recovery.write.api.Policies;
  * Reverts random incidents in memory, and checks after each write that nobody has access that they
  * had neither before nor after the incident. {@code -Dseed=7 -Dstates=1} repeats one of them.
  *
- * <p>Access is a policy's name and text, so the limits in docs/reference/write-order.md don't
+ * <p>Access is a policy's name and text, so the limits in docs/recover/failed-writes.md don't
  * apply: there are no deny rules, templates, namespaces or data.
  */
 final class IdentityOrderTest {
