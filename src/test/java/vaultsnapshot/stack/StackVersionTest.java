@@ -51,8 +51,13 @@ final class StackVersionTest {
   }
 
   @Test
-  void pagesAndTemplatesDontRepeatTheNumber() throws IOException {
-    List<String> files = new ArrayList<>(List.of("README.md", "template.yaml", "replica.yaml"));
+  void readmeStatesTheNumber() throws IOException {
+    assertThat(Page.read("README.md").text()).contains("version " + Version.NUMBER + ".");
+  }
+
+  @Test
+  void otherPagesAndTemplatesDontRepeatTheNumber() throws IOException {
+    List<String> files = new ArrayList<>(List.of("template.yaml", "replica.yaml"));
     files.addAll(Page.allIn("docs"));
     for (String file : files) {
       assertThat(Page.read(file).text())
