@@ -48,8 +48,9 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
 
   /**
    * @param hasBackup whether the current data is backed up first
+   * @param keepsRootTokens whether the restore carries the cluster's root tokens over
    */
-  String rows(boolean hasBackup) {
+  String rows(boolean hasBackup, boolean keepsRootTokens) {
     Rotations rotations = consequences.rotations();
     return row(
             "Keys",
@@ -82,7 +83,10 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
             leases(
                 "These leases aren't in the snapshot, so Vault will never delete their database and cloud users. Revoke the leases with 'lease revoke' before you restore:",
                 forgotten(false)),
-            leases("These tokens aren't in the snapshot and will stop working:", forgotten(true)))
+            leases(
+                "These tokens aren't in the snapshot and will stop working"
+                    + (keepsRootTokens ? ", except for root tokens, which stay valid:" : ":"),
+                forgotten(true)))
         + row("", hint());
   }
 

@@ -158,7 +158,7 @@ final class NextSteps {
     }
     // Each command has the address, because the accessor is valid in the token's source cluster
     // too.
-    return "These root tokens aren't in the snapshot, but were carried over and can read the restored data. If you restored another cluster's snapshot here earlier, some belong to that cluster. Identify those by their creation times, and revoke them. This also revokes their child tokens."
+    return "These root tokens aren't in the snapshot, but were carried over and can read the restored data. After an attack, revoke all but your own. If you restored another cluster's snapshot here earlier, some belong to that cluster. Identify those by their creation times, and revoke them. This also revokes their child tokens."
         + tokens.stream()
             .map(token ->
                 "\n  Created %s%s:\n    VAULT_ADDR=%s %s token revoke -accessor %s"

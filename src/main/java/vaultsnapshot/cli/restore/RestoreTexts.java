@@ -74,7 +74,9 @@ public final class RestoreTexts {
         + row("Lost", lost(plan), plan.impact().isCompared() ? "" : lostUnseen(target))
         + plan.impact()
             .consequences()
-            .map(found -> new ConsequenceTexts(found, listAll, folding).rows(backup.isPresent()))
+            .map(found ->
+                new ConsequenceTexts(found, listAll, folding)
+                    .rows(backup.isPresent(), plan.isRewritten()))
             .orElse("")
         + row("Unchecked", tampering(plan), unchecked(plan, backup.isPresent()))
         + row("Login", plan.impact().access().map(RestoreTexts::login).orElse(""))

@@ -242,6 +242,12 @@ final class RewrittenRestoreIT {
       Path old = admin.snapshot(folder.resolve("before-rekey.snap"));
       ClusterKeys current = rekey(cluster);
       store.write("db", Map.of("value", "changed"));
+      String newRoot =
+          admin
+              .post("auth/token/create-orphan", json("{'policies':['root'],'ttl':'1h'}"))
+              .auth()
+              .get("client_token")
+              .getAsString();
 
       List<String> answers = new ArrayList<>(keys(cluster));
       answers.addAll(current.unsealKeys());
@@ -249,6 +255,8 @@ final class RewrittenRestoreIT {
           runner(cluster, BUCKET_SETTINGS)
               .answer(answers, "restore", old.toString(), "--confirm", "127.0.0.1");
       assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
+      assertThat(done.out()).contains("except for root tokens, which stay valid");
+      assertThat(admin.withToken(newRoot).statusOf("sys/mounts")).hasValue(200);
       LocalNode node = cluster.leader();
       node.kill();
       node.start();

@@ -2,6 +2,7 @@ package vaultsnapshot.support.simulation;
 
 import com.google.gson.JsonObject;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -14,6 +15,9 @@ import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -40,6 +44,13 @@ public record AdviceJudge(JsonPlan first, Function<String[], Result> cli) {
           "quota-mount-moved",
           "delete-and-retry",
           "retry-with-overwrite");
+
+  /**
+   * Only the second plan can find these obstacles. It writes nothing there, and names the next
+   * step.
+   */
+  private static final Set<Note.Code> LATER_OBSTACLES =
+      Set.of(Problem.ID_IN_USE, Problem.ISSUER_NAME_IN_USE, MergeSkipReason.LINK_LEFT_OUT);
 
   /** The mount's sentence asks for a missing or empty mount. */
   private static final Pattern NEEDS_ROOM = Pattern.compile("without-.*|mount-replaced");
@@ -108,9 +119,8 @@ public record AdviceJudge(JsonPlan first, Function<String[], Result> cli) {
     if (!second.skipped(Skip.Category.BLOCKER).isEmpty()) {
       return NEEDS_ROOM.matcher(advice.code()).matches() ? List.of() : List.of("is blocked");
     }
-    // The sentence asks to remove references to the new entity or group first.
-    if (advice.code().matches("created-again|successor-edited")
-        && second.codes(advice.item()).contains(Problem.ID_IN_USE)) {
+    if (Stream.concat(Stream.of(advice.item()), advice.paths().stream())
+        .anyMatch(path -> !Collections.disjoint(second.codes(path), LATER_OBSTACLES))) {
       return List.of();
     }
     List<String> faults = new ArrayList<>();
@@ -152,10 +162,20 @@ public record AdviceJudge(JsonPlan first, Function<String[], Result> cli) {
     return faults;
   }
 
-  /** A plan also lists the other end of a membership, and a whole mount instead of its items. */
+  /**
+   * A plan also lists the other end of a membership, a recreated mount's quotas, and a whole mount
+   * instead of its items.
+   */
   private boolean isImplied(Advice advice, JsonPlan second, String path) {
     if (advice.code().equals("exact-keeps-ids")) {
-      return first.changes().keySet().stream().anyMatch(item -> isAtOrUnder(item, path));
+      boolean hadOtherId =
+          !Collections.disjoint(
+              first.codes(path), Set.of(Omission.ID_OF_COPY, Problem.IDENTITY_RECREATED));
+      return hadOtherId
+          || first.changes().keySet().stream().anyMatch(item -> isAtOrUnder(item, path));
+    }
+    if (path.startsWith("sys/quotas/")) {
+      return advice.item().endsWith("/") && second.changes().get(path).equals("create");
     }
     List<String> names =
         Stream.concat(Stream.of(advice.item()), advice.paths().stream())
