@@ -39,7 +39,7 @@ public final class OlderOption {
   }
 
   /**
-   * Takes an answer such as {@code o 6h}. Returns false after explaining why it selects nothing.
+   * Parses {@code o} or {@code o TIME}, and stores the snapshots to search. Prints a warning and returns false if there are none.
    */
   public boolean choose(String answer) {
     String time = answer.replaceFirst("\\S+", "").strip();

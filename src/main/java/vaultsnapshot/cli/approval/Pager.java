@@ -11,7 +11,7 @@ final class Pager {
   private Pager() {}
 
   /**
-   * Stops at the first answer other than Enter.
+   * Prints the lines page by page, until the user answers anything but Enter.
    *
    * @param choices the end of the question after each page
    * @param menu follows the last page, so each page leaves room for it

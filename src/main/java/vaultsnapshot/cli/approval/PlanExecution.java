@@ -32,8 +32,7 @@ import vaultsnapshot.recovery.saved.SavedPlanCheck;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Takes a plan of {@code recover} or {@code undo} to its result: limits it to a saved plan, shows
- * it, asks, and writes.
+ * Runs a plan of {@code recover} or {@code undo}: limits it to a saved plan if there is one, gets it approved through an {@link ApprovalPrompt}, writes it, and prints the result.
  */
 public record PlanExecution(
     ClusterAccess access,

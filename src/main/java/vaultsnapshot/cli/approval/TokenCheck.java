@@ -31,7 +31,7 @@ public record TokenCheck(ClusterAccess access) {
   /** Each path can cost a request. Planning checks the token again. */
   private static final int MAX_PATHS = 20;
 
-  /** An undo may write in any mount. Whether it pauses shows only in its plan. */
+  /** Checks only the read permissions, because the plan decides which mounts an undo writes to, and whether it pauses. */
   public void forUndo() throws IOException, InterruptedException {
     VaultSession session = access.logIn();
     PermissionCheck check =

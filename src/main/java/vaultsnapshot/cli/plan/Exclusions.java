@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 /**
  * The paths that a run leaves alone, and that its suggested commands must leave alone too.
  *
- * @param typed the paths that {@code --exclude} can name
+ * @param typed the paths that a user can type after {@code --exclude}
  * @param untypeable the paths that only the prompt or a saved plan can exclude, such as items in a
  *     moved mount
  */

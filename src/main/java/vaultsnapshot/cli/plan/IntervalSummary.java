@@ -34,7 +34,7 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
       gaps.add(Amounts.count(diff.unreadable().size(), "damaged item"));
     }
     List<Change> changes = diff.changes();
-    // Nobody looks for an added item among lost ones.
+    // Added items are only named if there are no other changes, because users look for what was lost.
     boolean hasOnlyAdded = changes.stream().allMatch(change -> change.kind() == Kind.ADDED);
     return new IntervalSummary(
         changes.stream()
@@ -46,7 +46,7 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
         gaps);
   }
 
-  /** For unreadable snapshots at the start or the end of a history. */
+  /** Summarizes unreadable snapshots at the start or the end of a history. */
   public static IntervalSummary ofUnreadable(int snapshots) {
     return new IntervalSummary(
         List.of(),

@@ -194,7 +194,7 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
         report.downtime().map(this::downtime).orElse(List.of()));
   }
 
-  /** A change appears in one section only, so the count of the other section would miss it. */
+  /** Counts the irreversible changes that have a second risk. Each change appears in one section only, so the other section's count misses them. */
   private String overlappingRisks() {
     List<String> counts = new ArrayList<>();
     addCount(

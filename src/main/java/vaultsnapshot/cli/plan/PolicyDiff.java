@@ -169,7 +169,7 @@ public final class PolicyDiff {
     StringBuilder part = new StringBuilder();
     int used = 0;
     for (int character : text.codePoints().toArray()) {
-      // Anything but ASCII may be twice as wide.
+      // A terminal may give a non-ASCII character two columns.
       int width = character < 128 ? 1 : 2;
       if (used + width > columns) {
         parts.add(part.toString());

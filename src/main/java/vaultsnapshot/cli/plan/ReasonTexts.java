@@ -60,7 +60,7 @@ final class ReasonTexts {
       case AUDIT_DEVICE ->
           "A broken audit device can block all requests, so audit devices are never recovered automatically. Run 'vault audit enable' with the options from your own configuration.";
       case NAMESPACE_DELETED ->
-          "Only 'restore' recovers a deleted namespace, its auth methods and its entire mounts. A new namespace with the same name ('bao namespace create') can take its secrets, transit keys, CAs and policies: pass their paths to 'recover', without --whole.";
+          "Only 'restore', which loses all later writes, recovers a deleted namespace with its auth methods and entire mounts. You can recover its secrets, transit keys, CAs and policies into a new namespace with the same name ('bao namespace create'): pass their paths to 'recover', without --whole.";
       case NAMESPACE_CHANGED -> "Namespace settings must be reverted manually.";
       case NAMESPACE_LOCKED ->
           "The namespace is locked. Unlock it, then retry:\n  bao namespace unlock "
@@ -78,7 +78,7 @@ final class ReasonTexts {
       case REVOKED ->
           "This CA was revoked, and revocations are never reverted. Clients that check the CRL will reject its certificates, so issue a new CA certificate.";
       case EDITED_OUTSIDE ->
-          "between the snapshots, it was only written outside your times (%s); it was edited again since, and keeps its current value"
+          "not reverted: it was only written outside your times (%s), and has been edited again since"
               .formatted(note.values());
       case KEPT_CREDENTIALS ->
           note.note().keepsCredentials()
@@ -95,7 +95,7 @@ final class ReasonTexts {
           "recovers the group membership for %s, which has a new ID but the original's name, settings and aliases; if that is really a different user or group, pass its path to --exclude"
               .formatted(note.paths());
       case ALREADY_DELETED ->
-          "was already soft-deleted in the snapshot, so it is left as it is now. Passing its own path to 'recover' would replace any current value with the deleted one";
+          "was already soft-deleted in the snapshot, so it is left as it is now. Take care: naming this secret's own path in 'recover' replaces any current value with the soft-deleted value";
       case EXPIRED ->
           "not recovered, because it expired as scheduled (for example, through delete_version_after)";
       case DESTROYED_VERSIONS ->

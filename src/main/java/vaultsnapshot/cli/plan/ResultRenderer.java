@@ -260,7 +260,7 @@ public record ResultRenderer(
     return new ArrayList<>(hasCommands ? Section.unfolded(sections, layout) : fit(sections));
   }
 
-  /** A 403 doesn't show that this run has changed the token's permissions. */
+  /** Explains failures that may come from this run's changes to the user's own permissions, which a 403 doesn't reveal. */
   private List<Line> ownAccessAdvice(List<Skip> failures) {
     boolean mayHaveChanged =
         hasSentWrites
@@ -279,7 +279,7 @@ public record ResultRenderer(
         .toList();
   }
 
-  /** Leaves out what the plan above has said. */
+  /** Leaves out the skipped items that the plan has already printed. */
   private List<Skip> notInSight(List<Skip> skips) {
     Set<Skip> planned = new HashSet<>(report.plan().skipped());
     return skips.stream()

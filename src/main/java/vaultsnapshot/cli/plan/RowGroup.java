@@ -12,10 +12,10 @@ import vaultsnapshot.core.text.Amounts;
 
 /** Rows with the same marker that a folded plan shows under their common prefix. */
 final class RowGroup {
-  /** No screen has room for a line for each of more rows. */
+  /** A larger group never gets one line for each row, because no screen has room for that. */
   private static final int MAX_ROWS = 40;
 
-  /** Nor for more names. */
+  /** A larger group never lists its rows' names. */
   private static final int MAX_NAMES = 1_000;
 
   enum Detail {

@@ -22,7 +22,7 @@ import vaultsnapshot.cli.terminal.Layout;
  * Sorts the rows of a section into groups, so that the unusual ones don't vanish among the many.
  */
 final class RowGrouping {
-  /** So few rows are no pattern, and get their details before larger groups get their names. */
+  /** Groups of up to this many rows get room for their details before larger groups get room for their names. */
   static final int FEW = 3;
 
   /** A longer gap between two KV writes starts another burst. */
@@ -114,7 +114,7 @@ final class RowGrouping {
         row.times().stream().map(written -> starts.floor(written.time())).distinct().toList();
   }
 
-  /** Returns what an item is called. */
+  /** Returns the noun for a row's kind of item. */
   static String kindOf(Row row) {
     Matcher kind = KIND.matcher(row.path());
     return kind.find()

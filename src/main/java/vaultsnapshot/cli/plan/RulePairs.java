@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * lines of a long diff show what changes.
  */
 final class RulePairs {
-  /** More than there are capabilities, which are always shown in full. */
+  /** Longer lists are shortened. The limit exceeds the number of capabilities, so those are always shown in full. */
   private static final int MAX_VALUES = 10;
 
   private static final String STRING = "\"(?:\\\\.|[^\"\\\\])*+\"";

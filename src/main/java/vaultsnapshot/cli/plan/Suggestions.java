@@ -12,13 +12,12 @@ import vaultsnapshot.cli.plan.SuggestedCommand.Flag;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Ends a sentence of advice such as "To replace it, ". The ending is a command if one is known to
- * work. Without one, it names the options and the snapshot.
+ * Writes the end of each sentence of advice in a plan, such as the part after "To replace it, ". The end is a {@link SuggestedCommand} if one is known to work. Otherwise, it only names the options and the snapshot.
  *
  * @param snapshot the argument that selects the snapshot with the wanted data
- * @param run the command that made the plan. The record of a run doesn't have it
- * @param differing sorted: the paths that an undo up to now would write. Only conflicts need them
- * @param canPick whether the user is on a terminal, and the bucket has other snapshots
+ * @param run the command that made the plan. It is unknown when {@code show} prints the record of a run
+ * @param differing the sorted paths that an undo up to now would write, so that the command for one conflict can exclude the paths below it
+ * @param canPick whether {@code undo} without times could list the bucket's snapshots on a terminal
  */
 public record Suggestions(
     CommandRenderer commands,

@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Remembers what the plans that the user has left with {@code o} would have recreated. An older
+ * Remembers which items the plans that the user has declined with {@code o} would have recreated. An older
  * snapshot can lack such an item, or have it with a password that was rotated since.
  */
 final class DeclinedPlans {

@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
  * another bad value.
  *
  * <p>This is a pure function. {@link SnapshotWalk} performs its steps, and reports their events.
- * Snapshots are identified by counting: "3 candidates" are the three oldest ones in the bucket.
+ * The policy never sees a snapshot, only how many are left to search: a search with 3 candidates reads the bucket's three oldest snapshots.
  */
 final class SearchPolicy {
   /** Why an older snapshot is needed. */

@@ -29,7 +29,7 @@ final class RecentChanges {
   private static final int PAGE_SNAPSHOTS = 6;
 
   /**
-   * A page goes on until it has a change, but a mistyped path mustn't download the whole bucket.
+   * A page reads snapshots until it finds a change, but at most this many, so that a mistyped path doesn't download the whole bucket.
    */
   private static final int MAX_PAGE_SNAPSHOTS = 48;
 

@@ -194,7 +194,8 @@ final class PlanRendererTest {
     for (Class<?> type : Note.Code.class.getPermittedSubclasses()) {
       text.append("\n## %s\n\n```text\n".formatted(headings.get(type)));
       for (Object code : type.getEnumConstants()) {
-        FullPath other = new FullPath("OTHER");
+        // These notices list items of the plan itself.
+ FullPath other = new FullPath(code == Notice.OUTDATED_ITEMS || code == Notice.ITEMS_LEFT_BEHIND ? "ITEM" : "OTHER");
         SampleValues sample = SampleValues.of((Note.Code) code);
         Note note =
             new Note(
@@ -215,8 +216,7 @@ final class PlanRendererTest {
                         .contains(code)
                     ? SamplePlans.policy()
                     : incident(0),
-                new FullPath("ITEM"),
-                note);
+                new FullPath("ITEM"), note);
         text.append(PlanJson.label(note.code()))
             .append(": ")
             .append(sample.withNames(words.text()))
