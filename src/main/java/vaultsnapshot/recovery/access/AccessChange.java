@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Whom a change of access affects, as far as that is known.
+ * Who is affected by an access change, as far as that is known.
  *
  * @param attachments present for a policy
  * @param secretIds the secret IDs that become valid again

@@ -7,7 +7,7 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /**
  * Decides which changes concern access. It looks only at what is touched, and never at the
- * direction: a policy that is restored can deny, and a setting that goes away can open.
+ * direction: a policy that is restored can deny, and removing a setting can grant access.
  *
  * <p>Judging each setting would require Vault's whole policy engine, and a wrong guess would hide
  * the line that matters.
@@ -23,8 +23,8 @@ final class AccessRule {
       Pattern.compile("(?s)sys/(mounts|quotas|policies/password|storage|audit|config)/.*");
 
   /**
-   * In a secrets engine: what issues credentials, signs or revokes. The empty name is the engine
-   * itself.
+   * Matches the paths in a secrets engine that control issuing credentials, signing or revocation.
+   * The empty path is the engine itself.
    */
   private static final Pattern ISSUING =
       Pattern.compile(

@@ -16,10 +16,12 @@ import vaultsnapshot.core.vault.http.VaultException;
  * Asks the API who has which policy, so that recovering a policy needs no snapshot of the cluster.
  */
 public final class LiveHolders {
-  /** Each holder takes a request, and somebody waits for the plan. */
+  /**
+   * Reading each user, role, entity or group costs one request while the user waits for the plan.
+   */
   private static final int MAX_HOLDERS = 1_000;
 
-  /** Where each type of auth method has its holders. */
+  /** The paths under which each type of auth method lists its users, groups or roles. */
   private static final Map<String, List<String>> FOLDERS =
       Map.of(
           "approle|jwt|oidc|kubernetes|aws|azure|gcp|alicloud|oci", List.of("role/"),
@@ -31,7 +33,7 @@ public final class LiveHolders {
   private final DataApi api;
   private final PolicyHolders holders = new PolicyHolders();
 
-  /** The names of the holders below their mounts, by their paths. */
+  /** Maps each policy holder's full API path to its path relative to its mount. */
   private final Map<String, String> names = new TreeMap<>();
 
   private LiveHolders(DataApi api) {

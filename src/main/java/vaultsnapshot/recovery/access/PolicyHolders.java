@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordType;
 public final class PolicyHolders {
   static final String FOLDER = "sys/policies/acl/";
 
-  /** Where a holder names its policies. GitHub's teams and users have them as their value. */
+  /** The fields that list attached policies. GitHub team and user mappings use {@code value}. */
   private static final List<String> FIELDS =
       List.of("token_policies", "policies", "Policies", "allowed_policies", "value");
 

@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 
 /**
- * What may be shown of an AppRole's secret ID. Nobody can log in with that.
+ * The details of an AppRole secret ID that are safe to print, because they can't be used to log in.
  *
  * @param role the path of its role
  * @param metadata such as {@code host=web1}; empty without any

@@ -16,7 +16,7 @@ public record AccessGain(Set<String> attached, Set<String> widened) {
   private static final String ANY = "*";
   public static final AccessGain NONE = new AccessGain(Set.of(), Set.of());
 
-  /** For a write that lets somebody in whose policies aren't known. */
+  /** For a write that enables a login whose policies aren't known. */
   public static final AccessGain ANY_POLICY = attaching(Set.of(ANY));
 
   public static AccessGain attaching(Set<String> policies) {

@@ -28,7 +28,7 @@ final class Outcomes {
   private final Map<FullPath, Remedy> remedies = new HashMap<>();
   private final Set<FullPath> touched = new HashSet<>();
 
-  /** How many requests were sent for a path whose effect no read has shown. */
+  /** For each path, the number of sent requests whose effect hasn't been confirmed by a read. */
   private final Map<FullPath, Integer> unverified = new HashMap<>();
 
   private final List<Skip> remarks = new ArrayList<>();
@@ -72,7 +72,7 @@ final class Outcomes {
     counts.remove(path, 0);
   }
 
-  /** Keeps the first reason, from which the later ones follow. */
+  /** Keeps only a path's first failure, because later ones are its consequences. */
   synchronized void fail(Collection<FullPath> paths, Note reason) {
     paths.forEach(path -> failures.putIfAbsent(path, reason));
   }

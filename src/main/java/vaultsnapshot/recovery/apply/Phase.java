@@ -1,9 +1,9 @@
 package vaultsnapshot.recovery.apply;
 
 /**
- * The order of writes. Access is taken away first and granted last, so wherever a run stops, nobody
- * has access that they have neither before nor after it. No order can guarantee that for every deny
- * rule or overlapping glob.
+ * The order of writes. Access is taken away first and granted last, so an interrupted run never
+ * gives anyone access beyond what they had before it or would have after it. No order can guarantee
+ * that for every deny rule or overlapping glob.
  */
 public enum Phase {
   /** The pause changes all its records atomically, so they need no order. */
@@ -16,7 +16,9 @@ public enum Phase {
   ROLE_POLICIES,
   /** Mounts, settings, secrets, keys, CAs and repairs, at the paths that their mounts have now. */
   DATA,
-  /** Policies name paths, so mounts must be back at theirs before any grant returns. */
+  /**
+   * Policies refer to mounts by path, so mounts must be moved back before access is granted again.
+   */
   MOVES,
   /** Quotas, which need their mounts at the old paths, and the rest of {@code sys/}. */
   SYSTEM,
@@ -29,7 +31,10 @@ public enum Phase {
   DETACHED_POLICIES,
   /** Checks and data with access changes, if they need rights that the operator regains. */
   DEFERRED_ACCESS,
-  /** Policies that need such rights, or must follow {@link #DEFERRED_ACCESS}. */
+  /**
+   * Policy writes that need rights that the operator regains, or must follow {@link
+   * #DEFERRED_ACCESS}.
+   */
   DEFERRED_POLICIES,
   /** Adds the operator to groups that the next phase neither creates nor narrows. */
   OWN_MEMBERS,

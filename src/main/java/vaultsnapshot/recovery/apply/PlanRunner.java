@@ -121,7 +121,7 @@ public final class PlanRunner {
     StepWriter writer = new StepWriter(step, outcomes, plan.ping(), polling);
     try {
       step.body().accept(writer);
-      // A step that streams its items may no longer have found one.
+      // A step that streams its items never reports one that has disappeared since planning.
       writer.failRest(Problem.ERROR.note(ChangedSincePlan.MESSAGE));
     } catch (ExplainedException failure) {
       writer.failRest(Problem.ERROR.note(failure.getMessage()));

@@ -14,7 +14,10 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 public interface PlannedRun<R> extends Replannable<R> {
   WritePlan writes();
 
-  /** Checks the cluster for a pause when it is first called. */
+  /**
+   * Returns the plan of the pause, if one is needed. The first call runs its preflight checks
+   * against the cluster.
+   */
   Optional<PausePlan> pause() throws IOException, InterruptedException;
 
   /** Returns the snapshot that the data comes from. */

@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The policies of the command's own token, by name. Their text is never evaluated, so a lockout is
- * only certain once nothing but {@code default} is left.
+ * The names of the operator's policies, and the token, entity or group that each comes from. Policy
+ * documents aren't evaluated, so a lockout is only certain once nothing but {@code default} is
+ * left.
  *
  * @param policies the policies of each entity and group that could be read, by its ID
  * @param parents the groups of which each entity and group is a direct member
@@ -23,7 +24,7 @@ public record PolicySources(
     Map<String, Set<String>> parents) {
   public static final PolicySources UNKNOWN = new PolicySources(List.of(), "", Map.of(), Map.of());
 
-  /** Returns the step that takes the token's last policy, if another step follows it. */
+  /** Returns the step that detaches the token's last policy, unless it is the final step. */
   Optional<WriteStep> findLockout(List<WriteStep> ordered) {
     if (!mayHaveRights()) {
       // The token's rights come from the default policy, which stays attached.

@@ -29,7 +29,7 @@ public interface Probe {
   record Pending(IoRunnable write) implements Reading {}
 
   /**
-   * The item has a third state.
+   * The item matches neither the state that the plan saw nor the wanted state.
    *
    * @param explanation sentences on how it differs from the wanted one, or empty
    */

@@ -145,7 +145,7 @@ public final class StepWriter {
     return hasFailed;
   }
 
-  /** Sets what the result advises if the item ends up failed, where a second run isn't enough. */
+  /** Sets the advice to show if the item fails and running the command again won't repair it. */
   public void ifUnfinished(FullPath path, Note remedy) {
     outcomes.remedy(listed(path), new Outcomes.Remedy(remedy, true));
   }
@@ -159,7 +159,7 @@ public final class StepWriter {
     outcomes.withdrawRemedy(listed(path));
   }
 
-  /** Reports that a written item doesn't work yet. That blocks nothing. */
+  /** Reports that a written item doesn't work yet. Later steps still run. */
   public void needsRepair(FullPath path, String message) {
     outcomes.remark(
         new Skip(listed(path), Skip.Category.NEEDS_REPAIR, Problem.ERROR.note(message)));

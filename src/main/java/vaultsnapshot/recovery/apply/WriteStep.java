@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * @param lockout present if the step could take access away from the command's own token. It holds
  *     the grants that are only safe after this step
  * @param isDenied whether the token lacks a right for it before the run
- * @param separable the paths that no other path of their mount builds on, so that they can be
+ * @param separable the paths that no other write in their mount depends on, so that they can be
  *     written in a step of their own. The body skips those that its writer doesn't include
  */
 public record WriteStep(
@@ -133,7 +133,8 @@ public record WriteStep(
   }
 
   /**
-   * A step of the operator can be delayed into a phase of data, but it remains an access change.
+   * A step that affects the operator's token is still an access change when it is delayed into a
+   * data phase.
    */
   boolean canBeBlocked() {
     return phase.canBeBlocked() || lockout.isPresent();

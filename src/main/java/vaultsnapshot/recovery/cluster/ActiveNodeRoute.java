@@ -25,7 +25,10 @@ public final class ActiveNodeRoute {
                 target));
   }
 
-  /** Like {@link #forPause}, but accepts any route to Vault, whose standbys redirect a snapshot. */
+  /**
+   * Like {@link #forPause}, but accepts any route to HashiCorp Vault, whose standbys redirect a
+   * snapshot upload.
+   */
   public static VaultSession forRestore(VaultSession cluster, TargetCluster target)
       throws IOException, InterruptedException {
     Optional<VaultSession> pinned = pin(cluster, target);

@@ -12,7 +12,10 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 
-/** Finds out when Vault's autopilot runs, from its state, which changes only then. */
+/**
+ * Finds the timing of autopilot's periodic check by polling its state, which changes only on a
+ * tick.
+ */
 public final class AutopilotTick {
   /** Autopilot also reconciles every 10 s, but that coincides with every fifth tick. */
   public static final Duration PERIOD = Duration.ofSeconds(2);
@@ -67,7 +70,10 @@ public final class AutopilotTick {
     }
   }
 
-  /** Saves the wait for a tick that won't come, if the token may read the server's settings. */
+  /**
+   * Detects a non-default autopilot interval, to avoid waiting for a tick that won't come. This
+   * needs permission to read the server's configuration.
+   */
   private boolean hasOtherInterval() throws IOException, InterruptedException {
     return Json.object(api.readIfAllowed("sys/config/state/sanitized"), "storage")
         .flatMap(storage -> Json.object(storage, "raft"))

@@ -24,26 +24,28 @@ import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
 /**
- * Stops the clients of a cluster with rate limits.
+ * Blocks client requests with rate limit quotas.
  *
- * <p>Vault applies only the most specific limit to a request, and allows only one for each path. So
- * the pause lowers all existing limits, and adds a global one if there is none. Even the lowest
- * limit lets one request from each address pass. See {@link PauseLimits}.
+ * <p>Vault applies only the most specific quota to a request, and allows only one for each path. So
+ * the pause lowers all existing quotas, and adds a global one if there is none. Even the lowest
+ * rate lets one request from each address pass. See {@link PauseLimits}.
  *
- * <p>The pause stores itself as one more exempt path, which matches no request. So the first write
- * of the pause stores the limits that it must set back. Each administrator can read it, and each
- * snapshot that contains the pause contains it too.
+ * <p>The pause's state is stored as an extra entry in {@code rate_limit_exempt_paths}, which
+ * matches no request. Its first write therefore saves the quotas that it must restore. Any
+ * administrator can read that entry, and every snapshot taken during the pause contains it.
  *
  * @param by who began it
  * @param since when it began
- * @param own the cluster's own limits. They are lost if somebody clears the exempt paths, and the
- *     pauses of version 0.1 didn't store them
+ * @param own the original quotas. They are lost if somebody clears the exempt paths, and the pauses
+ *     of version 0.1 didn't store them
  */
 public record ClientPause(String by, String since, Optional<RateLimits> own) {
-  /** The limit that stops the clients of a cluster without a global limit of its own. */
+  /** The global quota that a pause adds if the cluster has none. */
   public static final String ADDED_LIMIT = PauseLimits.GLOBAL;
 
-  /** The number of limits that keep the way out open. */
+  /**
+   * The maximum number of quotas that a pause adds to keep the endpoints for ending it reachable.
+   */
   public static final int ADDED_WAYS_OUT = PauseLimits.WAYS_OUT.size();
 
   static final String MARK = "cubbyhole/vault-snapshot";
@@ -54,7 +56,10 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
 
   private static final Duration MIN_TOKEN_LIFE = Duration.ofMinutes(15);
 
-  /** What the restore, the end of the pause, and the health checks of load balancers need. */
+  /**
+   * The paths that stay exempt for the restore, for ending the pause, and for load balancer health
+   * checks.
+   */
   private static final List<String> EXEMPT =
       List.of(
           "sys/health",
@@ -106,7 +111,10 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     return api.read(RateLimits.CONFIG).orElse(Json.of());
   }
 
-  /** Version 0.1 made each limit exempt that it lowered, but not their list. */
+  /**
+   * A pause from version 0.1 exempted the path of each quota that it lowered, but not the endpoint
+   * that lists them.
+   */
   private static Map<String, JsonObject> readLimits(DataApi api, JsonObject config)
       throws VaultException, InterruptedException {
     List<String> exempt =
@@ -149,7 +157,8 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
             .read(VaultOperation.LOOK_UP_TOKEN)
             .map(TokenStatus::read)
             .orElse(TokenStatus.UNKNOWN);
-    // The restore notices its end by a mark in the cubbyhole.
+    // The restore detects its completion with a cubbyhole marker, and batch tokens have no
+    // cubbyhole.
     if (token.isBatch()) {
       throw new ExplainedException(
           "Your token is a batch token, but this command needs a service token. Log in with a role or user whose token_type is 'service'.");
@@ -167,7 +176,8 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     if (PauseLimits.lowered(own).containsKey(ADDED_LIMIT)) {
       PermissionCheck.require(cluster, "delete", ADDED_LIMIT);
     }
-    // A token that may not add the limits for the way out pauses without them.
+    // The quotas that keep the pause's own endpoints reachable are optional, so a token that can't
+    // create them needs no permission to delete them.
     for (String path :
         PauseLimits.raised(own).keySet().stream().filter(PauseLimits::isAdded).limit(1).toList()) {
       if (cluster.may("update", path)) {
@@ -177,7 +187,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     return token.displayName().orElse("unknown");
   }
 
-  /** Begins the pause. Call {@link #end} also if this fails. */
+  /** Begins the pause. Call {@link #end} even if this fails. */
   public void begin(DataApi api) throws IOException, InterruptedException {
     api.write(RateLimits.CONFIG, config());
     // Vault 1.5 ignores the exempt paths. A lowered limit would then lock out this command too.
@@ -187,7 +197,8 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
               .formatted(RateLimits.CONFIG));
     }
     for (Map.Entry<String, JsonObject> limit : PauseLimits.raised(own.orElseThrow()).entrySet()) {
-      // Old servers have no limits for single paths. The exempt paths must do there.
+      // Old servers don't support quotas for single paths, so there the pause relies on the exempt
+      // paths.
       Task.unlessRefused(() -> {
         RateLimits.write(api, limit.getKey(), limit.getValue());
         return true;
@@ -260,8 +271,9 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
   }
 
   /**
-   * Corrects the limits that a restore has brought back. When a server moves a mount, it changes
-   * the path of its limit only in memory. So the restore brings back the path from before the move.
+   * Corrects the paths of the quotas after a restore. When a server moves a mount, it updates the
+   * path of the mount's quota only in memory, so a restore brings back the path from before the
+   * move.
    */
   private Map<String, JsonObject> withOwnPaths(Map<String, JsonObject> limits) {
     Map<String, JsonObject> corrected = new TreeMap<>(limits);
@@ -290,7 +302,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     return config;
   }
 
-  /** Ends the pause, unless another one has replaced it. You can repeat this. */
+  /** Ends the pause, unless another one has replaced it. This is idempotent. */
   public PauseState end(DataApi api) throws IOException, InterruptedException {
     boolean isReplaced = storedIn(readConfig(api)).filter(other -> !isSame(other)).isPresent();
     return isReplaced ? PauseState.UNKNOWN : planEnd(api).run(api);

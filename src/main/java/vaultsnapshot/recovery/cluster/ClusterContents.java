@@ -16,7 +16,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultOperation;
 
 /**
- * What people have set up in a cluster, without what every new server has.
+ * The mounts, policies and namespaces that users have created in a cluster, excluding the defaults.
  *
  * @param names the names of each kind, such as {@code secrets engines}
  * @param complete whether the token may see everything
@@ -46,7 +46,7 @@ public record ClusterContents(
         engines.asMap().values().stream()
             .flatMap(engine -> Json.text(engine.getAsJsonObject(), "uuid").stream())
             .collect(Collectors.toSet());
-    // A development server has an empty engine secret/ from the beginning.
+    // A dev server starts with an empty KV engine at secret/.
     if (engines.get("secret/") instanceof JsonObject secret
         && secret.toString().contains("\"version\":\"2\"")
         && Task.unlessRefused(() -> api.list("secret/metadata").isEmpty()).orElse(false)) {
@@ -77,7 +77,7 @@ public record ClusterContents(
         && names.getOrDefault(NAMESPACES, List.of()).isEmpty();
   }
 
-  /** Returns some names of each kind. */
+  /** Returns a summary with the first few names of each kind. */
   public String describe() {
     String known =
         names.entrySet().stream()

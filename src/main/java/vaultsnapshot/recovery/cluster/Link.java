@@ -11,7 +11,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 
 /**
- * What the network between this machine and the cluster adds to a restore.
+ * The latency and upload time of the network between this machine and the cluster.
  *
  * @param sizeBytes the size of the snapshot to upload
  * @param uploadTime the estimate for that size; empty if the link couldn't be measured
@@ -23,7 +23,7 @@ public record Link(Duration roundTrip, long sizeBytes, Optional<Duration> upload
   private static final int PROBE_BYTES = 240 << 10;
   private static final int EMPTY_PROBES = 3;
 
-  /** The first ones are slower, because TCP starts slowly. */
+  /** Several probes are needed, because TCP slow start delays the first ones. */
   private static final int FULL_PROBES = 6;
 
   private static final Duration MEASURING_LIMIT = Duration.ofSeconds(20);

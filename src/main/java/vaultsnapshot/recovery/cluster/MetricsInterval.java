@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
 import vaultsnapshot.core.text.Json;
 
 /**
- * An answer of {@code sys/metrics}: what a node has done in its last finished interval. A node
- * counts this also without a {@code telemetry} block.
+ * A response of {@code sys/metrics}: a node's counters for its last completed interval. Nodes
+ * collect them even without a {@code telemetry} block.
  *
  * @param counts by the names of the metrics without their prefix, such as {@code token.create}
  */
@@ -30,11 +30,11 @@ public record MetricsInterval(Instant start, Map<String, Long> counts) {
   private static final DateTimeFormatter GO_TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss '+0000 UTC'", Locale.ROOT);
 
-  /** The prefix is a setting, so only the ends of the names are known. */
+  /** The metrics prefix is configurable, so this matches only the end of a name. */
   private static final Pattern NAME =
       Pattern.compile("(?s)(?:^|[.])(route[.].+|(?:token|expire|database)[.][^.]+)$");
 
-  /** Returns nothing if the answer has another form, or comes from a standby. */
+  /** Returns empty if the response has an unexpected format, or comes from a standby. */
   static Optional<MetricsInterval> parse(JsonObject answer) {
     if (!(answer.get("Samples") instanceof JsonArray samples) || isOfStandby(answer)) {
       return Optional.empty();
@@ -47,7 +47,7 @@ public record MetricsInterval(Instant start, Map<String, Long> counts) {
           Json.wholeNumber(sample, "Count")
               .filter(number -> number >= 0 && number <= Integer.MAX_VALUE)
               .map(Long::intValue);
-      // A sample that is left out could be that of a write.
+      // Skipping a malformed sample could hide a write.
       if (name.isEmpty() || count.isEmpty()) {
         return Optional.empty();
       }
@@ -64,7 +64,9 @@ public record MetricsInterval(Instant start, Map<String, Long> counts) {
     }
   }
 
-  /** Behind a load balancer, a new connection can lead to a standby, which shows its own. */
+  /**
+   * Behind a load balancer, a new connection can reach a standby, which reports its own metrics.
+   */
   private static boolean isOfStandby(JsonObject answer) {
     return Json.objects(answer, "Gauges").stream()
         .filter(gauge -> Json.text(gauge, "Name").orElse("").endsWith(".core.active"))

@@ -15,10 +15,10 @@ import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 
 /**
- * Whether the mounts of a cluster answer. One whose plugin is missing is in the list of mounts and
- * can be tuned, but refuses all requests.
+ * Whether a cluster's mounts respond. A mount whose plugin is missing is still listed and can be
+ * tuned, but fails all requests.
  *
- * @param silent Vault's error for each that doesn't answer, by its path with its namespace
+ * @param silent Vault's error for each failing mount, by its path including the namespace
  * @param unchecked the namespaces whose mounts the token can't list. The root namespace is empty
  */
 public record MountCheck(Map<String, String> silent, List<String> unchecked) {
@@ -26,7 +26,7 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
 
   static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
 
-  /** Asks each mount in each namespace. */
+  /** Checks every mount in every namespace. */
   public static MountCheck ofAll(VaultSession session, boolean openBao)
       throws IOException, InterruptedException {
     // Checking all mounts at once can exceed a rate limit quota that came with the snapshot.
@@ -55,7 +55,10 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
     return new MountCheck(silent, unchecked);
   }
 
-  /** Returns the empty name of the root namespace, and all others with a slash at their end. */
+  /**
+   * Returns all namespace paths, each with a trailing slash. The root namespace is the empty
+   * string.
+   */
   static List<String> namespaces(VaultSession cluster, boolean openBao)
       throws VaultException, InterruptedException {
     List<String> namespaces = new ArrayList<>(List.of(""));
@@ -70,7 +73,7 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
     return silent.values().stream().anyMatch(MountCheck::isTainted);
   }
 
-  /** Returns whether a mount is silent for another reason, which is usually its plugin. */
+  /** Returns whether a mount fails without being tainted, usually because of its plugin. */
   public boolean hasUntainted() {
     return !silent.values().stream().allMatch(MountCheck::isTainted);
   }
@@ -84,7 +87,8 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
   }
 
   /**
-   * Asks a mount for its help, which needs its backend, changes nothing, and any token may read.
+   * Returns the error of a mount's help request, if any. That request reaches the backend, changes
+   * nothing, and is allowed for any token.
    */
   public static Optional<String> findError(DataApi api, String path) throws InterruptedException {
     try {

@@ -14,13 +14,14 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 
 /**
- * The writes that end a pause. They follow from the limits that the cluster has now, so what others
- * have written during the pause stays.
+ * The writes that end a pause. They are derived from the current quotas, so changes that others
+ * made during the pause are kept.
  *
- * @param steps in their order. The way out goes last, because the other requests need it
+ * @param steps in execution order. The exempt paths and the quotas that keep the quota API
+ *     reachable are reverted last, because the other writes need them
  */
 public record PauseEnd(List<Step> steps) {
-  /** What happens to a limit, or to the quotas' configuration. */
+  /** How ending a pause changes a rate limit quota or {@code sys/quotas/config}. */
   public enum Action {
     SET_BACK,
     DELETE,
@@ -32,7 +33,7 @@ public record PauseEnd(List<Step> steps) {
    * One write.
    *
    * @param changes false if the active node has this already. The standbys of OpenBao need the
-   *     write even then, because they don't notice what a restore has brought back
+   *     write even then, because they don't reload quotas after a restore
    */
   public record Step(String path, Action action, JsonObject body, boolean changes) {
     /** Leaves out the cluster's data. */
@@ -43,8 +44,8 @@ public record PauseEnd(List<Step> steps) {
   }
 
   /**
-   * @param own the limits from before the pause, if they are still known
-   * @param config the configuration without the pause, unless it is that already
+   * @param own the quotas from before the pause, if they are still known
+   * @param config the quota configuration to write, or empty if the current one has no pause
    */
   static PauseEnd of(
       Optional<RateLimits> own, Map<String, JsonObject> now, Optional<JsonObject> config) {
@@ -59,7 +60,7 @@ public record PauseEnd(List<Step> steps) {
     List<Step> steps = new ArrayList<>();
     paths.forEach(path -> stepFor(path, own, now).ifPresent(steps::add));
     config.ifPresent(body -> steps.add(new Step(RateLimits.CONFIG, Action.SET_BACK, body, true)));
-    // The limit for the quotas themselves is needed until the end.
+    // The quota on sys/quotas/ goes last, because every other write needs it.
     waysOut.stream()
         .sorted(
             Comparator.comparing(path ->
@@ -89,7 +90,10 @@ public record PauseEnd(List<Step> steps) {
         .map(old -> new Step(path, Action.SET_BACK, isOfPause ? old : current, isOfPause));
   }
 
-  /** Makes the writes. If a limit still stops clients, the way out stays for the next try. */
+  /**
+   * Makes the writes. If a quota can't be reverted, the exempt paths and the added quotas that keep
+   * the quota API reachable stay for a retry.
+   */
   PauseState run(DataApi api) throws IOException, InterruptedException {
     List<String> stuck = new ArrayList<>();
     List<String> opened = new ArrayList<>();

@@ -11,12 +11,13 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
 
 /**
- * The rate limits that a cluster has during a pause. Their names and rates show which ones a pause
- * has written, also if nothing else is left of it.
+ * The rate limit quotas of a pause. Their names and rates identify them even if the pause's stored
+ * state is lost.
  */
 final class PauseLimits {
   /**
-   * The global limit, for a cluster that has none. The names of the other added ones continue it.
+   * The global quota that is added if the cluster has none. Its name is the prefix of the other
+   * added quotas.
    */
   static final String GLOBAL = "sys/" + Quotas.OF_PAUSE;
 
@@ -25,9 +26,9 @@ final class PauseLimits {
   private static final double HIGHEST_RATE = 1_000_001;
 
   /**
-   * What ending a pause needs, by the names of the limits that keep it open. Each write of the
-   * quotas' configuration can clear the exempt paths. A limit on all of {@code sys/} would let
-   * clients write.
+   * The endpoints needed to end a pause, by the name of the high-rate quota that keeps each
+   * reachable. Exempt paths aren't enough, because any write to {@code sys/quotas/config} can clear
+   * them. A single quota for all of {@code sys/} would let clients write.
    */
   static final Map<String, String> WAYS_OUT =
       new TreeMap<>(
@@ -40,7 +41,10 @@ final class PauseLimits {
 
   private PauseLimits() {}
 
-  /** Returns the limits that keep the way out open. A server refuses a second one for a path. */
+  /**
+   * Returns the high-rate quotas for the endpoints needed to end a pause. Vault allows only one
+   * quota per path, so existing ones are raised.
+   */
   static Map<String, JsonObject> raised(RateLimits own) {
     Map<String, JsonObject> raised = new TreeMap<>();
     WAYS_OUT.forEach((name, path) -> {
@@ -84,8 +88,8 @@ final class PauseLimits {
     JsonObject limit = own.deepCopy();
     limit.addProperty("rate", LOWEST_RATE);
     limit.addProperty("interval", DAY_SECONDS);
-    // Without a block, Vault forgets an address after four minutes, and lets it pass once more.
-    // Each change of a limit lifts its blocks.
+    // Without a block_interval, Vault forgets a client address after four minutes and lets another
+    // request through. Updating a quota clears its blocks.
     limit.addProperty("block_interval", DAY_SECONDS);
     if (pathOf(limit).isEmpty() && limit.has("inheritable")) {
       // A global quota applies to namespaces only if it is inheritable.

@@ -9,8 +9,9 @@ import vaultsnapshot.core.vault.DataApi;
 /**
  * Whether the clients of a cluster are paused when a command ends.
  *
- * @param stuckLimits the limits that only the user can remove
- * @param openedLimits the limits that block no client any more, because their old rates are unknown
+ * @param stuckLimits the quotas that couldn't be reverted, and need a manual fix
+ * @param openedLimits the quotas that were set to a very high rate, because their original rates
+ *     are unknown
  */
 public record PauseState(Clients clients, List<String> stuckLimits, List<String> openedLimits) {
   public static final PauseState NONE = new PauseState(Clients.NOT_PAUSED, List.of(), List.of());
@@ -23,12 +24,16 @@ public record PauseState(Clients clients, List<String> stuckLimits, List<String>
     MAY_BE_PAUSED
   }
 
-  /** Ends the pause that a restored snapshot contains, because no command will. */
+  /**
+   * Ends a pause that was restored with a snapshot, because the command that began it is no longer
+   * running.
+   */
   public static PauseState afterRestore(DataApi api) throws InterruptedException {
     try {
       Optional<Optional<ClientPause>> found = Task.unlessRefused(() -> ClientPause.find(api));
       if (found.isEmpty()) {
-        // Vault applies a limit before it checks the token. The first request passes any limit.
+        // Vault applies quotas before it checks the token, so a rate limit error reveals a pause.
+        // It takes two requests, because the first always passes.
         for (int i = 0; i < 2; i++) {
           Task.unlessRefused(() -> api.read("sys/mounts"));
         }

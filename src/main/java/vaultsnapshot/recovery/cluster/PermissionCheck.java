@@ -16,9 +16,9 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 
 /**
- * Turns the first missing permission into a policy with all missing ones. Only a permission that a
- * run can't do without starts this, so optional rows of {@link RequiredCapabilities} never refuse a
- * token.
+ * When a permission is missing, reports a policy with all the missing permissions. Only a required
+ * permission triggers this, so a token is never rejected for an optional row of {@link
+ * RequiredCapabilities}.
  *
  * @param mounts the mounts in which the run may write items
  */
@@ -38,7 +38,10 @@ public record PermissionCheck(
     }
   }
 
-  /** Passes a token that may not read its own capabilities. */
+  /**
+   * Fails if the token lacks a capability, but skips the check if the token can't read its own
+   * capabilities.
+   */
   public void requireIfKnown(String capability, String path)
       throws IOException, InterruptedException {
     if (!Task.unlessRefused(() -> cluster.may(capability, path)).orElse(true)) {
@@ -60,7 +63,8 @@ public record PermissionCheck(
     Optional<List<String>> known = Task.unlessRefused(mounts);
     Map<String, Set<String>> needed = task.rules(known.orElse(List.of()));
     if (denied instanceof MissingCapability first) {
-      // A rule for this exact path can be hiding the table's glob.
+      // The token may have a rule for this exact path, which would override the glob in
+      // RequiredCapabilities.
       needed
           .computeIfAbsent(
               first.path,
@@ -96,7 +100,8 @@ public record PermissionCheck(
   }
 
   /**
-   * The name is new, so no snapshot has it. An orphan token depends on no entity or auth method.
+   * Explains how to create a token with the missing rules. The policy gets a new name, so that no
+   * snapshot contains it. The token is an orphan, so that it depends on no entity or auth method.
    */
   private String advice() throws IOException, InterruptedException {
     String name = "recovery-" + Instant.now().getEpochSecond();

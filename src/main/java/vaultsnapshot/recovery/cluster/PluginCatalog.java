@@ -27,7 +27,9 @@ public final class PluginCatalog implements Plugin.Catalog {
     return catalog.isPresent();
   }
 
-  /** An unknown catalog has all plugins, so that no data is left out. */
+  /**
+   * If the catalog can't be read, every plugin is assumed to exist, so that no data is left out.
+   */
   @Override
   public boolean has(Plugin plugin) {
     return catalog.isEmpty() || versions(plugin.name()).contains(plugin.version());
@@ -38,7 +40,7 @@ public final class PluginCatalog implements Plugin.Catalog {
     if (catalog.isEmpty()) {
       return Set.of("");
     }
-    // Versions came with Vault 1.12. Vault shows a plugin that has one only in this list.
+    // Vault 1.12 added plugin versions. A versioned plugin appears only in the "detailed" list.
     if (catalog.get().has("detailed")) {
       return detailed()
           .filter(plugin -> plugin.name().equals(name))

@@ -14,10 +14,10 @@ import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 
 /**
- * Whether a cluster can read its policies. It parses one only when it needs it, and then refuses
- * all requests of its tokens. Newer versions are stricter than older ones.
+ * Whether a cluster can parse its policies. Vault parses a policy on first use, and if that fails,
+ * rejects every request from tokens that have it. Newer versions are stricter than older ones.
  *
- * @param broken Vault's error for each that it can't read, by its path with its namespace
+ * @param broken Vault's error for each invalid policy, by its path including the namespace
  * @param complete whether the token may read all policies
  */
 public record PolicyCheck(Map<String, String> broken, boolean complete) {
@@ -53,7 +53,7 @@ public record PolicyCheck(Map<String, String> broken, boolean complete) {
     return new PolicyCheck(broken, complete.get());
   }
 
-  /** Returns the result for all other policies. */
+  /** Returns this result without the policies at the given paths. */
   public PolicyCheck without(Set<String> paths) {
     Map<String, String> others = new TreeMap<>(broken);
     others.keySet().removeAll(paths);

@@ -60,7 +60,8 @@ public record RateLimits(JsonObject config, Map<String, JsonObject> limits) {
   }
 
   /**
-   * Writes a limit. Some versions of Vault show a mount's limit as inheritable, and refuse that.
+   * Writes a quota. Some Vault versions return {@code inheritable} for a mount's quota but reject
+   * it in a write, so this retries without it.
    */
   public static void write(DataApi api, String path, JsonObject limit)
       throws IOException, InterruptedException {

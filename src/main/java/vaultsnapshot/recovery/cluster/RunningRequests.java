@@ -16,10 +16,10 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 
 /**
- * Watches the requests that the active node is working on.
+ * Watches the active node's in-flight requests.
  *
- * <p>A node that has accepted a snapshot lets them finish, and only then restores. So it confirms
- * their writes and erases them. A request without an end, such as {@code sys/monitor}, stalls the
+ * <p>A node that has accepted a snapshot lets them finish before it restores, so it acknowledges
+ * their writes and then erases them. A streaming request, such as {@code sys/monitor}, stalls the
  * restore and with it all clients.
  */
 public record RunningRequests(VaultSession cluster, Polling polling) {
@@ -28,10 +28,15 @@ public record RunningRequests(VaultSession cluster, Polling polling) {
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
 
-  /** Without the list, most requests end in this time. */
+  /**
+   * How long to wait if in-flight requests can't be listed. Most requests finish within this time.
+   */
   private static final Duration BLIND_WAIT = Duration.ofSeconds(1);
 
-  /** The command's own requests, and health checks. Other reads can write, such as leases. */
+  /**
+   * The command's own requests, and health checks. Other reads can cause writes, for example by
+   * creating a lease.
+   */
   private static final Pattern HARMLESS =
       Pattern.compile(
           "GET sys/(in-flight-req|metrics)|POST sys/storage/raft/snapshot|(GET|HEAD) sys/(health|leader|seal-status)");
@@ -42,7 +47,7 @@ public record RunningRequests(VaultSession cluster, Polling polling) {
   }
 
   /**
-   * Waits until the requests have ended that run now.
+   * Waits for the requests that are currently in flight to finish.
    *
    * @param onWait receives them if they don't end at once
    * @throws ExplainedException if one doesn't end within {@link #LIMIT}
@@ -73,8 +78,8 @@ public record RunningRequests(VaultSession cluster, Polling polling) {
   }
 
   /**
-   * Returns the requests that do some work now. Those that the pause refuses are in the list too,
-   * but have ended at the second look.
+   * Returns the requests that are in flight in two consecutive listings. This filters out those
+   * that the pause rejects, which appear only briefly.
    */
   public List<String> working() throws VaultException, InterruptedException {
     Map<String, String> running = list().orElseGet(HashMap::new);

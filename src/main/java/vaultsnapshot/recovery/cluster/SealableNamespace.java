@@ -50,7 +50,7 @@ public record SealableNamespace(String path, List<String> children) {
     return path.substring(parent().length()).replace("/", "");
   }
 
-  /** OpenBao refuses this question for other namespaces. */
+  /** OpenBao rejects {@code seal-status} for a namespace without its own seal. */
   private boolean isUnsealedWithOwnKeys(VaultSession cluster) throws InterruptedException {
     try {
       return cluster

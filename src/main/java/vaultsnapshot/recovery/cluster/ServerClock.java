@@ -14,13 +14,16 @@ public final class ServerClock {
 
   private ServerClock() {}
 
-  /** Returns at once. The node names only whole seconds, so this can be half a second off. */
+  /**
+   * Estimates the server's clock with one request. The node reports whole seconds, so this can be
+   * half a second off.
+   */
   public static Polling rough(VaultSession cluster, Polling local)
       throws VaultException, InterruptedException {
     return set(local, read(cluster, local).plusMillis(500));
   }
 
-  /** Waits for the node's next second. */
+  /** Measures the server's clock more precisely, by polling until the reported second changes. */
   public static Polling exact(VaultSession cluster, Polling local)
       throws VaultException, InterruptedException {
     Instant first = read(cluster, local);

@@ -17,8 +17,8 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
 /**
- * Checks the nodes that aren't active. Those of OpenBao answer reads themselves, and keep their
- * rate limits and mounts if they miss a change while they are down.
+ * Checks the standby nodes. OpenBao standbys serve reads themselves, and keep stale quotas and
+ * mounts if they miss a change while they are down.
  */
 public record Standbys(VaultSession cluster, TargetCluster target, Polling polling) {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
@@ -34,9 +34,12 @@ public record Standbys(VaultSession cluster, TargetCluster target, Polling polli
    */
   public record Problem(String node, boolean answers) {}
 
-  /** What a node must answer: the value of a field at a path. */
+  /** A standby has caught up when {@code field} at {@code path} equals {@code id}. */
   public record Expected(String namespace, String path, String field, String id) {
-    /** A node can still have another mount at the same path. */
+    /**
+     * Expects the mount's UUID, because a stale standby can have a different mount at the same
+     * path.
+     */
     public static Expected of(NamespacedMount mount) {
       return new Expected(
           mount.namespace(),
@@ -46,12 +49,15 @@ public record Standbys(VaultSession cluster, TargetCluster target, Polling polli
     }
   }
 
-  /** Returns the nodes that can't be asked. */
+  /** Returns the standbys that are unreachable or sealed. */
   public List<Problem> findSilent() throws IOException, InterruptedException {
     return check(List.of());
   }
 
-  /** Returns the nodes that can't be asked, are still paused, or lack something of this. */
+  /**
+   * Returns the standbys that are unreachable, sealed or still paused, or don't return the expected
+   * values.
+   */
   public List<Problem> check(List<Expected> expected) throws IOException, InterruptedException {
     List<Problem> problems = new ArrayList<>();
     for (Map.Entry<String, URI> standby : target.standbys().entrySet()) {

@@ -38,8 +38,8 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
  * @param standbys the addresses of the other nodes by their IDs
  * @param raftAddresses the host and port of each node for traffic between nodes
  * @param hostNames the names that people may use for the cluster, the best one first
- * @param newestVersion the newest that ever ran with this data. After a rollback, it isn't {@link
- *     #version}
+ * @param newestVersion the newest server version that ever ran with this data. After a downgrade,
+ *     it differs from {@link #version}
  * @param nonVoters the IDs of OpenBao's nodes that must never vote
  */
 public record TargetCluster(
@@ -121,7 +121,7 @@ public record TargetCluster(
         : reached;
   }
 
-  /** Returns the name of the product's command line, for printed commands. */
+  /** Returns the name of the server's CLI binary, for printed commands. */
   public String program() {
     return openBao() ? "bao" : "vault";
   }
@@ -240,7 +240,10 @@ public record TargetCluster(
     return Json.text(node, name).flatMap(TargetCluster::parse);
   }
 
-  /** The listeners of a cluster usually have the same port. */
+  /**
+   * Guesses a standby's API address from its Raft host, because all nodes usually listen on the
+   * same port.
+   */
   private static URI withHostOf(RaftPeer peer, URI active) {
     String port = active.getRawAuthority().substring(VaultAddressParser.host(active).length());
     return URI.create(active.getScheme() + "://" + peer.address().replaceFirst(":\\d+$", port));

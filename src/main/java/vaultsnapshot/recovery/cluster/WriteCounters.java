@@ -15,11 +15,11 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
 
 /**
- * Counts the active node's requests from the start of an interval of {@code sys/metrics}. An expiry
- * moves the Raft index as a client's write does, but it moves other counters.
+ * Counts the active node's requests from the start of a {@code sys/metrics} interval. A lease
+ * expiry advances the Raft index just like a client's write, but it increments different counters.
  *
- * <p>The node's configuration can filter metrics out. So the counters prove something only if they
- * show a probe: a mark in the token's cubbyhole that is created, updated and deleted.
+ * <p>The node's configuration can filter out metrics, so the counters are trusted only if they show
+ * a probe: a marker in the token's cubbyhole that is created, updated and deleted.
  */
 public final class WriteCounters implements AutoCloseable {
   private static final String MARK_CREATED = "route.create.cubbyhole-";
@@ -37,7 +37,9 @@ public final class WriteCounters implements AutoCloseable {
   private static final Duration SLOW_STEP = Duration.ofMillis(500);
   private static final Duration FAST_STEP = Duration.ofMillis(30);
 
-  /** Around the expected end of an interval, each moment of delay could hide a write. */
+  /**
+   * Within this time of an interval's end, polling is faster, because any delay could hide a write.
+   */
   private static final Duration NEAR_THE_END = Duration.ofMillis(1_500);
 
   private final VaultSession cluster;
@@ -46,7 +48,7 @@ public final class WriteCounters implements AutoCloseable {
   private final Thread reader = Thread.ofVirtual().unstarted(this::readUntilClosed);
   private volatile Instant first = Instant.MAX;
 
-  /** Why the counters prove nothing. */
+  /** Why the counters can't be used to detect writes. */
   public enum Problem {
     /** The token may not read them, or the listener doesn't serve them. */
     UNREADABLE,
@@ -56,7 +58,7 @@ public final class WriteCounters implements AutoCloseable {
     INCOMPLETE
   }
 
-  /** The counters prove nothing, so the Raft index must decide. */
+  /** The counters can't be used, so the caller must detect writes from the Raft index. */
   public static final class UnusableException extends Exception {
     private final Problem problem;
 
@@ -93,7 +95,8 @@ public final class WriteCounters implements AutoCloseable {
     awaitEndOfInterval();
     first = intervals.lastKey().plus(MetricsInterval.LENGTH);
     probe();
-    // The node shows only one interval, and can be silent for minutes while it takes a snapshot.
+    // Poll in the background: the node reports only its last interval, and taking a snapshot can
+    // last minutes.
     reader.start();
   }
 
@@ -197,7 +200,7 @@ public final class WriteCounters implements AutoCloseable {
         Thread.sleep(BACKGROUND_STEP);
         read();
       } catch (UnusableException missed) {
-        // If no later answer has this interval, the sum notices that.
+        // If a whole interval is missed, sum() detects the gap.
       } catch (InterruptedException closed) {
         return;
       }

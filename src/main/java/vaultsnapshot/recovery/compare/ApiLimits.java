@@ -7,10 +7,10 @@ import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 
 /**
- * The settings that the API changes only in one direction, so that only a pause takes them back.
+ * The settings that the API changes only in one direction, so that reverting them needs a pause.
  */
 public final class ApiLimits {
-  /** The name of a PKI engine's addresses, in the API and in the storage. */
+  /** The path of a PKI engine's cluster URLs, both in the API and in storage. */
   public static final String PKI_ADDRESSES = "config/cluster";
 
   private ApiLimits() {}
@@ -27,7 +27,7 @@ public final class ApiLimits {
     return setSince(old, now, "exportable", "allow_plaintext_backup");
   }
 
-  /** Returns the addresses of a PKI engine that were unset, and are set now. */
+  /** Returns the cluster URL fields of a PKI engine that were unset, and are set now. */
   public static List<String> toUnset(JsonObject old, JsonObject now) {
     return setSince(old, now, "path", "aia_path");
   }

@@ -15,11 +15,11 @@ public interface ClusterIds {
   Optional<Boolean> has(String id, Optional<IdOwner> owner)
       throws IOException, InterruptedException;
 
-  /** Returns the items that name an ID. */
+  /** Returns the items that refer to an ID. */
   List<Referrer> referrersOf(String id);
 
   /**
-   * An item that names an ID.
+   * An item that refers to an ID.
    *
    * @param id as {@link ItemPart#id} has it
    */

@@ -18,8 +18,8 @@ import vaultsnapshot.recovery.snapshot.items.RecordName;
 
 /**
  * The items that another item refers to by name, and without which it doesn't work. A pause writes
- * records without the server's own checks for these. Its mount and its name serve as the ID of such
- * an item.
+ * records without the server's own checks for these. A dependency is identified by its mount and
+ * its name.
  */
 public final class Dependencies {
   private static final String KMS_CONFIGS = "sys/external-keys/configs/";
@@ -39,7 +39,9 @@ public final class Dependencies {
     return canBeNeeded ? Optional.of(id(mount, item.source().itemName())) : Optional.empty();
   }
 
-  /** Only built-in mounts never move. */
+  /**
+   * Identifies a built-in mount by its path, and any other by its UUID, because it can be moved.
+   */
   private static String id(NamespacedMount mount, String name) {
     return (mount.entry().isPermanent() ? mount.pathText() : mount.uuid() + "/") + name;
   }

@@ -23,11 +23,11 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 /**
  * How an item of a snapshot differs from the live cluster. Contains no secrets.
  *
- * @param state what follows from it
+ * @param state whether the item is missing, differs, or needs no write
  * @param seen a hash of what Vault has now, so that a later change is noticed
  * @param remarks what else the write does; for {@link State#FINAL}, why
  * @param lost what stays as it is on purpose, or doesn't exist in this cluster
- * @param problems what should be recovered or work, and won't. The command then fails
+ * @param problems what won't be recovered or won't work afterwards. The command then fails
  */
 public record Difference(
     State state,
@@ -44,17 +44,17 @@ public record Difference(
   public enum State {
     /** Vault doesn't have the item. */
     MISSING,
-    /** Vault has another value, and can bring it back later. */
+    /** The current value differs, and can still be retrieved after the write. */
     DIFFERENT,
-    /** Vault has another value, and would lose it. */
+    /** The current value differs, and the write would destroy it. */
     LOSES_VALUE,
-    /** Vault has the same, as far as writing could change it. A remark says if that will change. */
+    /** A write would change nothing. A remark says if the current value is going to change. */
     SAME,
     /** The item differs, but can't or doesn't need to be written. */
     FINAL
   }
 
-  /** What a program must know of the remarks. */
+  /** Properties of a difference that the planners act on. */
   public enum Mark {
     /** Vault has another item with its name. */
     CREATED_AGAIN,
@@ -116,8 +116,8 @@ public record Difference(
   }
 
   /**
-   * Says first that Vault has another item with this name. If nothing changes, {@link #lost} must
-   * say it.
+   * Marks the current item as a different one with the same name, and makes that the first remark.
+   * If nothing is written, the caller must report it in {@link #lost} instead.
    */
   public Difference createdAgain() {
     if (state == State.SAME) {
@@ -149,7 +149,7 @@ public record Difference(
         state, ByteBuffer.wrap(hash).getLong(), fields, remarks, lost, problems, marks);
   }
 
-  /** Returns whether writing now does what a plan with the other difference has shown. */
+  /** Returns whether this fresh difference is still the one that the plan showed. */
   public boolean isAsIn(Difference planned) {
     return state == planned.state
         && seen == planned.seen

@@ -9,7 +9,10 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
-/** The IDs in the old and in the fresh snapshot. Most plans need neither, so they are read late. */
+/**
+ * The IDs in the old and in the fresh snapshot. Most plans need neither, so they are indexed
+ * lazily.
+ */
 public final class IdIndexes {
   private final SnapshotMounts older;
   private final Task<SnapshotMounts> fresh;

@@ -12,7 +12,8 @@ import vaultsnapshot.recovery.snapshot.items.ItemPart;
 
 /**
  * Finds what looks like an ID in an item, without knowing its kind: a UUID, the accessor of an auth
- * method, or an alias. The alias of an AppRole has a role ID, so don't show what this returns.
+ * method, or an alias. An AppRole alias contains a role ID, which is a credential, so never print
+ * the results.
  */
 public final class Ids {
   private static final String ACCESSOR = "auth_[\\w-]+_[0-9a-f]{8}";
@@ -29,7 +30,10 @@ public final class Ids {
     return ids;
   }
 
-  /** Searches the settings of a stored item. Its credentials and its own ID name nothing. */
+  /**
+   * Searches the settings of a stored item. Its credentials and its own ID aren't references, so
+   * they are skipped.
+   */
   public static Set<String> in(ItemPart item) {
     Fields rules = item.type().fields();
     Set<String> ids = new HashSet<>();
@@ -52,7 +56,7 @@ public final class Ids {
         }
       }
       default -> {
-        // Numbers and switches name nothing.
+        // Numbers and booleans can't contain IDs.
       }
     }
   }

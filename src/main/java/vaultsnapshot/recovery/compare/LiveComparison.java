@@ -5,7 +5,7 @@ import vaultsnapshot.core.tasks.IoRunnable;
 /**
  * An item compared with what the live cluster had at one moment.
  *
- * @param write replaces exactly what was compared, and fails where Vault notices another state
+ * @param write replaces exactly what was compared, and uses check-and-set where Vault supports it
  */
 public record LiveComparison(Difference difference, ReferenceChange references, IoRunnable write) {
   public LiveComparison(Difference difference, IoRunnable write) {

@@ -64,7 +64,7 @@ public final class RecordComparison {
       throws IOException {
     this.old = old;
     this.now = now;
-    // Under another ID, it can't have the current credentials.
+    // An item that gets a different ID can't keep the current credentials.
     this.hasOldCredentials =
         oldCredentials || !exists() || (old.isPresent() && !old.get().id().equals(now.get().id()));
     if (old.isEmpty()) {
@@ -138,7 +138,7 @@ public final class RecordComparison {
 
     Difference renaming =
         Difference.of(State.LOSES_VALUE, List.of(SideEffect.RENAMES_KEY.about(newPath)));
-    // A key that was only rotated gives way too, if its old versions are requested.
+    // A key that was only rotated is renamed too, if its old versions are requested.
     difference =
         difference.has(SideEffect.RECREATED)
             ? renaming.createdAgain()
@@ -200,7 +200,9 @@ public final class RecordComparison {
         .anyMatch(key -> !Arrays.equals(current.get(key), wanted.get(key)));
   }
 
-  /** Returns the name that a login gives afterwards, which Vault locks out after failures. */
+  /**
+   * Returns the username or role ID that the item will have, which Vault's user lockout applies to.
+   */
   public Optional<Secret> login(Mount mount) {
     StoredItem item = hasOldCredentials && old.isPresent() ? old.get() : now.orElseThrow();
     String name = item.source().name();
@@ -276,7 +278,10 @@ public final class RecordComparison {
     return comparison.isCreatedAgain() ? result.createdAgain() : result;
   }
 
-  /** Returns the names, addresses and certificates that differ together with their passwords. */
+  /**
+   * Returns the changed fields, such as a username, URL or certificate, whose password has changed
+   * too.
+   */
   private static List<String> boundToCurrentPassword(StoredItem then, StoredItem current) {
     Fields rules = then.source().type().fields();
     return rules.accounts().stream()
@@ -288,7 +293,10 @@ public final class RecordComparison {
         .toList();
   }
 
-  /** Returns whether credentials differ that the server replaces by itself, and diff leaves out. */
+  /**
+   * Returns whether the credentials that the server rotates automatically differ. {@code diff}
+   * ignores those.
+   */
   private static boolean isRotated(StoredItem then, StoredItem current) {
     Fields rules = then.source().type().fields();
     return rules.credentials().stream()
@@ -296,10 +304,13 @@ public final class RecordComparison {
         .anyMatch(field -> !Objects.equals(then.fields().get(field), current.fields().get(field)));
   }
 
-  /** What the item has issued since stays, as far as it still belongs to it. */
+  /**
+   * Takes the old records, but keeps newer ones that still belong to the item, such as secret IDs
+   * issued since.
+   */
   private void takeOldRecords(StoredItem then, StoredItem current) {
     wanted.putAll(then.records());
-    // Secret IDs that could expire or be used up are gone for a good reason.
+    // Don't bring back secret IDs that may have expired or been used up.
     wanted.keySet().removeAll(then.spentUntil(current));
     Set<String> kept = new HashSet<>();
     if (then.secretIdFolder().equals(current.secretIdFolder())) {
@@ -362,7 +373,10 @@ public final class RecordComparison {
     return Difference.ofFields(State.LOSES_VALUE, fields).plus(State.LOSES_VALUE, changes);
   }
 
-  /** Says what can have happened to the credentials between the snapshot and the deletion. */
+  /**
+   * Describes a deleted item, with remarks on its credentials, which may have changed between the
+   * snapshot and the deletion.
+   */
   private static Difference missing(StoredItem item) {
     RecordType type = item.source().type();
     List<Note> remarks = new ArrayList<>();

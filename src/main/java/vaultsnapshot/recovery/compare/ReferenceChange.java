@@ -5,11 +5,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 
-/** What writing one item does to IDs. It can contain role IDs. */
+/**
+ * The IDs and references that writing one item adds and removes. They can include role IDs, which
+ * are credentials.
+ */
 public final class ReferenceChange {
   public static final ReferenceChange NONE = between(Set.of(), Set.of());
 
-  /** The IDs that the item names only afterwards. */
+  /** The IDs that the item refers to only after the write. */
   final Set<String> gained;
 
   /** The IDs that the item refers to now, but not afterwards. */
@@ -42,7 +45,7 @@ public final class ReferenceChange {
     this.needed = needed;
   }
 
-  /** Returns the change of an item that names these IDs now and afterwards. */
+  /** Compares the IDs that an item refers to before and after the write. */
   public static ReferenceChange between(Set<String> now, Set<String> afterwards) {
     return new ReferenceChange(
         minus(afterwards, now), minus(now, afterwards), Set.of(), Set.of(), Set.of(), Set.of());

@@ -18,11 +18,11 @@ import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Checks that a run kills no reference that works now. It knows no kind of item.
+ * Checks that a run breaks no working reference, for any kind of item.
  *
  * <ul>
  *   <li>An old item may not replace a working reference with a dead one.
- *   <li>An ID may not be removed while an item that stays names it.
+ *   <li>An ID may not be removed while a remaining item refers to it.
  *   <li>Other items may be recovered with dead references, which the plan names.
  *   <li>The plan also names the {@link Dependencies} that stay missing.
  * </ul>
@@ -41,8 +41,8 @@ public final class ReferenceCheck {
   private final Map<String, List<Note>> uncheckedReferences = new TreeMap<>();
 
   /**
-   * What the check has found, by the paths of the items. A refusal can kill further references, so
-   * check again without the refused items.
+   * What the check has found, by the paths of the items. Refusing an item can break further
+   * references, so check again without the refused items.
    */
   public record Result(
       Map<String, List<Note>> refusals,
@@ -98,7 +98,7 @@ public final class ReferenceCheck {
       throws IOException, InterruptedException {
     Map<FullPath, IdOwner> dead = new TreeMap<>();
     for (String id : change.gained) {
-      // What was no ID in the older snapshot didn't work then either.
+      // A reference with no target in the older snapshot was already broken then.
       Optional<IdOwner> owner = oldOwners.apply(id);
       if (owner.isEmpty() || created.contains(id)) {
         continue;

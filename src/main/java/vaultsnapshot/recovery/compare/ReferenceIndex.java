@@ -20,14 +20,17 @@ import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 
 /**
- * The IDs in a snapshot, and the items that name them. Tokens, leases and KV data don't count, and
- * neither does an entity that only a login has created.
+ * The IDs in a snapshot, and the items that refer to them. Tokens, leases and KV data don't count,
+ * and neither does an entity that only a login has created.
  *
  * <p>The search matches whole values in settings and identities, and UUIDs and accessors in
  * policies. It doesn't depend on the kind of item, so it also covers plugins.
  */
 public final class ReferenceIndex implements ClusterIds {
-  /** What is searched of {@code sys/}. Its other folders can have millions of records. */
+  /**
+   * The storage prefixes that are searched in {@code sys/}. The others can have millions of
+   * records.
+   */
   private static final List<String> SYSTEM_FOLDERS =
       List.of("policy/", "login-mfa/", "token/roles/", "external-keys/");
 
@@ -86,7 +89,7 @@ public final class ReferenceIndex implements ClusterIds {
     idOf(item, mount).ifPresent(id -> owners.put(id, ownerOf(id, item, mount)));
   }
 
-  /** Returns the ID by which other items can name an item. */
+  /** Returns the ID by which other items can refer to an item. */
   public static Optional<String> idOf(ItemPart item, NamespacedMount mount) {
     String name = item.source().name();
     return switch (item.type().form()) {

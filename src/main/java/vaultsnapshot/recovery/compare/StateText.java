@@ -12,8 +12,8 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Writes values for {@link Difference#seeing}. The MACs of saved plans cover these texts, so they
- * must never change, whatever becomes of the classes that they mention.
+ * Serializes values for {@link Difference#seeing}. The MACs of saved plans cover this output, so it
+ * must never change, even if the classes that it mentions do.
  */
 final class StateText {
   private StateText() {}

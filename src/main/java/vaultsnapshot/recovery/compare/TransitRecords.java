@@ -10,19 +10,19 @@ import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
-/** What the records of a transit key need beyond those of other items. */
+/** Special handling for the stored records of a transit key. */
 final class TransitRecords {
   private static final String OLDEST_USABLE = "min_decryption_version";
 
   private TransitRecords() {}
 
   /**
-   * Gives a key with old settings the versions that these allow. Its main record has only those
-   * from {@code min_decryption_version} on, and the server reads no others from the archive by
-   * itself.
+   * Copies the archived versions that a key's reverted settings allow into its main record. That
+   * record has only the versions from {@code min_decryption_version} on, and the server doesn't
+   * load others from the archive by itself.
    *
-   * @param key is changed
-   * @return what won't work
+   * @param key modified in place
+   * @return a problem if some of those versions were trimmed
    */
   static List<Note> fitVersions(JsonObject key, StoredItem current) throws IOException {
     long available = Json.wholeNumber(key, "min_available_version").orElse(0L);

@@ -18,8 +18,8 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 
 /**
  * Merges the aliases of entities and groups, one at a time. An alias has an ID of its own, and
- * links its owner to an auth method. No login may belong to two owners: a server that starts with
- * that merges them, and either one can lose its ID.
+ * links its owner to an auth method. Two owners must never have an alias with the same name and
+ * auth method: the server would merge them at startup, and either one can lose its ID.
  */
 final class AliasMerge {
   private final IdentityDraft draft;
@@ -33,10 +33,10 @@ final class AliasMerge {
   private final Map<String, Owned> to;
   private final Map<String, Owned> now;
 
-  /** The auth methods of all states by their accessors, each as it was first. */
+  /** The auth methods of all three states by accessor, each from the earliest state that has it. */
   private final Map<String, MountState> methods = new HashMap<>();
 
-  /** The IDs of the current aliases that the incident has added, and that go. */
+  /** The IDs of the aliases that the incident added and that the merge removes. */
   private final Set<String> removed = new HashSet<>();
 
   private final Map<String, Owned> goingBack = new LinkedHashMap<>();
@@ -50,7 +50,7 @@ final class AliasMerge {
       return owner.loginKey(alias);
     }
 
-    /** An entity has one alias at each auth method, and a group has one in all. */
+    /** An entity can have one alias per auth method, and a group only one in total. */
     String slot() {
       return owner.id() + (owner.isEntity() ? alias.accessor() : "");
     }
@@ -150,9 +150,9 @@ final class AliasMerge {
   }
 
   /**
-   * The incident has moved an alias, and its old owner doesn't exist afterwards. If that was
-   * deleted later, the login mustn't keep the new owner's permissions. Otherwise the alias waits
-   * for it.
+   * Handles an alias that the incident moved, and whose old owner won't exist afterwards. If that
+   * owner was deleted after the incident, the alias is removed so that it doesn't keep the new
+   * owner's permissions. Otherwise it stays until the old owner is recovered.
    */
   private void takeFromNewOwner(Owned old, Owned moved) {
     String owner = old.owner().id();
@@ -176,7 +176,7 @@ final class AliasMerge {
                 && !now.containsKey(alias.id()));
   }
 
-  /** An alias that the incident has moved belongs to both owners. */
+  /** An alias that the incident moved is selected through either its old or its new owner. */
   private boolean isChosen(Owned old, @Nullable Owned after) {
     if (!draft.scope.overwrites()) {
       // A local alias is an item of its own, so it can be missing by itself.
@@ -275,8 +275,9 @@ final class AliasMerge {
   }
 
   /**
-   * Returns whether an alias is the work of a login or of the incident, and nobody has built on it.
-   * If an entity from a login was disabled, taking its alias away would let the user in again.
+   * Returns whether a conflicting alias may be removed: a login or the incident created it, and it
+   * wasn't edited since. A disabled entity from a login keeps its alias, because removing it would
+   * let the user log in again.
    */
   private boolean givesWay(Owned rival) {
     String owner = rival.owner().id();

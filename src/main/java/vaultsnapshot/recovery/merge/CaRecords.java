@@ -15,7 +15,7 @@ import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
-/** What the issuers and keys of PKI and SSH engines need beyond the records of other items. */
+/** Special handling for the issuers and keys of PKI and SSH engines. */
 public final class CaRecords {
   private static final Pattern NAMES = Pattern.compile("config/(issuers|keys|(issuer|key)/.+)");
 
@@ -41,7 +41,10 @@ public final class CaRecords {
     return item.source().type().isKey() && item.source().name().startsWith("config/issuer/");
   }
 
-  /** Returns what identifies an issuer or key also after it was imported again with another ID. */
+  /**
+   * Returns the certificate or key material, which identifies an issuer or key even after it was
+   * reimported with another ID.
+   */
   public static Optional<String> materialOf(StoredItem item) {
     if (!item.source().type().isKey() || !item.source().type().form().isStoredById()) {
       return Optional.empty();
@@ -92,7 +95,10 @@ public final class CaRecords {
     return item == null ? "" : Json.text(item.fields(), "default").orElse("");
   }
 
-  /** Returns the ID of the issuer or key that these settings make the default, if they are such. */
+  /**
+   * Returns the ID of the default issuer or key, if the item is {@code config/issuers} or {@code
+   * config/keys}.
+   */
   public static Optional<String> defaultOf(StoredItem settings) {
     if (!settings.source().name().matches("config/(issuers|keys)")) {
       return Optional.empty();

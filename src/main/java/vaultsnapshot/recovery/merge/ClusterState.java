@@ -14,7 +14,8 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
  * @param mounts by their UUIDs
  * @param namespaces the paths of all namespaces except the root namespace, by their folders
  * @param items roles, users, keys, policies and the like, by their IDs
- * @param parts by their IDs: what is stored in another way, such as autopilot and audit devices
+ * @param parts by their IDs: the items with a special storage format, such as autopilot and audit
+ *     devices
  * @param secrets by their IDs
  * @param identities by the folders of the {@code identity/} mounts
  * @param quotaPaths what each quota limits, by the quota's path. Only a running server knows that

@@ -27,7 +27,7 @@ import vaultsnapshot.recovery.snapshot.items.Fields;
  *   <tr><td>changed it<td>something else<td>a conflict: it stays
  * </table>
  *
- * <p>Few fields are merged alone, and all others count as one. A pause writes records without the
+ * <p>Only a few fields are merged independently. All others are merged as one unit. A pause writes records without the
  * server's checks, and two valid sets of settings can give a dangerous mixture: an AppRole with its
  * old, empty list of networks and a later {@code bind_secret_id=false} lets anybody in.
  */
@@ -42,7 +42,7 @@ public final class FieldMerge {
   /** The fields with lists of policies, whose elements are merged one by one. */
   private static final Set<String> POLICIES = Set.of("token_policies", "policies", "Policies");
 
-  /** The server refuses a lifetime above its maximum. */
+  /** Maps each TTL field to its max TTL field. The server rejects a TTL above the maximum. */
   private static final Map<String, String> MAXIMUMS =
       Map.of(
           "token_ttl", "token_max_ttl",
@@ -72,14 +72,17 @@ public final class FieldMerge {
   private final Set<String> boundToSettings = new TreeSet<>();
 
   /**
-   * What becomes of an item.
+   * The result of merging an item's fields.
    *
    * @param fields all its fields afterwards
    * @param writes whether these differ from the current ones
    * @param conflicts the fields that stay, although the incident has changed them
-   * @param editedBeside the other fields that were edited later, and count as one with those
-   * @param boundToPassword the names and addresses that stay, because their password has changed
-   * @param boundToSettings the settings because of which a login keeps its policies
+   * @param editedBeside the other fields that were edited later, and are merged as one unit with
+   *     the conflicting ones
+   * @param boundToPassword the fields, such as a username or URL, that aren't reverted because
+   *     their password has changed
+   * @param boundToSettings the unreverted settings that keep a user's or role's policies from being
+   *     reverted
    */
   public record Result(
       JsonObject fields,
@@ -88,7 +91,7 @@ public final class FieldMerge {
       List<String> editedBeside,
       List<String> boundToPassword,
       List<String> boundToSettings) {
-    /** Returns the same result for an item of which other records must be written. */
+    /** Returns this result marked as a write, for an item whose other records must be written. */
     Result writing() {
       return new Result(fields, true, conflicts, editedBeside, boundToPassword, boundToSettings);
     }
@@ -140,7 +143,10 @@ public final class FieldMerge {
     return merge;
   }
 
-  /** Returns the fields that this has decided about. */
+  /**
+   * Merges the credentials and the fields tied to them. Returns the fields that need no further
+   * merge.
+   */
   private Set<String> mergeCredentials(boolean oldCredentials) {
     Set<String> settled = new HashSet<>(rules.credentials());
     Set<String> goingBack = new HashSet<>(oldCredentials ? rules.credentials() : Set.of());
@@ -198,7 +204,9 @@ public final class FieldMerge {
     }
   }
 
-  /** An element is there or not, so it has no third state, and no conflict. */
+  /**
+   * Merges a list element by element. An element is either present or absent, so it can't conflict.
+   */
   private void mergeElements(String field) {
     List<String> old = Json.texts(from, field);
     List<String> damaged = Json.texts(to, field);
@@ -218,7 +226,10 @@ public final class FieldMerge {
     }
   }
 
-  /** Taking a policy away is no safer than giving one, because it can deny. */
+  /**
+   * Keeps the current policies if other settings aren't reverted. This includes removals, because a
+   * policy can deny access.
+   */
   private void keepPoliciesWithSettings() {
     List<String> policies = rules.differing(POLICIES, merged, now);
     if (!policies.isEmpty()) {
@@ -274,7 +285,7 @@ public final class FieldMerge {
         }
       }
     }
-    // What only the server changes doesn't count, or a second run would write it again.
+    // Ignore the fields that only the server changes, or every run would write the item again.
     boolean writes = !rules.ignored().containsAll(changed);
     return new Result(
         fields,

@@ -23,7 +23,7 @@ final class IdentityDraft {
   final IdentityStore now;
   final IdentityScope scope;
 
-  /** The IDs of the copies that stand for their originals, by the IDs of those. */
+  /** Maps the ID of each deleted original to the ID of the recreated copy that represents it. */
   private final Map<String, String> copies;
 
   private final Set<String> copyIds;
@@ -33,13 +33,16 @@ final class IdentityDraft {
   /** What differs from {@link #now}, by the IDs. An empty value means that it is removed. */
   private final Map<String, Optional<Identity>> changed = new LinkedHashMap<>();
 
-  /** The original to which each removed one gives way. */
+  /** Maps the ID of each removed entity or group to the ID of the original that replaces it. */
   private final Map<String, String> replacedBy = new HashMap<>();
 
   private final Set<String> withOldMfaSecrets = new HashSet<>();
   private final Set<Leftover> leftovers = new LinkedHashSet<>();
 
-  /** The earlier states get the IDs of the copies, so that all other rules need only IDs. */
+  /**
+   * Replaces each original's ID with its copy's in the earlier states, so that the merge rules only
+   * need to compare IDs.
+   */
   IdentityDraft(
       ThreeStates states, MountState mount, IdentityScope scope, Map<String, String> copies) {
     UnaryOperator<Identity> asCopy =
@@ -57,7 +60,7 @@ final class IdentityDraft {
     return copyIds.contains(id);
   }
 
-  /** Returns the other one that will have the name of an original. */
+  /** Returns the different entity or group that will have an original's name after the merge. */
   Optional<Identity> namesakeOf(String id) {
     Identity old = from.get(id).orElseThrow();
     return now.namesakeOf(old)
@@ -91,7 +94,7 @@ final class IdentityDraft {
     replacedBy.put(id, original);
   }
 
-  /** Forgets what was decided about it. */
+  /** Discards the merge's changes to an entity or group. */
   void reset(String id) {
     changed.remove(id);
     withOldMfaSecrets.remove(id);

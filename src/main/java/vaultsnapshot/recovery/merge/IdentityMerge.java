@@ -15,10 +15,10 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 
 /**
- * Merges the entities and groups of a namespace. Each is known by its ID, so a namesake gets
- * nothing of the original. Only its true {@link RecreatedIdentities copy} can stand for it. This
- * class decides which ones exist, and their names, policies and metadata. The links between them
- * follow in {@link MembershipMerge} and {@link AliasMerge}.
+ * Merges the entities and groups of a namespace. They are matched by ID, so a different one with
+ * the same name inherits nothing from the original. Only an exact {@link RecreatedIdentities copy}
+ * can represent it. This class decides which ones exist, and their names, policies and metadata.
+ * The links between them follow in {@link MembershipMerge} and {@link AliasMerge}.
  */
 public final class IdentityMerge {
   private static final Fields RULES = Fields.ofApi().shows("policies");
@@ -58,7 +58,8 @@ public final class IdentityMerge {
               mount,
               selection,
               returning);
-      // A namesake can lose what tells it from a copy. Otherwise only the next run would link it.
+      // The merge can turn a same-named identity into an exact copy. Repeat, or only the next run
+      // would link it.
       int before = copies.size();
       findStandingCopies(states, byIds, merged.afterwards(), selection)
           .forEach(copies::putIfAbsent);
@@ -87,7 +88,10 @@ public final class IdentityMerge {
     return draft.result();
   }
 
-  /** A copy stands for its original, unless that is excluded, or is to be recovered itself. */
+  /**
+   * Finds the copies that represent their originals. An original that is excluded, or will itself
+   * be recovered, has none.
+   */
   private static Map<String, String> findStandingCopies(
       ThreeStates states, IdentityDraft byIds, IdentityStore current, UndoSelection selection) {
     IdentityScope scope = byIds.scope;
@@ -103,7 +107,7 @@ public final class IdentityMerge {
         .entrySet()
         .removeIf(copy -> {
           ItemRef original = byIds.refOf(copy.getKey());
-          // If both have existed at the same time, they are two.
+          // If both existed at the same time, they are distinct identities.
           return selection.excludes(original)
               || (byIds.wasDeleted(original.id())
                   ? scope.replacesNamesakes() && selection.wants(original)
@@ -183,7 +187,7 @@ public final class IdentityMerge {
       return;
     }
     if (namesake.isPresent() && selection.excludes(draft.refOf(namesake.get().id()))) {
-      return; // That one is excluded, or the plan has refused to remove it.
+      return; // The same-named identity is excluded, or the plan can't remove it.
     }
     namesake.ifPresent(other -> draft.remove(other.id(), old.id()));
     draft.put(old.withoutLinks());

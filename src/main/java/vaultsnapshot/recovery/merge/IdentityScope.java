@@ -1,10 +1,10 @@
 package vaultsnapshot.recovery.merge;
 
 /**
- * How far the merge of entities and groups goes.
+ * Options for merging entities and groups.
  *
- * @param overwrites whether those that exist are reverted too. They always get their links to those
- *     that are recovered
+ * @param overwrites whether existing entities and groups are reverted too. They always regain their
+ *     memberships with recovered ones
  * @param givesOldIds whether the writer can bring an ID back. The API can't
  * @param trustsNames whether the first state comes from another cluster, which shares no ID with
  *     this one

@@ -44,7 +44,7 @@ final class ItemMerge {
 
   Merge run() {
     Map<String, StoredItem> all = new LinkedHashMap<>(states.from.items());
-    // Settings exist also without a record, so a new record is no added item.
+    // Settings have defaults without a record, so a new record is an edit, not an added item.
     states.to.items().values().stream()
         .filter(StoredItem::isSettings)
         .forEach(settings -> all.putIfAbsent(settings.id(), settings));
@@ -112,7 +112,10 @@ final class ItemMerge {
     return Merge.ofFields(item, result, () -> new Revert.Item(item, mount, now, wanted, false));
   }
 
-  /** A secret ID that has vanished after the incident was revoked on purpose, or is used up. */
+  /**
+   * Drops the secret IDs that disappeared after the incident, because they were revoked on purpose
+   * or used up.
+   */
   private StoredItem withoutLaterLosses(StoredItem old, StoredItem to) {
     Set<String> lost = new HashSet<>(to.secretIdKeys(_ -> true));
     states.now.item(old.id()).ifPresent(now -> lost.removeAll(now.records().keySet()));
@@ -123,7 +126,10 @@ final class ItemMerge {
     return Json.objectOrEmpty(revocationList, "serials").keySet();
   }
 
-  /** Nothing proves that trimmed versions belong to the current key, so they never join it. */
+  /**
+   * Merges an edited transit key. Trimmed versions aren't added back, because nothing proves that
+   * they belong to the current key.
+   */
   private Merge revertEditOfKey(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem to) {
     long oldest =
@@ -220,7 +226,7 @@ final class ItemMerge {
         : MergeSkipReason.KEPT_CREDENTIALS;
   }
 
-  /** Only records in JSON have fields that are merged alone. All others are reverted as a whole. */
+  /** Only JSON records are merged by field. All others are reverted as a whole. */
   private static StoredItem withFields(StoredItem old, JsonObject fields) {
     return old.source().type().form().isJson() ? old.withFields(fields) : old;
   }
@@ -250,8 +256,8 @@ final class ItemMerge {
   }
 
   /**
-   * A deleted item exists again. Without an ID, only its settings show whether it is the original,
-   * or a repair by hand, or something new.
+   * Merges a deleted item that exists again. If it has no ID, only its settings show whether it is
+   * the original, a manual repair or a new item.
    */
   private Merge mergeWithNamesake(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem now) {
@@ -267,7 +273,7 @@ final class ItemMerge {
         : Merge.NOTHING.noting(item, keptCredentialsOf(old), lost);
   }
 
-  /** An item that is stored by its ID could get a name that another one keeps. */
+  /** Skips reverting an item that is stored by ID if another item will still have its name. */
   private Merge withUniqueNames(Merge merge) {
     Map<String, StoredItem> staying = new HashMap<>(states.now.items());
     itemsOf(merge).forEach(write -> write.expected().ifPresent(item -> staying.remove(item.id())));
@@ -282,7 +288,9 @@ final class ItemMerge {
     return merge;
   }
 
-  /** The default CA or key of a mount is a link to it. */
+  /**
+   * Skips reverting a mount's default issuer or key if that issuer or key won't exist afterwards.
+   */
   private Merge withoutDeadDefaults(Merge merge) {
     Set<String> existing = new HashSet<>(states.now.items().keySet());
     itemsOf(merge).forEach(write -> existing.add(write.inEitherState().id()));

@@ -7,7 +7,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 
 /**
- * Says which item or mount is meant.
+ * Identifies an item or mount across the three states.
  *
  * @param id stays the same when the item is moved or renamed. If the server assigns IDs, a
  *     different item with the same name has a different ID

@@ -7,7 +7,7 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * A change of the incident that stays. It contains no secret.
+ * A change from the incident that isn't reverted. It contains no secret.
  *
  * @param details each {@link MergeSkipReason} says what they are. Paths are complete
  */

@@ -25,7 +25,10 @@ public record Membership(String group, String member, boolean isNested) {
         group.parents().stream().map(parent -> new Membership(parent, group.id(), true)));
   }
 
-  /** A group goes on naming a parent that was deleted. That is no membership. */
+  /**
+   * Returns all memberships, ignoring the IDs of deleted parents, which Vault leaves in their
+   * subgroups.
+   */
   static Set<Membership> allIn(IdentityStore store) {
     return store.all().stream()
         .flatMap(Membership::storedIn)
@@ -41,17 +44,17 @@ public record Membership(String group, String member, boolean isNested) {
         .collect(Collectors.toSet());
   }
 
-  /** Returns the end that stores it. */
+  /** Returns the ID of the group whose record stores this membership. */
   public String holder() {
     return isNested ? member : group;
   }
 
-  /** Returns the end that doesn't store it. */
+  /** Returns the ID that the storing record refers to: the parent group, or the member entity. */
   public String other() {
     return isNested ? group : member;
   }
 
-  /** Returns the same link with other IDs for some of its ends. */
+  /** Returns this membership with its group and member IDs replaced, where the map has them. */
   public Membership withIds(Map<String, String> ids) {
     return new Membership(
         ids.getOrDefault(group, group), ids.getOrDefault(member, member), isNested);

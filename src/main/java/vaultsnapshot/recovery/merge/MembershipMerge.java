@@ -55,7 +55,10 @@ final class MembershipMerge {
     parents.forEach((group, ids) -> draft.change(group, each -> each.withParents(ids)));
   }
 
-  /** If such a parent is recovered, only the memberships that are put back may come with it. */
+  /**
+   * Removes stale references to a deleted parent group that is being recovered, so that it regains
+   * only the memberships that the merge reverts.
+   */
   private void forgetDeletedParents() {
     for (Identity group : draft.now.all()) {
       for (String parent : group.parents()) {
@@ -106,7 +109,7 @@ final class MembershipMerge {
     boolean isPartOfOwn = isOfHolder || link.isNested();
     boolean isAsked =
         (isPartOfOwn && draft.scope.overwrites()) || impliesLinks(own) || impliesLinks(end);
-    // The conflict of an original explains why it is missing.
+    // If the original has its own conflict, that already explains the missing membership.
     Optional<Identity> namesake =
         draft.get(end).isPresent() || forbids(end) || draft.hasFailure(end)
             ? Optional.empty()
@@ -136,7 +139,10 @@ final class MembershipMerge {
     return wants(id) && draft.get(id).isPresent();
   }
 
-  /** Only people can tell whether a namesake should have a membership. */
+  /**
+   * Reports a membership whose group or member was replaced by a different one with the same name,
+   * because only the user can decide whether it still applies.
+   */
   private void leaveToNamesake(String own, Membership link) {
     if (!staying.contains(link)) {
       String namesake = own.equals(link.group()) ? link.member() : link.group();
@@ -153,7 +159,7 @@ final class MembershipMerge {
     draft.leave(id, MergeSkipReason.LINK_LEFT_OUT, List.of(draft.refOf(otherEnd).path().text()));
   }
 
-  /** Returns whether a group is another one, or a member of it through any groups between. */
+  /** Returns whether {@code group} is {@code outer}, or a direct or indirect member of it. */
   private boolean isInside(String group, String outer) {
     Set<String> seen = new HashSet<>();
     Deque<String> open = new ArrayDeque<>(List.of(group));
@@ -169,7 +175,7 @@ final class MembershipMerge {
     return seen.contains(outer);
   }
 
-  /** Returns the IDs that the holder of a link will store. */
+  /** Returns the mutable set of parent or member IDs in the group that stores this membership. */
   private Set<String> linksOf(Membership link) {
     Function<Identity, List<String>> stored =
         link.isNested() ? Identity::parents : Identity::members;

@@ -14,11 +14,12 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
 /**
- * What is left to do to take back an incident, and what can't be done without losing later work.
- * The plan is this merge before the writing, and the verdict is the same merge afterwards.
+ * The writes still needed to revert an incident, and the changes that can't be reverted without
+ * losing later work. The same merge produces the plan before the writes, and the verdict
+ * afterwards.
  *
- * <p>Items that the incident added stay. What it deleted and created again gives way to the
- * original, unless that successor was edited afterwards.
+ * <p>Items that the incident added are kept. An item that it deleted and recreated is replaced by
+ * the original, unless it was edited afterwards.
  */
 public record Merge(List<Revert> wanted, List<Leftover> leftovers) {
   static final Merge NOTHING = new Merge(List.of(), List.of());
@@ -62,8 +63,9 @@ public record Merge(List<Revert> wanted, List<Leftover> leftovers) {
   }
 
   /**
-   * A secret that the snapshots show as written only outside the user's times isn't part of the
-   * incident, so a later edit of it is no conflict. A deleted secret stays one.
+   * Turns an edit conflict into a note if the secret's changes between the snapshots were all
+   * outside the requested time window, and so not part of the incident. A deleted secret remains a
+   * conflict.
    */
   public Merge omittingEditsOutside(ThreeStates states, Map<FullPath, WriteTimes> writeTimes) {
     return new Merge(

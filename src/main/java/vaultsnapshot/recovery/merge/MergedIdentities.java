@@ -12,15 +12,15 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
  * What becomes of the entities and groups of a namespace.
  *
  * @param afterwards all of them, after the writes of the merge
- * @param copies the IDs of the copies that stand for their originals, by the IDs of those
- * @param replacedBy for each one that is removed, the ID of the original to which it gives way
+ * @param copies maps the ID of each deleted original to the ID of its recreated copy
+ * @param replacedBy for each one that is removed, the ID of the original that replaces it
  */
 public record MergedIdentities(
     Merge merge,
     IdentityStore afterwards,
     Map<String, String> copies,
     Map<String, String> replacedBy) {
-  /** Returns the ID under which the merge knows an original. */
+  /** Returns the ID of the original's recreated copy if it has one, and otherwise its own ID. */
   public String idOf(Identity original) {
     return copies.getOrDefault(original.id(), original.id());
   }
@@ -34,7 +34,10 @@ public record MergedIdentities(
     return merge.wanted().stream().map(Revert.EntityOrGroup.class::cast).toList();
   }
 
-  /** Returns the writes by the IDs of their items. A removal belongs to the original. */
+  /**
+   * Returns the writes by the IDs of their items. A removal is listed under the original that
+   * replaces the removed item.
+   */
   public Map<String, List<Revert.EntityOrGroup>> writesByOriginal() {
     return writes().stream()
         .collect(

@@ -24,8 +24,8 @@ public final class MountMerge {
   }
 
   /**
-   * Returns where a mount waits while another one still has its path. A run that was interrupted
-   * leaves it there, and the next one moves it on.
+   * Returns the mount at the temporary path that it uses while another mount occupies its own. If a
+   * run is interrupted and leaves it there, the next run finishes the move.
    */
   public static NamespacedMount waiting(NamespacedMount original) {
     return original.at(original.entry().path().replaceFirst("/$", "-undo/"));
@@ -52,7 +52,7 @@ public final class MountMerge {
     return Merge.join(parts.stream());
   }
 
-  /** An item can't be recovered without its mount, but it can while that is at another path. */
+  /** Selecting an item also selects its mount if that was deleted, but not if it was only moved. */
   private boolean wantsAnyOf(MountState old) {
     ItemRef item = refOf(old);
     return selection.wants(item)
@@ -128,7 +128,10 @@ public final class MountMerge {
     return Merge.writing(new Revert.WholeMount(item, old.mount(), successor, waits));
   }
 
-  /** The incident's own successor may have newer data, because the plan only moves it aside. */
+  /**
+   * Returns whether the original may take the path of the mount that replaced it. A replacement
+   * from the incident may have newer data, because the plan only moves it aside.
+   */
   private boolean givesWay(MountState successor) {
     return successor.isNewAndEmpty()
         || states
@@ -138,7 +141,7 @@ public final class MountMerge {
             .isPresent();
   }
 
-  /** Returns the path of a mount or namespace that stays, and leaves no room for a mount. */
+  /** Returns the path of a remaining mount or namespace that conflicts with the original's path. */
   private Optional<FullPath> findBlocker(NamespacedMount original, Optional<MountState> successor) {
     Stream<FullPath> mounts =
         mountsNear(original.path())

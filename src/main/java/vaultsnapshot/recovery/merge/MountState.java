@@ -6,7 +6,7 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 /**
  * A mount in one state of the cluster.
  *
- * @param folder the beginning of the keys of its records
+ * @param folder the mount's storage prefix
  * @param isNewAndEmpty whether it was enabled after the first snapshot, and nobody has stored
  *     anything in it
  */

@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
  * mount itself: it moves with it, and is deleted with it.
  */
 final class QuotaMerge {
-  /** The field that has the UUID of the limited mount, in the place of its path. */
+  /** For comparisons, this field holds the UUID of the quota's mount instead of its path. */
   private static final String ENGINE = "path";
 
   private static final List<String> PATH = List.of("namespace_path", "mount_path");
@@ -56,7 +56,7 @@ final class QuotaMerge {
       return Merge.NOTHING;
     }
     if (mount.isPresent() && !existsAfterwards(mount.get().uuid())) {
-      // One that the incident has given another mount goes on limiting that.
+      // If the incident pointed the quota at another mount, it keeps limiting that mount.
       boolean limitsAnother = now.isPresent() && states.to.mount(mount.get().uuid()).isPresent();
       return Merge.leaving(
           item,
@@ -77,12 +77,12 @@ final class QuotaMerge {
     if (to.isEmpty()) {
       return Merge.leaving(item, MergeSkipReason.CREATED_AGAIN);
     }
-    // All fields of a quota count as one, so it gets all its old ones.
+    // A quota's fields are merged as one unit, so the whole old quota is written.
     FieldMerge.Result result = FieldMerge.of(rules, from, to.get(), now.get(), false);
     return Merge.ofFields(item, result, () -> new Revert.Quota(item, current, old, limited));
   }
 
-  /** A mount that is recovered implies its quotas. */
+  /** Selecting a deleted mount also selects its quotas. */
   private boolean isChosen(ItemRef item, Optional<MountState> mount) {
     boolean isImplied =
         mount.isPresent()
@@ -114,8 +114,8 @@ final class QuotaMerge {
   }
 
   /**
-   * When a server moves a mount, it changes the quota in its memory, but stores the path from
-   * before the move. So a stored path is only the last of several signs of what a quota limits.
+   * Finds the mount that a quota applies to. When a server moves a mount, it updates the quota in
+   * memory but stores the old path, so the stored path is used only if there is no better evidence.
    */
   private Optional<MountState> mountOf(StoredItem quota, ClusterState state, StoredItem old) {
     Optional<MountState> oldMount = mountAt(old, states.from);

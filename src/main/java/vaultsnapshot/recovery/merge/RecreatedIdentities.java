@@ -11,12 +11,12 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 
 /**
- * Finds the true copies of deleted entities and groups. The API gives each one that it brings back
- * a new ID, so a copy must be able to stand for its original.
+ * Finds exact copies of deleted entities and groups. Recreating one through the API gives it a new
+ * ID, so the merge must accept the copy in place of the original.
  *
- * <p>A true copy has the original's name, policies, metadata and aliases, and no membership that
- * the original didn't have. It is disabled if the original was. Each other one with that name is
- * only a namesake.
+ * <p>An exact copy has the original's name, policies, metadata, aliases and disabled flag, and no
+ * membership that the original didn't have. Anything else with that name is a different entity or
+ * group.
  */
 final class RecreatedIdentities {
   private RecreatedIdentities() {}
@@ -56,7 +56,10 @@ final class RecreatedIdentities {
             .collect(Collectors.toSet()));
   }
 
-  /** A link to a namesake is another link too, so each dropped one can take others along. */
+  /**
+   * Drops the candidates that have a membership that their original lacked. Repeats, because
+   * dropping one can disqualify those linked to it.
+   */
   private static void dropThoseWithOtherLinks(
       Map<String, String> originals, Set<Membership> from, Set<Membership> now) {
     for (int before = -1; before != originals.size(); ) {

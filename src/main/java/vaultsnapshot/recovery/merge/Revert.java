@@ -34,7 +34,7 @@ public sealed interface Revert {
   /**
    * A mount is recovered with its records.
    *
-   * @param successor the one that was enabled at its path, and gives way
+   * @param successor the mount that was enabled at its path since, and must make room
    * @param waitsForMove whether its path is free only after another mount has moved back
    */
   record WholeMount(
@@ -75,7 +75,7 @@ public sealed interface Revert {
    * A role, user, key, policy or the like.
    *
    * @param mount as it is now
-   * @param expected the item itself, or the successor that gives way to it
+   * @param expected the item itself, or the newer item that it replaces
    * @param wanted nothing for settings that get their defaults
    * @param oldCredentials whether it gets the passwords and keys of {@code wanted}
    */
@@ -119,7 +119,7 @@ public sealed interface Revert {
   }
 
   /**
-   * An entity or group. One that is removed has the path of the original to which it gives way.
+   * An entity or group. One that is removed has the path of the original that replaces it.
    *
    * @param oldMfaSecrets whether it gets the MFA secrets that it had before the incident
    */
@@ -148,14 +148,15 @@ public sealed interface Revert {
   /** The held accounts of a recovered LDAP library are checked in. */
   record CheckIn(ItemRef item, NamespacedMount mount, String library) implements Repair {}
 
-  /** A CA that is back gets a revocation list. */
+  /** Rebuilds the CRL of a recovered CA. */
   record RevocationList(ItemRef item, NamespacedMount mount) implements Repair {}
 
-  /** A static role that is back gets a password that the other system accepts. */
+  /** Rotates a recovered static role, so that the external system accepts its password. */
   record NewPassword(ItemRef item, NamespacedMount mount, String role) implements Repair {}
 
   /**
-   * Versions of a KV secret lose the time of deletion that the incident's setting gave them.
+   * Clears the scheduled deletion of KV versions that got one from the incident's {@code
+   * delete_version_after}.
    *
    * @param ends the deletion times by version number
    */

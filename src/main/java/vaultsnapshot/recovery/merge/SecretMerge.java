@@ -57,7 +57,10 @@ final class SecretMerge {
     return merge.noting(item, MergeSkipReason.DESTROYED_VERSIONS, destroyed);
   }
 
-  /** Somebody can have put the old value back by hand, but without the secret's settings. */
+  /**
+   * Merges a deleted secret. Someone may have already rewritten its old value manually, but without
+   * its metadata.
+   */
   private static Merge revertDeletion(
       ItemRef item, NamespacedMount engine, SecretState old, Optional<SecretState> now) {
     if (now.isEmpty()) {
@@ -98,7 +101,10 @@ final class SecretMerge {
         () -> write(item, engine, old, now.get(), result, needsVersion));
   }
 
-  /** Vault decides on a version's end when it is written, so only a new version takes that back. */
+  /**
+   * Returns whether the incident gave the secret a deletion time. Vault sets that when a version is
+   * written, so reverting it takes a new version.
+   */
   private static boolean gotAnEnd(SecretState old, SecretState to) {
     return old.hash().isPresent() && !old.hasEnd() && to.hash().isPresent() && to.hasEnd();
   }

@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.snapshot.items.Fields;
  * @param settings as the API has them; empty for KV v1
  * @param version the number of the newest version; 0 for KV v1
  * @param writtenAt when the newest version was written; empty without a version
- * @param hasEnd whether Vault has deleted the newest version, or will by itself
+ * @param hasEnd whether the newest version has a deletion time, past or scheduled
  * @param destroyed the numbers of the destroyed versions
  * @param versionCount how many versions the metadata lists
  */

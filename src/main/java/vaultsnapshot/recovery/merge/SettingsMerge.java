@@ -18,8 +18,8 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 import vaultsnapshot.recovery.snapshot.items.Upgrades;
 
 /**
- * Merges the settings of mounts, of KV v2 and of autopilot. It also names the records that can't go
- * back, such as audit devices, for as long as they differ.
+ * Merges the settings of mounts, of KV v2 and of autopilot. It also reports the records that can't
+ * be reverted, such as audit devices, for as long as they differ.
  */
 final class SettingsMerge {
   private static final String KV_VERSION = "options.version";
@@ -44,7 +44,7 @@ final class SettingsMerge {
   private Merge mergeTuning(MountState old) {
     Optional<MountState> after = states.to.mount(old.uuid());
     if (after.isEmpty()) {
-      return Merge.NOTHING; // They come back with the mount.
+      return Merge.NOTHING; // The tuning is recovered with the mount.
     }
     Fields rules = ItemTable.TUNING.fields();
     JsonObject from = tuningOf(old.mount());

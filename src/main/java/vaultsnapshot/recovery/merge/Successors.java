@@ -41,7 +41,7 @@ public final class Successors {
     return namesakeOf(item).filter(this::isNew);
   }
 
-  /** Returns the other item that has its name. */
+  /** Returns a different item with the same name in the later state. */
   public Optional<StoredItem> namesakeOf(StoredItem item) {
     StoredItem holder = holders.get(item.main().orElseThrow().nameKey());
     if (holder == null || holder.id().equals(item.id())) {

@@ -21,7 +21,7 @@ public final class ThreeStates {
     from.workingMounts().forEach(mount -> oldByFolder.put(mount.folder(), mount));
   }
 
-  /** Returns the mount that had the records in a folder before the incident. */
+  /** Returns the mount that had this storage prefix before the incident. */
   Optional<MountState> oldMountIn(String folder) {
     return Optional.ofNullable(oldByFolder.get(folder));
   }
@@ -37,7 +37,7 @@ public final class ThreeStates {
         : selection.wants(item);
   }
 
-  /** Merges an item in a mount, or says why the cluster has no place for it. */
+  /** Merges an item in a mount, or reports that its mount or namespace is no longer available. */
   Merge inMount(MountState old, ItemRef item, Function<NamespacedMount, Merge> merge) {
     Optional<MountState> current = now.mount(old.uuid());
     if (current.isPresent() && current.get().folder().equals(old.folder())) {
@@ -52,7 +52,7 @@ public final class ThreeStates {
       return Merge.leaving(item, MergeSkipReason.NAMESPACE_DELETED);
     }
     if (to.mount(old.uuid()).filter(after -> after.folder().equals(old.folder())).isEmpty()) {
-      return Merge.NOTHING; // It comes back with its mount.
+      return Merge.NOTHING; // The item is recovered with its mount.
     }
     MergeSkipReason reason =
         current.isEmpty() ? MergeSkipReason.ENGINE_DISABLED : MergeSkipReason.ENGINE_ELSEWHERE;

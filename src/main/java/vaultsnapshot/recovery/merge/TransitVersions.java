@@ -26,13 +26,19 @@ final class TransitVersions {
         || Math.min(number(to, OLDEST_USABLE), oldestNow) > number(from, OLDEST_USABLE);
   }
 
-  /** The rotations of a key with a schedule are routine work. */
+  /**
+   * Returns whether the key was rotated manually. With {@code auto_rotate_period} set, all
+   * rotations count as routine.
+   */
   static boolean wasRotatedByHand(StoredItem from, StoredItem to) {
     return !Fields.isSet(from.fields().get("auto_rotate_period"))
         && number(from, "latest_version") != number(to, "latest_version");
   }
 
-  /** Returns a key whose settings name no version before this one. */
+  /**
+   * Returns the key with its minimum decryption and encryption versions raised to at least {@code
+   * oldest}.
+   */
   static StoredItem usableFrom(long oldest, StoredItem key) {
     JsonObject fields = key.fields().deepCopy();
     fields.addProperty(OLDEST_USABLE, Math.max(oldest, number(key, OLDEST_USABLE)));

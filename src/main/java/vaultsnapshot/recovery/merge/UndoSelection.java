@@ -57,12 +57,15 @@ public record UndoSelection(
         && item.path().text().startsWith(FullPath.prefixOf(namespace));
   }
 
-  /** Like {@link #wants}, in a mount that the incident has deleted. That is one line of diff. */
+  /**
+   * Like {@link #wants}, for an item in a mount that the incident deleted. {@code diff} shows such
+   * a mount as one line, which selects all its items.
+   */
   public boolean wantsWith(FullPath mount, ItemRef item) {
     return wants(item) || (lines.contains(mount) && !excludes(item));
   }
 
-  /** Returns whether an item must stay as it is, also if another write implies a change of it. */
+  /** Returns whether an item must stay unchanged, even if another write implies changing it. */
   public boolean excludes(ItemRef item) {
     return forbids(item) || withheld.contains(item.path());
   }
@@ -103,7 +106,10 @@ public record UndoSelection(
         && item.paths().flatMap(path -> waysToType(path).stream()).anyMatch(typed::contains);
   }
 
-  /** Returns each path that means an item: its own, and its folders with and without the slash. */
+  /**
+   * Returns every path that selects an item: its own, and each parent path with and without the
+   * trailing slash.
+   */
   public static List<FullPath> waysToType(FullPath item) {
     List<FullPath> ways = new ArrayList<>();
     for (FullPath path : item.withFolders()) {

@@ -13,8 +13,8 @@ import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
 /**
- * What the cluster has done between the snapshot of a pause and the last look at it. The restore
- * takes all of that back. Users have chosen the paths in it.
+ * The cluster's activity between a pause's snapshot and the last check before the restore, which
+ * reverts all of it. The paths in it are user-defined text.
  *
  * @param unknownWrites the writes that only the Raft index shows. They can be expiries
  * @param writes what may have written, each with its mount
@@ -83,7 +83,7 @@ public record Activity(
     return new Activity(0, writes, requests, List.copyOf(revoking));
   }
 
-  /** Is for a cluster whose counters can't be used. */
+  /** Derives the activity from the Raft index, for a cluster whose counters can't be used. */
   static Activity ofIndex(long writes, List<String> rotations, List<String> requests) {
     return new Activity(writes, writes == 0 ? List.of() : describe(rotations), requests, List.of());
   }

@@ -6,9 +6,15 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A time in which the server may write by itself. */
+/**
+ * A period in which the server may write without a client request, as for a lease expiry or a
+ * rotation.
+ */
 record BusyTime(Instant from, Instant to) {
-  /** Returns the first start, from {@code earliest} to {@code latest}, of a free time this long. */
+  /**
+   * Returns the first start time between {@code earliest} and {@code latest} of a long enough gap
+   * between the busy periods.
+   */
   static Optional<Instant> firstGap(
       Stream<BusyTime> busyTimes, Duration length, Instant earliest, Instant latest) {
     Instant start = earliest;

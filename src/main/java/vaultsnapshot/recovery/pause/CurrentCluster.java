@@ -12,8 +12,8 @@ import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /**
- * The running cluster with a fresh snapshot of it. Only what needs a pause needs this. Reading it
- * changes nothing.
+ * The running cluster with a fresh snapshot of it. Reading it changes nothing, and plans that only
+ * compare through the API don't need it.
  *
  * @param limits as they were before the snapshot, so that each later change is noticed
  * @param downloadTime how long the cluster needed to send the snapshot

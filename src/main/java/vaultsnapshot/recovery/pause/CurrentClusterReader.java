@@ -103,7 +103,7 @@ public final class CurrentClusterReader implements Task<CurrentCluster>, AutoClo
     cluster = Optional.empty();
   }
 
-  /** Frees the disk for the snapshots of the pause. The keys stay. */
+  /** Frees the disk for the snapshots of the pause. The decryption keys stay in memory. */
   public void deleteData() throws IOException {
     if (file.isPresent()) {
       file.get().close();

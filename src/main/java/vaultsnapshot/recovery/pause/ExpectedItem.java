@@ -60,7 +60,10 @@ public record ExpectedItem(String owner, String apiPath, boolean wasMissing) {
     return expected;
   }
 
-  /** A mount can have millions of items, but all of one kind are at the same place. */
+  /**
+   * Samples one item of each kind. A mount can have millions, but those of one kind share a storage
+   * layout.
+   */
   private static List<String> oneOfEachKind(
       SnapshotMounts older, NamespacedMount mount, Set<String> leftOut) throws IOException {
     String folder = older.folderOf(mount);
@@ -92,14 +95,15 @@ public record ExpectedItem(String owner, String apiPath, boolean wasMissing) {
         name.type().form() == RecordType.Form.KV_METADATA
             ? name.mountPath() + "metadata/" + item.path().substring(name.mountPath().length())
             : item.path();
-    // A record in another form than its row says counts as unknown.
+    // A record whose format doesn't match its ItemTable row counts as unknown.
     return hasApi(item.type()) ? Optional.of(path) : Optional.empty();
   }
 
   /**
-   * Settings always answer, so they prove nothing. A revoked certificate is read from another
-   * record. Reading the path of an unknown record could issue credentials. And an outage of another
-   * system says nothing about a record.
+   * Returns whether an API read can verify this type of record. It can't for settings, which always
+   * return a value, or for a revoked certificate, which is read from another record. Reading an
+   * unknown record's path could issue credentials, and a read that calls an external system can
+   * fail for unrelated reasons.
    */
   private static boolean hasApi(RecordType row) {
     return row.form().isEntry()

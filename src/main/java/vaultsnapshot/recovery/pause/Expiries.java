@@ -15,12 +15,12 @@ import vaultsnapshot.recovery.snapshot.Lease;
 import vaultsnapshot.recovery.snapshot.Leases;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
-/** When the tokens and leases of a fresh snapshot run out, unless clients renew them. */
+/** When the tokens and leases of a fresh snapshot expire, unless clients renew them. */
 public final class Expiries {
-  /** The ends are kept as whole seconds of this time, so that memory has a limit. */
+  /** Only expiries within this time are kept, rounded to whole seconds, to bound memory use. */
   private static final Duration HORIZON = Duration.ofHours(2);
 
-  /** The rest of an end's second, and the revocation itself. */
+  /** Covers the rounding of an expiry to whole seconds, and the revocation itself. */
   private static final Duration REVOCATION_TIME = Duration.ofSeconds(2);
 
   private final Instant takenAt;
@@ -44,7 +44,8 @@ public final class Expiries {
   }
 
   void add(Lease lease) {
-    // Vault can't revoke a lease that is long over, and only tries again from time to time.
+    // A lease that expired long ago is one that Vault fails to revoke, and retries only
+    // occasionally.
     if (lease.endsBy(takenAt.plus(HORIZON)) && !lease.endsBy(takenAt.minus(REVOCATION_TIME))) {
       Instant second = lease.end().orElseThrow().truncatedTo(ChronoUnit.SECONDS);
       ends.add(second);

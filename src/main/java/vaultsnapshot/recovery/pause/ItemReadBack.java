@@ -21,8 +21,8 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultResponse;
 
 /**
- * Reads the items of a pause back through Vault's API. A server accepts any record, also one at a
- * place where its version no longer looks, and a snapshot doesn't show that.
+ * Reads the items of a pause back through Vault's API. A restore accepts any record, even at a
+ * storage path that the server's version no longer reads, and a snapshot doesn't show that.
  */
 public final class ItemReadBack {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
@@ -47,8 +47,8 @@ public final class ItemReadBack {
   }
 
   /**
-   * Call this method before the pause. If the API shows an item without its record, the server has
-   * that item at another place, and will go on showing it.
+   * Call this method before the pause. If the API shows an item without its record, the server
+   * stores that item elsewhere, and will keep returning it.
    */
   public static ItemReadBack begin(VaultSession cluster, List<ExpectedItem> items)
       throws IOException, InterruptedException {
@@ -72,7 +72,7 @@ public final class ItemReadBack {
         (item, answer) -> {
           Optional<String> problem = findProblem(item.apiPath(), answer);
           problem.ifPresent(text -> problems.put(item, text));
-          // With 405, an item can only be written.
+          // 405 means that the endpoint is write-only.
           if (problem.isPresent() || Set.of(200, 204, 405).contains(answer.status())) {
             unread.remove(item.apiPath());
           }
@@ -98,7 +98,7 @@ public final class ItemReadBack {
                 .formatted(path, OTHER_PLACE));
   }
 
-  /** An answer can contain secrets. */
+  /** Keeps only a hash, because a response can contain secrets. */
   private static Optional<String> hash(VaultResponse answer) {
     if (answer.status() != 200) {
       return Optional.empty();

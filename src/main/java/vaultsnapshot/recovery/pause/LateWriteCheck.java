@@ -12,11 +12,14 @@ import vaultsnapshot.recovery.cluster.WriteCounters;
 import vaultsnapshot.recovery.restore.TickGuard;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
-/** Finds out what the cluster has done since the snapshot of one attempt. */
+/** Detects the writes that the cluster has made since a pause attempt took its snapshot. */
 final class LateWriteCheck implements AutoCloseable {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
 
-  /** The counters miss what ends after their interval. A look that took longer is repeated. */
+  /**
+   * The counters miss requests that finish after their interval, so a check that ends later than
+   * this is repeated.
+   */
   private static final Duration BLIND_LIMIT = Duration.ofMillis(700);
 
   private static final int LOOKS = 3;
@@ -32,11 +35,11 @@ final class LateWriteCheck implements AutoCloseable {
   private final RunningRequests requests;
   private final WriteCounters counters;
 
-  /** Volatile, because the HTTP client looks on a thread of its own. */
+  /** Volatile, because the HTTP client runs the check on its own thread. */
   private volatile boolean isCounting;
 
   /**
-   * What a look needs of the snapshot.
+   * What the check needs to know about the snapshot.
    *
    * @param raftIndex the last write that it certainly contains
    */
@@ -51,7 +54,7 @@ final class LateWriteCheck implements AutoCloseable {
     this.cluster = cluster;
     this.serverTime = serverTime;
     this.guard = guard;
-    // The check of the leader mustn't make each look too late on a slow link.
+    // Allow for the leader check's round trip, or every check would be too late on a slow link.
     this.blindLimit = BLIND_LIMIT.plus(link.roundTrip());
     this.mounts = mounts;
     this.requests = new RunningRequests(cluster, serverTime);
@@ -88,7 +91,8 @@ final class LateWriteCheck implements AutoCloseable {
         Activity activity =
             Activity.ofCounters(counters.ofOthers(), mounts, dueRotations(snapshot), running);
         if (!activity.isQuiet() || now().isBefore(counted.plus(blindLimit))) {
-          // The end of the interval has fixed the time of this look, so the guard must follow it.
+          // The metrics interval dictated when this check ran, so the autopilot guard can only wait
+          // afterwards.
           guard.awaitWithin(Duration.between(now(), counted.plus(blindLimit)));
           return activity;
         }
@@ -99,9 +103,12 @@ final class LateWriteCheck implements AutoCloseable {
     return byIndex(snapshot);
   }
 
-  /** The requests come first, so that the index shows the writes of all that have ended. */
+  /**
+   * Lists in-flight requests before it reads the Raft index, so that the index includes the writes
+   * of all finished requests.
+   */
   private Activity byIndex(Baseline snapshot) throws IOException, InterruptedException {
-    // A write during a wait after the look would be lost.
+    // Wait for the autopilot guard first: a write during a wait after the check would be lost.
     guard.await();
     List<String> running = requests.working();
     long index =

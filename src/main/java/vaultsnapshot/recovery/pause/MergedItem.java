@@ -72,8 +72,9 @@ public record MergedItem(
   }
 
   /**
-   * The standbys of OpenBao read roles and users each time, but keep all settings in memory. They
-   * read a policy or an identity again when it is written, but a removed one can't be written.
+   * Returns whether OpenBao standbys keep a stale copy until they restart. They read roles and
+   * users on each request, but cache all settings. A write makes them reload a policy or identity,
+   * but a removed identity can't be written.
    */
   public boolean isCachedByStandbys() {
     if (!identities.isEmpty()) {
@@ -94,8 +95,8 @@ public record MergedItem(
   }
 
   /**
-   * Unlocks a login, rotates a password, builds revocation lists or tries a connection. Returns
-   * what doesn't work yet, and what to do about it.
+   * Unlocks a login, rotates a password, rebuilds CRLs or tests a database connection. Returns what
+   * doesn't work yet, and what to do about it.
    */
   public List<String> activate(DataApi api) throws InterruptedException {
     Mount entry = mount.entry();

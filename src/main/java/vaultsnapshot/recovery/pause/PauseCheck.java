@@ -32,8 +32,8 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 public record PauseCheck(
     Map<String, List<String>> problems, List<String> unread, List<Standbys.Problem> standbys) {
   /**
-   * Unlocks users, rotates static roles and announces mounts. Then it asks for each item, mount and
-   * node.
+   * Unlocks users, rotates static roles and makes standbys reload mounts. Then verifies each item,
+   * mount and node.
    */
   public static PauseCheck after(VaultSession before, PausePlan plan, ItemReadBack readBack)
       throws IOException, InterruptedException {
@@ -43,9 +43,8 @@ public record PauseCheck(
     for (MergedItem policy : plan.items().stream().filter(MergedItem::isPolicy).toList()) {
       announcePolicy(cluster.data(policy.mount().namespace()), policy).ifPresent(expected::add);
     }
-    // Users are unlocked before mounts are announced. A new mount can make a standby of OpenBao
-    // load everything again,
-    // and then it keeps the lockouts that it finds.
+    // Unlock users first. Announcing a new mount can make an OpenBao standby reload everything, and
+    // it then keeps the lockouts that it finds.
     for (MergedItem item : plan.items()) {
       problems.put(item.path(), item.activate(cluster.data(item.mount().namespace())));
       expected.add(Standbys.Expected.of(item.mount()));

@@ -21,8 +21,8 @@ import vaultsnapshot.recovery.snapshot.items.IdentityChange;
  *
  * @param mounts the mounts that are recovered as a whole
  * @param leftOut the keys of those mounts' records that aren't recovered
- * @param movedAside the new paths of the current mounts that give way to recovered mounts, by their
- *     UUIDs
+ * @param movedAside the new paths of the current mounts that are moved to make room for recovered
+ *     mounts, by their UUIDs
  * @param items the single items
  * @param alongside changes of further records. An item's own change of the same record wins
  */
@@ -40,7 +40,7 @@ public record PauseContent(
     return new PauseContent(List.of(), Set.of(), Map.of(), List.of(item), alongside);
   }
 
-  /** Returns all that several parts contain. */
+  /** Combines several parts into one. */
   public static PauseContent join(List<PauseContent> parts) {
     Map<String, String> movedAside = new HashMap<>();
     parts.forEach(part -> movedAside.putAll(part.movedAside));
@@ -65,7 +65,7 @@ public record PauseContent(
     return mounts.isEmpty() && items.isEmpty();
   }
 
-  /** Returns what the merged snapshot gets. */
+  /** Returns the changes to merge into the fresh snapshot. */
   SnapshotMerge.Changes changes(SnapshotMounts cluster) throws IOException {
     List<RecordChange> all = new ArrayList<>(records());
     all.addAll(new LibraryAccounts(this, cluster).missingCheckOuts());

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.recovery.restore.Stage;
 
-/** Learns what happens while the clients are paused. */
+/** Receives progress events while clients are paused. */
 public interface PauseListener {
   void reached(Stage stage);
 
@@ -19,7 +19,7 @@ public interface PauseListener {
   /** The pause begins only after this time, because the server will write by itself until then. */
   void postponed(Duration time);
 
-  /** An attempt has failed, because the cluster has done this. */
+  /** An attempt was aborted because of this cluster activity. */
   void disturbedBy(Activity activity);
 
   /** Is called again and again during each wait, also by several threads at once. */

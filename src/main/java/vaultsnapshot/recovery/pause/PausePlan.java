@@ -31,7 +31,7 @@ import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
  * @param expected what the API must show afterwards
  * @param seesRequests whether the active node shows its running requests
  * @param auditDevices the audit devices that the active node must open again
- * @param silentStandbys the nodes that can't be asked now
+ * @param silentStandbys the standbys that are unreachable or sealed
  */
 public record PausePlan(
     CurrentCluster cluster,
@@ -45,7 +45,7 @@ public record PausePlan(
     List<SealableNamespace> sealable,
     List<TargetWarning> warnings,
     PauseSchedule schedule) {
-  /** Checks that the data fits into the cluster. */
+  /** Plans the pause, and runs its preflight checks against the cluster. */
   public static PausePlan of(CurrentCluster cluster, OpenSnapshot older, PauseContent content)
       throws IOException, InterruptedException {
     return of(cluster, older, content, Polling.REAL_TIME);
@@ -87,7 +87,7 @@ public record PausePlan(
         schedule);
   }
 
-  /** Returns the same plan, whose last attempt goes on although the cluster has written. */
+  /** Returns the same plan, whose last attempt restores even if that loses writes. */
   public PausePlan allowingLostWrites() {
     return new PausePlan(
         cluster,

@@ -11,7 +11,7 @@ import vaultsnapshot.recovery.restore.Effect;
 /**
  * What {@link PausedRestore} has done.
  *
- * @param failure the first failure. Those of the cleaning up never replace it
+ * @param failure the first failure. Cleanup failures never replace it
  * @param length the time from the first request of the pause to its last one
  * @param activity what the cluster did in the last attempt. After a success, it has writes only if
  *     the user allowed their loss

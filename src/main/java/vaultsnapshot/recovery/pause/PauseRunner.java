@@ -30,7 +30,7 @@ public final class PauseRunner implements PauseWriter {
   private final Task<Path> newBackupFile;
   private final Listener listener;
 
-  /** Learns how far the runner is, in the order of these methods. */
+  /** Receives progress events, in the order of these methods. */
   public interface Listener {
     /** Returns the listener for the restore itself. */
     PauseListener duringRestore();
@@ -98,7 +98,10 @@ public final class PauseRunner implements PauseWriter {
     }
   }
 
-  /** The pause checks this too, but by then the clients are already down. */
+  /**
+   * Fails if a planned record has changed. The pause checks this too, but by then clients are
+   * already blocked.
+   */
   private void requireAsPlanned(VaultSession cluster) throws IOException, InterruptedException {
     if (cluster.node().raftAppliedIndex() == plan.cluster().session().node().raftAppliedIndex()) {
       return;

@@ -15,13 +15,14 @@ import vaultsnapshot.recovery.cluster.ServerClock;
 import vaultsnapshot.recovery.cluster.WriteCounters;
 
 /**
- * When a pause begins and how long it lasts, from what the cluster will write by itself. All times
- * are those of the server's clock.
+ * When a pause begins and how long it lasts, based on upcoming lease expiries and password
+ * rotations. All times use the server's clock.
  *
  * @param downloadTime how long the cluster needed to send the plan's snapshot
  * @param quotas the number of the cluster's own rate limit quotas
- * @param countersProblem why the counters are unusable. Only a busy cluster's are checked
- * @param mayLoseWrites whether the last attempt goes on although the cluster has written
+ * @param countersProblem why the counters are unusable. They are checked only if the cluster is
+ *     busy
+ * @param mayLoseWrites whether the last attempt restores even if that loses writes
  */
 public record PauseSchedule(
     Instant plannedAt,
@@ -50,10 +51,13 @@ public record PauseSchedule(
   /** Even a node with little data needs this long for a restore. */
   private static final Duration RELOAD_TIME = Duration.ofSeconds(5);
 
-  /** The rest of a pause, in times of one download. {@code bench/pause} checks both numbers. */
+  /**
+   * The size-dependent part of a pause, as a multiple of the snapshot's download time. {@code
+   * bench/pause} checks this and the reload time.
+   */
   private static final int DOWNLOADS_PER_PAUSE = 2;
 
-  /** The time in which a user reads the plan. */
+  /** The time that a user is assumed to need to review the plan. */
   private static final Duration SOON = Duration.ofMinutes(1);
 
   /** How long the command waits for a better moment, beyond the length of the pause. */
@@ -82,7 +86,7 @@ public record PauseSchedule(
         plannedAt, downloadTime, link, quotas, expiries, rotations, countersProblem, true);
   }
 
-  /** Returns whether tokens or leases expire so soon that the pause may meet one. */
+  /** Returns whether a token or lease may expire during the pause. */
   public boolean isBusy() {
     return expiries.hasAny(plannedAt, plannedAt.plus(SOON).plus(quietTime()));
   }
@@ -92,7 +96,7 @@ public record PauseSchedule(
     return rotations.stream().filter(each -> each.due().isEmpty()).map(Rotation::path).toList();
   }
 
-  /** Returns whether an expiry can be told from other writes. */
+  /** Returns whether the metrics counters can distinguish expiries from other writes. */
   public boolean canCount() {
     return countersProblem.isEmpty() && unknownRotations().isEmpty();
   }
@@ -149,8 +153,8 @@ public record PauseSchedule(
   }
 
   /**
-   * The pause begins this long before the first interval that it counts. If it is late, clients
-   * wait for the next.
+   * How long the pause begins before the first metrics interval that it counts. If it misses that
+   * interval, clients stay blocked until the next one.
    */
   Duration lead() {
     return LEAD_MARGIN
@@ -158,7 +162,10 @@ public record PauseSchedule(
         .plus(link.roundTrips(REQUESTS_TO_BEGIN + REQUESTS_TO_BEGIN_PER_QUOTA * quotas));
   }
 
-  /** Estimates that time for all attempts. One that counts waits for two intervals to end. */
+  /**
+   * Estimates the downtime if all attempts are needed. A retry that uses the counters waits for two
+   * metrics intervals to end.
+   */
   public Duration longestLength() {
     Duration length = expectedLength();
     for (int attempt = 2; attempt <= attempts(); attempt++) {
@@ -183,7 +190,7 @@ public record PauseSchedule(
     return transferTime().plusSeconds(2);
   }
 
-  /** With the counters, the start waits for an interval too. */
+  /** How long no password rotation may run. Using the counters adds up to two metrics intervals. */
   private Duration timeWithoutRotation() {
     return isBusy() && canCount()
         ? quietTime().plus(MetricsInterval.LENGTH.multipliedBy(2))

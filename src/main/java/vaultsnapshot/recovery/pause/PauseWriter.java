@@ -12,7 +12,7 @@ public interface PauseWriter {
       };
 
   /**
-   * Returns what doesn't work afterwards.
+   * Writes the records, and returns the problems found afterwards.
    *
    * @param onSent must run once if the cluster may have received the records, even after a failure
    */

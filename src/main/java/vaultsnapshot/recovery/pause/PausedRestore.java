@@ -52,7 +52,7 @@ public final class PausedRestore {
   /** The upload, the check for late writes and the reader of the counters run at the same time. */
   private static final int CONNECTIONS = 3;
 
-  /** For what the cluster has written since the plan, and for what is recovered. */
+  /** Extra disk space for the data written since planning, and for the recovered data. */
   private static final long SPARE_BYTES = 32L << 20;
 
   private static final Duration DOWNLOAD_LIMIT = Duration.ofHours(1);
@@ -97,8 +97,8 @@ public final class PausedRestore {
   }
 
   /**
-   * Pauses the clients, and restores the merged snapshot. The pause ends in each case in which a
-   * node can be reached.
+   * Pauses the clients, and restores the merged snapshot. The pause is always ended, unless no node
+   * can be reached.
    */
   public PauseResult run(Options options) {
     Polling serverTime;
@@ -173,14 +173,14 @@ public final class PausedRestore {
   }
 
   /**
-   * Returns a session that is pinned to the active node. Blocked clients mustn't wait for this
-   * search.
+   * Returns a session that is pinned to the active node. This runs before the pause, so that the
+   * search adds no downtime.
    */
   private VaultSession secureConnections() throws IOException, InterruptedException {
     if (plan.target().standbys().isEmpty()) {
       return anyNode;
     }
-    // This finds the addresses that only time out, which the search after the restore then asks
+    // This identifies the addresses that time out, so that the search after the restore tries them
     // last.
     anyNode.vault().findActiveNode(plan.target().addresses());
     VaultSession pinned = ActiveNodeRoute.forPause(anyNode, plan.target());
@@ -188,7 +188,7 @@ public final class PausedRestore {
     return pinned;
   }
 
-  /** Waits for a good moment, while the clients still work. Returns the server's clock. */
+  /** Waits for the scheduled start, while clients can still work. Returns the server's clock. */
   private Polling awaitStart(VaultSession beforePause) throws IOException, InterruptedException {
     checkCluster(beforePause);
     Polling serverTime = ServerClock.rough(beforePause, time);
@@ -200,7 +200,7 @@ public final class PausedRestore {
       checkCluster(beforePause);
     }
     if (plan.schedule().counts(1, start)) {
-      // Counting starts with an interval, and clients shouldn't have to wait for that.
+      // Counting starts with a metrics interval. Wait for one now, before clients are blocked.
       serverTime = ServerClock.exact(beforePause, time);
       Duration lead = plan.schedule().lead();
       time.sleeper().sleep(MetricsInterval.untilNext(serverTime.clock().instant().plus(lead)));
@@ -209,7 +209,7 @@ public final class PausedRestore {
     return serverTime;
   }
 
-  /** Time has passed while the user read the plan. */
+  /** Repeats the checks of the cluster, which may have changed while the user reviewed the plan. */
   private void checkCluster(VaultSession beforePause) throws IOException, InterruptedException {
     // Clients don't need to be paused to find a request that never ends.
     new RunningRequests(beforePause, time).awaitEnd(listener::waitsFor);
@@ -279,7 +279,7 @@ public final class PausedRestore {
       UnpackedArchive content = cluster.within(DOWNLOAD_LIMIT).unpackTo(fresh, _ -> tick.run());
       SealedSnapshot sealed = new SealedSnapshot(() -> content.open(_ -> tick.run(), () -> {}));
       try (OpenSnapshot paused = sealed.unsealWith(plan.cluster().snapshot())) {
-        // The clients wait for both.
+        // Write both files in parallel, because clients are blocked meanwhile.
         ParallelCalls.run(calls -> {
           calls.add(() -> writeBackup(paused, options.backup()));
           calls.add(() -> plan.merge().writeMerged(paused, merged, merged::open));
@@ -311,7 +311,7 @@ public final class PausedRestore {
     }
   }
 
-  /** Goes on after Ctrl-C, a lost connection and an election. */
+  /** Ends the pause, and keeps retrying after Ctrl-C, a lost connection or a leader election. */
   private PauseState endPause(ClientPause pause, Optional<Exception> failure, Polling polling) {
     boolean interrupted =
         Thread.interrupted() || failure.filter(InterruptedException.class::isInstance).isPresent();

@@ -25,7 +25,8 @@ public final class RestoredMount {
   private RestoredMount() {}
 
   /**
-   * Says if the cluster no longer has a mount's plugin, because it might not start with that mount.
+   * Returns a problem if the cluster no longer has a mount's plugin, because the server might not
+   * start with that mount.
    */
   public static Optional<Note> findMissingPlugin(PluginCatalog plugins, Mount mount) {
     if (!plugins.isKnown()) {
@@ -37,7 +38,10 @@ public final class RestoredMount {
     return Optional.of(Problem.PLUGIN_MISSING.note(Plugin.of(mount).title()));
   }
 
-  /** Returns what doesn't work yet, and what to do about it. */
+  /**
+   * Announces a recovered mount, tests its database connections and rotates its passwords. Returns
+   * the problems, each with its fix.
+   */
   public static List<String> activate(DataApi api, Mount mount) throws InterruptedException {
     List<String> problems = new ArrayList<>(announce(api, mount));
     try {
@@ -77,7 +81,7 @@ public final class RestoredMount {
     return names;
   }
 
-  /** Makes a mount known to the standbys, and asks whether it answers. */
+  /** Makes OpenBao standbys load a mount, and checks that it responds. */
   static List<String> announce(DataApi api, Mount mount) throws InterruptedException {
     try {
       // Standbys of OpenBao notice a mount only when its entry is written.
@@ -100,7 +104,7 @@ public final class RestoredMount {
         .formatted(mount.path(), failure.getMessage());
   }
 
-  /** Gives a static role a password that the other system accepts. */
+  /** Rotates a static role's password, so that Vault and the external system agree on it again. */
   public static Optional<String> rotate(DataApi api, String mount, String role)
       throws InterruptedException {
     String path = mount + "rotate-role/" + role;
@@ -114,7 +118,7 @@ public final class RestoredMount {
     }
   }
 
-  /** An issuer's revocation list was deleted with it. */
+  /** Rebuilds a mount's CRLs, because deleting an issuer also deletes its CRL. */
   public static Optional<String> buildRevocationLists(DataApi api, String mount)
       throws InterruptedException {
     try {
@@ -136,7 +140,9 @@ public final class RestoredMount {
     return problems;
   }
 
-  /** Only the database knows whether the password in the snapshot is still valid. */
+  /**
+   * Resets a database connection, to test whether the password from the snapshot is still valid.
+   */
   static Optional<String> connect(DataApi api, String mount, String name)
       throws InterruptedException {
     try {

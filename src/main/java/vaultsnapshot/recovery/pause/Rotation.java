@@ -19,8 +19,8 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
- * The next rotation of a static role. The other system keeps the new password, so a restore that
- * takes the rotation back leaves Vault with a dead one.
+ * The next password rotation of a static role. The external system keeps the new password, so a
+ * restore that reverts the rotation leaves Vault with an invalid one.
  *
  * @param due empty if the record doesn't say it
  * @param period zero if the time of the rotation after it is unknown
@@ -35,7 +35,7 @@ public record Rotation(String path, Optional<Instant> due, Duration period, Dura
           "openldap", new Kind("static-role/", "static-role/", Duration.ofSeconds(7)),
           "aws", new Kind("static-creds/", "static-roles/", Duration.ofSeconds(65)));
 
-  /** A rotation that is this late fails again and again. Waiting for it would never end. */
+  /** A rotation that is overdue by this much keeps failing, so the pause doesn't wait for it. */
   private static final Duration STUCK = Duration.ofMinutes(5);
 
   private record Kind(String storedIn, String apiFolder, Duration delay) {}

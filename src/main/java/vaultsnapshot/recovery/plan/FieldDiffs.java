@@ -106,7 +106,7 @@ public final class FieldDiffs {
     if (rules.shown().contains(field)) {
       return of(rules.describe(field, current, wanted));
     }
-    // A field with a dot can be an entry of a user's map, whatever its name.
+    // A dotted name can be an entry of a user-defined map, so a safe-looking name proves nothing.
     boolean isSafe =
         !rules.credentials().contains(field)
             && !field.contains(".")

@@ -21,26 +21,32 @@ public enum MergeSkipReason implements Note.Code {
   NOT_COMPARED(Kind.CONFLICT),
   /** The details name the fields that would only work with the old password. */
   BOUND_TO_PASSWORD(Kind.CONFLICT),
-  /** A login keeps its current policies. The details name the settings that differ. */
+  /**
+   * A user, role or auth method keeps its current policies, because its other settings aren't
+   * reverted. The details name those settings.
+   */
   BOUND_TO_SETTINGS(Kind.CONFLICT),
-  /** The old list of revoked certificates lacks some that the current one has. */
+  /** The old CRL lacks some certificates that the current one revokes. */
   LIFTS_REVOCATION(Kind.CONFLICT),
   /**
    * The version with a KV secret's old value was destroyed after the incident. The detail is its
    * number.
    */
   DESTROYED_LATER(Kind.CONFLICT),
-  /** A transit key has lost old versions for good. The detail is its oldest one now. */
+  /**
+   * Old versions of a transit key were permanently trimmed. The detail is its oldest remaining
+   * version.
+   */
   TRIMMED(Kind.CONFLICT),
-  /** The detail is the path of what has its old name or path now. */
+  /** The detail is the path of the item or mount that now has the old name or path. */
   NAME_TAKEN(Kind.CONFLICT),
   /** The details are the paths of the conflicting alias's owner and auth method. */
   ALIAS_TAKEN(Kind.CONFLICT),
   /** The detail is the path of the group that it can't join without containing itself. */
   CYCLE(Kind.CONFLICT),
   /**
-   * The other end of a membership is gone, and a namesake has its name. The details are the paths
-   * of that namesake, of the group, and of the member.
+   * The group or member of a membership was deleted, and a different one now has its name. The
+   * details are the paths of that replacement, of the group, and of the member.
    */
   LINK_TO_NAMESAKE(Kind.CONFLICT),
 
@@ -67,17 +73,23 @@ public enum MergeSkipReason implements Note.Code {
   REVOKED(Kind.IMPOSSIBLE),
 
   /**
-   * An {@link #EDITED_LATER} whose first edit was outside the user's times. The details are the
-   * times of that edit.
+   * An {@link #EDITED_LATER} whose first edit was outside the requested time window. The details
+   * are the times of that edit.
    */
   EDITED_OUTSIDE(Kind.NOTE),
   /** The details name the passwords and keys. */
   KEPT_CREDENTIALS(Kind.NOTE),
   /** An OIDC key has none of its old signing keys, as after rotations that follow a leak. */
   KEPT_SIGNING_KEYS(Kind.NOTE),
-  /** The detail is the path of the link's other end, which is excluded or no longer exists. */
+  /**
+   * A reference, such as a membership or alias, isn't reverted because its target is excluded or no
+   * longer exists. The detail is the target's path.
+   */
   LINK_LEFT_OUT(Kind.NOTE),
-  /** The detail is the path of the true copy that gets a membership of its original. */
+  /**
+   * A membership goes to a recreated copy of a deleted entity or group. The detail is the copy's
+   * path.
+   */
   LINKED_TO_COPY(Kind.NOTE),
   /** The item is a KV secret that was deleted before the first snapshot. */
   ALREADY_DELETED(Kind.NOTE),
@@ -88,11 +100,11 @@ public enum MergeSkipReason implements Note.Code {
   /** The details are the numbers of the versions that a lower {@code max_versions} has removed. */
   REMOVED_VERSIONS(Kind.NOTE);
 
-  /** What follows from a reason. */
+  /** Whether a reason is a conflict, a limitation or only informational. */
   public enum Kind {
     /** Reverting the change would lose later work. The user decides. */
     CONFLICT,
-    /** No option of {@code undo} takes it back. */
+    /** No option of {@code undo} can revert the change. */
     IMPOSSIBLE,
     /** The change is kept on purpose, which is no failure. */
     NOTE

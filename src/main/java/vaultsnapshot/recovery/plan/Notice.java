@@ -26,7 +26,8 @@ public enum Notice implements Note.Code {
   /** Path: the mount. */
   DIFFERENT_ENGINE,
   /**
-   * Path: the mount. Value: {@code other-namespace} if {@code --whole} can't help for that reason.
+   * Path: the mount. Value: {@code other-namespace} if {@code --whole} can't help because the mount
+   * is in another namespace.
    */
   WITHOUT_KV_HISTORY,
   /** Like {@link #WITHOUT_KV_HISTORY}. */

@@ -23,8 +23,8 @@ public record Plan(
     List<PlannedChange> changes, List<Skip> skipped, List<Note> notices, int unchanged) {
 
   /**
-   * Sorts a planner's findings, joins those with the same path, and moves omissions to their
-   * changes.
+   * Sorts a planner's findings, merges those with the same path, and attaches each omission to the
+   * change at its path.
    */
   public static Plan of(
       List<PlannedChange> changes, List<Skip> skipped, List<Note> notices, int unchanged) {
@@ -91,8 +91,8 @@ public record Plan(
   }
 
   /**
-   * Returns the secrets that the plan changes, although they were only written outside the user's
-   * times.
+   * Returns the secrets that the plan changes, although all their writes were outside the requested
+   * time window.
    */
   public Set<FullPath> writtenOutside() {
     return changes.stream()

@@ -29,7 +29,7 @@ public record PlannedChange(
   public enum Action {
     CREATE,
     UPDATE,
-    /** A different item with the same name gives way to the original. */
+    /** The original replaces a different item with the same name. */
     REPLACE,
     MOVE,
     DELETE
@@ -84,7 +84,7 @@ public record PlannedChange(
         : new PlannedChange(path, action, fields, notes, access, pause, times, state);
   }
 
-  /** Joins two writes at one path, such as an original and the removal of its successor. */
+  /** Merges two writes at one path, such as recreating an item and deleting its replacement. */
   PlannedChange and(PlannedChange other) {
     return new PlannedChange(
             path,

@@ -1,8 +1,8 @@
 package vaultsnapshot.recovery.plan;
 
 /**
- * Why an item can't be written, or won't work afterwards. The merge's own are in {@link
- * MergeSkipReason}.
+ * Why an item can't be written, or won't work afterwards. Reasons that come from the three-way
+ * merge are in {@link MergeSkipReason}.
  */
 public enum Problem implements Note.Code {
   /** Value: the message of an error, from Vault or from reading a snapshot. */

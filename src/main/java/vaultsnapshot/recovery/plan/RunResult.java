@@ -26,7 +26,7 @@ public record RunResult(
     OUT_OF_DATE,
     /** An error has stopped the command before it wrote anything. */
     NOT_STARTED,
-    /** An error or a signal has stopped the command. It has what is known so far. */
+    /** An error or a signal has stopped the command. The result covers the progress up to then. */
     UNFINISHED
   }
 

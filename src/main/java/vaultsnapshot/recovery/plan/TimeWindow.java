@@ -5,7 +5,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
- * The times between which the user places an incident. The snapshots usually span more than that.
+ * The start and end of an incident, as given by the user. The snapshots usually span a longer
+ * period.
  *
  * @param start empty if the user has chosen the snapshot in another way
  */

@@ -6,7 +6,8 @@ import java.util.List;
 /**
  * When a KV v2 secret was written or deleted. Other items have no dates.
  *
- * @param areOutside whether these are all its changes, and all lie outside the requested times
+ * @param areOutside whether the list is complete and lies entirely outside the requested time
+ *     window
  */
 public record WriteTimes(List<Instant> all, boolean areOutside) {
   public static final WriteTimes UNKNOWN = new WriteTimes(List.of(), false);

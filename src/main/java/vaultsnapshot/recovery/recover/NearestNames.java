@@ -12,7 +12,7 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
-/** Keeps the few names that are most like a mistyped one, however many there are. */
+/** Keeps the few names that are most similar to a mistyped one, in constant memory. */
 final class NearestNames {
   private static final int MAX_SHOWN = 8;
 

@@ -32,7 +32,7 @@ record RecoverDamage(UnreadableItems items) {
   }
 
   /**
-   * @param absent loses the paths at which the snapshot has something unreadable
+   * @param absent the paths of unreadable items are removed from this set
    */
   void refuseIn(Findings findings, Selection selection, Set<WantedPath> absent) {
     for (Unreadable item : items.all()) {

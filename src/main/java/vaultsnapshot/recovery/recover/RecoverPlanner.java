@@ -148,7 +148,10 @@ public final class RecoverPlanner {
     }
   }
 
-  /** Only the snapshot shows where a namespace ends, and how the server has stored a name. */
+  /**
+   * Normalizes the user's paths. Only the snapshot shows where a namespace's path ends, and how the
+   * server stored a name.
+   */
   private Selection spell(Selection typed) throws IOException {
     List<WantedPath> paths = typed.paths().stream().map(this::spell).toList();
     List<String> excluded =
@@ -194,7 +197,7 @@ public final class RecoverPlanner {
                     && !path.onlyPlace()
                     && !(route instanceof Route.WholeMount))
             .ifPresent(mount -> notices.add(Notice.ALREADY_MOUNTED.about(mount.path()))));
-    // A path that is absent or refused can be that of a mount.
+    // An absent or refused path may be a mount, so it doesn't prove that --whole is misused.
     if (request.may(Permission.WHOLE)
         && hasAllPaths
         && notices.isEmpty()
@@ -238,7 +241,10 @@ public final class RecoverPlanner {
     return absent;
   }
 
-  /** Earlier releases printed the records of some mounts with their names in the storage. */
+  /**
+   * Converts a storage name to its API path, because earlier releases printed storage names for
+   * some mounts.
+   */
   static WantedPath respell(WantedPath path, NamespacedMount mount) {
     String name = path.path().substring(mount.pathText().length());
     return WantedPath.of(mount.pathText() + ItemTable.apiPathOf(mount.entry(), name));
@@ -303,7 +309,10 @@ public final class RecoverPlanner {
     };
   }
 
-  /** After a typing error, the command would replace exactly what the user wants to keep. */
+  /**
+   * Rejects an exclusion that matches nothing. With a typo, the command would replace exactly what
+   * the user wants to keep.
+   */
   private void requireUsedExclusions(Set<String> known) throws InvalidInputException {
     Optional<String> unused =
         findings.findUnusedExclusions(request.selection()).stream()
@@ -333,7 +342,9 @@ public final class RecoverPlanner {
     return planners;
   }
 
-  /** A refusal can kill further references, so each one starts the merge and the check again. */
+  /**
+   * Refusing an item can break further references, so each refusal repeats the merge and the check.
+   */
   private RecoveryPlan checkReferences(
       List<IdentityPlanner> planners, Map<WantedPath, List<Note>> absent)
       throws IOException, InterruptedException {

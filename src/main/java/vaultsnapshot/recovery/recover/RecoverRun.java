@@ -42,7 +42,7 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
   public record Inputs(
       OpenSnapshot snapshot, CurrentClusterReader cluster, Origin origin, Listener listener) {}
 
-  /** Learns how far the planning is. */
+  /** Receives progress events during planning. */
   public interface Listener {
     /** A comparison begins. Returns the receiver for the number of compared items. */
     IntConsumer comparing();

@@ -55,7 +55,7 @@ record RecoverySteps(
 
   /**
    * @param absent the paths that the snapshot doesn't have
-   * @param ofRoutes notices about the ways that the paths take
+   * @param ofRoutes the notices from routing the paths
    */
   WritePlan build(List<Revert.Repair> repairs, List<Skip> absent, List<Note> ofRoutes)
       throws IOException, InterruptedException {
@@ -109,7 +109,8 @@ record RecoverySteps(
             ? RoleWrites.NONE
             : RoleWrites.insteadOf(findings.pauseParts(), cluster, older, this::differenceToWrite);
     if (roles.isEmpty() && cluster.takesAccessInPause(older.snapshot())) {
-      // Each keeps the difference that the API has shown, on which the MACs of saved plans depend.
+      // Each item keeps the difference from its API comparison, because the MACs of saved plans
+      // depend on it.
       new PoliciesInPause(older, cluster.mounts())
           .inPause(writtenPaths())
           .forEach((path, content) -> findings.putInPause(path.text(), content, true));

@@ -4,7 +4,7 @@ import java.util.List;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
-/** The way by which a typed path is recovered. {@link Router} chooses it once for each path. */
+/** How a requested path is recovered. {@link Router} chooses it once for each path. */
 sealed interface Route {
   /**
    * The path is recovered through Vault's API, while clients keep working. The pause may replace

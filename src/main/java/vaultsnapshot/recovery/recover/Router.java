@@ -127,7 +127,10 @@ final class Router {
             .isEmpty();
   }
 
-  /** After an interrupted run, comparing the mount's items finds what is still to do. */
+  /**
+   * Returns whether a mount is already back at its path with data, as after an interrupted run.
+   * Comparing its items then finds what is left to do.
+   */
   private boolean isBack(NamespacedMount mount) throws IOException, InterruptedException {
     return !mount.entry().isPermanent()
         && cluster.isAtOldPath(mount)
@@ -204,7 +207,10 @@ final class Router {
     return absentIfEmpty(mount).orElse(new Route.WholeMount(mount));
   }
 
-  /** Backups go on after the mistake, so an older snapshot has the data. */
+  /**
+   * Treats a mount that is empty in this snapshot as absent. Backups continue after an incident, so
+   * an older snapshot may have the data.
+   */
   private Optional<Route> absentIfEmpty(NamespacedMount mount)
       throws IOException, InterruptedException {
     if (!cluster.hasMountAt(mount) || !older.home(mount).isEmpty(mount.entry())) {

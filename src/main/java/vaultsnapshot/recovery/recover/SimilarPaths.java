@@ -31,7 +31,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordType;
 record SimilarPaths(SnapshotMounts older) {
   private static final int MAX_SUGGESTED = 5;
 
-  /** Rating all names takes long, and nobody reads more lists than these. */
+  /** Only this many absent paths get a list of similar names, because rating every name is slow. */
   private static final int MAX_LISTS = 3;
 
   /** Receives the path and the ID of each item. */
@@ -41,8 +41,8 @@ record SimilarPaths(SnapshotMounts older) {
   }
 
   /**
-   * Returns the snapshot's paths for those that the API accepts too: in another case, or with an ID
-   * in the place of the name.
+   * Maps alternative spellings that the API also accepts to the snapshot's paths: a different case,
+   * or an ID instead of the name.
    */
   Map<String, String> resolve(Collection<String> typed) throws IOException {
     Map<String, String> byLowerCase = new HashMap<>();

@@ -29,7 +29,8 @@ public record ApprovedPlan(
   }
 
   /**
-   * Fails if someone has edited the exclusions: the file would show as excluded what is written.
+   * Fails if someone has edited the exclusions: the file could otherwise show a path as excluded
+   * although the plan writes it.
    */
   void requireIntactExclusions(PlanMacs keyed) throws InvalidInputException {
     if (isLegacy()

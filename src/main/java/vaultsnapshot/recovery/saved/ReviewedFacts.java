@@ -87,7 +87,7 @@ final class ReviewedFacts {
     return hasListedState(listed, fresh)
         && listed.access().isPresent() == fresh.access().isPresent()
         && secretIds(listed).containsAll(secretIds(fresh))
-        // Even a legacy file shows this much: it approves no new version.
+        // Even in a legacy file, an approved undelete doesn't approve a new version.
         && (fresh.has(SideEffect.UNDELETES) || !listed.has(SideEffect.UNDELETES))
         && coversFields(listed, fresh)
         && fresh.notes().stream()
@@ -97,7 +97,10 @@ final class ReviewedFacts {
                     : cover(fresh.path(), note));
   }
 
-  /** A secret with the wanted metadata and no version also counts as missing. */
+  /**
+   * Returns whether the item's state matches the saved MAC. A secret with the wanted metadata but
+   * no version also matches a change that was saved for a missing secret.
+   */
   private boolean hasListedState(PlannedChange listed, PlannedChange fresh) {
     String mac = saved.macs().get(listed.path());
     boolean isSame = macs.ofChange(fresh.path(), fresh.state()).equals(mac);
@@ -156,14 +159,15 @@ final class ReviewedFacts {
   }
 
   private static boolean hasValues(Note listed, Note fresh) {
-    // Of this note, a reviewer sees only the first value.
+    // The plan shows only this note's first value, so the whole note must match.
     return fresh.is(SideEffect.WITHOUT_ITEMS)
         ? listed.equals(fresh)
         : WITH_ANY_VALUES.contains(fresh.code()) || includes(listed.values(), fresh.values());
   }
 
   /**
-   * A different mount at the same path can have different readers. An interrupted run can have
+   * A notice about a new or different mount must have been reviewed, because that mount can have
+   * different readers. A reviewed new mount covers both, because an interrupted run may have
    * enabled it.
    */
   boolean coverNotice(Note fresh) {

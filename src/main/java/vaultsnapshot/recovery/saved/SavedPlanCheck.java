@@ -100,7 +100,7 @@ public final class SavedPlanCheck {
       if (listed.containsKey(skip.path())
           && skip.category() != Category.BLOCKER
           && !isExpected(skip)) {
-        // A change that only the limited plan has lost keeps its more precise reason.
+        // If only the limited plan lacks the change, keep the earlier, more precise reason.
         found.merge(
             skip.path(),
             Problem.CHANGED_SINCE_SAVED,
@@ -131,7 +131,10 @@ public final class SavedPlanCheck {
     return change.pause() && !mayPause ? Optional.of(Problem.NEEDS_NEW_PAUSE) : Optional.empty();
   }
 
-  /** A vanished change is done only if the planner has compared it, and found no difference. */
+  /**
+   * Returns the saved changes that the limited plan lacks, but that aren't proven done. One is done
+   * only if the planner compared its path and found no difference.
+   */
   private List<FullPath> findUnverified(
       Collection<PlannedChange> vanished, Plan fresh, ComparedPaths coverage)
       throws IOException, InterruptedException {
@@ -152,7 +155,7 @@ public final class SavedPlanCheck {
     List<FullPath> unverified = new ArrayList<>();
     for (PlannedChange change : vanished) {
       FullPath path = afterMoves(change.path(), moves);
-      // Any other plan for a mount lists the items that it promises.
+      // Only a whole-mount change covers items that the plan doesn't list individually.
       boolean promisesContents = change.has(SideEffect.WHOLE_MOUNT);
       if (differing.contains(path)
           || differing.contains(change.path())

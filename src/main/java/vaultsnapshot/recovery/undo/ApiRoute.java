@@ -152,7 +152,9 @@ final class ApiRoute {
         });
   }
 
-  /** Leaves out what a server stores in several ways. */
+  /**
+   * Normalizes a quota's path and default {@code group_by}, which servers store in several ways.
+   */
   private static JsonObject withOnePath(StoredItem quota) {
     JsonObject fields = quota.fields().deepCopy();
     fields.addProperty("mount_path", Quotas.mountPathOf(fields));

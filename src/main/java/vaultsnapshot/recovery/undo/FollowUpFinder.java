@@ -18,11 +18,14 @@ import vaultsnapshot.recovery.write.Repairs;
 import vaultsnapshot.recovery.write.api.LiveMounts;
 import vaultsnapshot.recovery.write.api.StoredIssuers;
 
-/** Finds what deleted CAs, static roles and libraries need beyond their own records. */
+/**
+ * Finds the follow-up requests that recovered CAs, static roles and LDAP libraries need, and the
+ * CAs that were revoked.
+ */
 record FollowUpFinder(
     SnapshotMounts older, ThreeStates states, CurrentCluster cluster, UndoSelection selection) {
 
-  /** Returns the deleted CAs that the CA above them has revoked. No write can change that. */
+  /** Returns the deleted CAs that their parent CA has revoked. No write can change that. */
   List<Leftover> findRevokedCas() throws IOException, InterruptedException {
     LiveMounts live = new LiveMounts(cluster.session().data(""));
     Set<ItemRef> revoked =
@@ -43,9 +46,10 @@ record FollowUpFinder(
   }
 
   /**
-   * Returns the requests that are still missing for items that are back.
+   * Returns the CRL rebuilds, rotations and check-ins that recovered items still need.
    *
-   * @param endsNow if so, an item that an interrupted run has recreated no longer looks touched
+   * @param endsNow whether the incident runs up to now. If so, an item that an interrupted run has
+   *     recreated no longer looks touched
    */
   Merge findFollowUps(boolean endsNow) throws IOException, InterruptedException {
     Repairs repairs =

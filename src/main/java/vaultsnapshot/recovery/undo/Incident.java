@@ -154,7 +154,7 @@ public final class Incident {
     return SnapshotDiff.between(older.snapshot(), fresh, scope);
   }
 
-  /** Returns the entities and groups that memberships and aliases of the incident can name. */
+  /** Returns the entities and groups that the incident's memberships and aliases can refer to. */
   Stream<FullPath> identityPaths() {
     List<FullPath> paths = new ArrayList<>();
     for (ClusterState state : List.of(before, after)) {
@@ -183,7 +183,7 @@ public final class Incident {
             quotaPaths.put(path, new FullPath(Json.text(quota, "path").orElse(""))));
     ClusterState now =
         touched.readFrom(fresh, quotaPaths).withSecrets(touched.readSecrets(fresh, _ -> true));
-    // The old value of a secret that is still gone is compared with nothing.
+    // A secret that is still deleted has no value to compare with, so its old value isn't read.
     Predicate<String> needsValue =
         id -> after.secrets().containsKey(id) || now.secrets().containsKey(id);
     return new ThreeStates(old.withSecrets(touched.readSecrets(older, needsValue)), after, now);
@@ -246,7 +246,10 @@ public final class Incident {
     return unreadable;
   }
 
-  /** The merge can't look into a mount that is disabled, or in another namespace. */
+  /**
+   * Returns the paths that the merge has compared. It can't compare inside a mount that is
+   * disabled, or in another namespace.
+   */
   public ComparedPaths coverage(SnapshotMounts fresh, UndoSelection selection) {
     Set<FullPath> hidden = new HashSet<>();
     for (NamespacedMount old : older.all()) {
@@ -259,7 +262,8 @@ public final class Incident {
   }
 
   /**
-   * In an undo up to now, the line of a deleted mount stops selecting its items once it is back.
+   * In an undo up to now, a deleted mount's line from {@code diff} no longer selects its items once
+   * the mount is recovered. Returns whether that leaves a deleted item unselected.
    */
   private boolean lacksUnchosenItems(NamespacedMount mount, UndoSelection selection) {
     return endsNow

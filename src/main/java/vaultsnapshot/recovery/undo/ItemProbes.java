@@ -50,7 +50,10 @@ record ItemProbes(Task<DataApi> api, SnapshotMounts older, boolean isOpenBao) {
                 comparer.compareSettings(settings.type(), settings.mount(), settings.expected())));
   }
 
-  /** A quota's stored path can be outdated, so its mount or the server says what it limits. */
+  /**
+   * A quota's stored path can be outdated, so the path comes from its mount's current location, or
+   * from the live quota.
+   */
   Probe.Reading read(Revert.Quota quota) throws IOException, InterruptedException {
     LiveMount system = liveMount(older.system(""));
     String name = quota.wanted().source().itemName();

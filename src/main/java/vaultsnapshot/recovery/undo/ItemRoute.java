@@ -35,7 +35,10 @@ final class ItemRoute {
   private final SnapshotMounts fresh;
   private final CaRecords cas;
 
-  /** The paths of the keys that have given way earlier, by the folders of their mounts. */
+  /**
+   * The paths of the keys that an earlier undo renamed with {@code -replaced}, by their mount's
+   * storage prefix.
+   */
   private final Map<String, Set<String>> replacedKeys = new HashMap<>();
 
   ItemRoute(SnapshotMounts fresh, ThreeStates states) {
@@ -86,7 +89,10 @@ final class ItemRoute {
         records.references(wanted.mount()));
   }
 
-  /** An expired policy is left to the API, whose write explains that. */
+  /**
+   * Returns whether the item is an ACL policy that hasn't expired. An expired one is left to the
+   * API route, which reports the expiry.
+   */
   private static boolean isValidPolicy(Revert.Item wanted) {
     return Policies.isPolicy(wanted.namespace(), wanted.item().path())
         && !wanted.inEitherState().main().orElseThrow().isExpiredAt(Instant.now());
@@ -114,7 +120,10 @@ final class ItemRoute {
     return PauseContent.of(merged, cas.chainsWith(wanted.inEitherState(), path, mount.uuid()));
   }
 
-  /** A key can have encrypted or signed something, so it is kept, unless it is the same key. */
+  /**
+   * Returns whether the current key must be renamed instead of overwritten. It may have encrypted
+   * or signed data, so it is kept unless it has the same key material.
+   */
   private static boolean displacesKey(Revert.Item wanted) {
 
     return wanted.inEitherState().source().type().isKey()

@@ -31,7 +31,8 @@ import vaultsnapshot.recovery.write.api.SecretLimits;
 
 /**
  * Finds what the incident's {@code delete_version_after} and {@code max_versions} have done to the
- * versions of KV secrets. Vault applies both at each write, so also to later work.
+ * versions of KV secrets. Vault applies both at each write, so they also affect writes after the
+ * incident.
  */
 final class LimitedVersions {
 
@@ -61,7 +62,8 @@ final class LimitedVersions {
   }
 
   /**
-   * A secret that had all its versions from {@code start} on, but now has none before {@code end}.
+   * The versions from {@code start} up to, but excluding, {@code end}, which the old {@code
+   * max_versions} would have kept but the secret no longer has.
    */
   private record Gap(ItemRef item, long start, long end) {}
 
@@ -201,7 +203,7 @@ final class LimitedVersions {
         .filter(damaged -> old.isEmpty() || damaged.compareTo(old.get()) < 0);
   }
 
-  /** Names the removed versions that can still be read. */
+  /** Reports the removed versions that are still readable in the first snapshot. */
   private List<Leftover> findInFirstSnapshot(Map<String, Gap> gaps) throws IOException {
     List<Leftover> removed = new ArrayList<>();
     older

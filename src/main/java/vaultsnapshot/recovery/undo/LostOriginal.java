@@ -20,8 +20,8 @@ import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 
 /**
- * A mount or transit key that was deleted after the first snapshot. Each later snapshot that still
- * has it has more of it.
+ * A mount or transit key that was deleted after the first snapshot. A later snapshot that still
+ * contains it has newer data or key versions.
  */
 public final class LostOriginal {
   private final ChangedItem item;
@@ -78,10 +78,11 @@ public final class LostOriginal {
   }
 
   /**
-   * Finds the last snapshot that has each. What was deleted stays deleted, so it opens only a few.
+   * Finds the last snapshot that contains each original. A deleted one never reappears, so this is
+   * a binary search.
    *
    * @param count the number of snapshots between the first and the second, which are sorted by time
-   * @return their numbers by the paths of those originals that any has
+   * @return the snapshot's index by the original's path, for the originals that were found
    */
   public static Map<String, Integer> findLast(
       List<LostOriginal> originals, int count, Snapshots snapshots)

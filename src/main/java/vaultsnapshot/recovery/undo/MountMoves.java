@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.Remount;
 
-/** Gives mounts their old paths, also if one has the path of another. */
+/** Moves mounts back to their old paths, even if they have swapped paths. */
 public record MountMoves(Task<DataApi> api, CurrentCluster planned, PauseContent pause) {
   /** A mount at its current path, and at the one that it is to get. */
   private record Move(NamespacedMount now, NamespacedMount target, PlannedChange change) {}
@@ -45,7 +45,7 @@ public record MountMoves(Task<DataApi> api, CurrentCluster planned, PauseContent
     }
     while (!open.isEmpty()) {
       Optional<Move> free = open.stream().filter(move -> !isBlocked(move, open)).findFirst();
-      // If each waits for another, one of those that are in the way steps aside.
+      // If the moves block each other in a cycle, move one mount to a temporary path first.
       Move next =
           free.orElseGet(
               () -> open.stream().filter(move -> isInTheWay(move, open)).findFirst().orElseThrow());
@@ -84,7 +84,10 @@ public record MountMoves(Task<DataApi> api, CurrentCluster planned, PauseContent
     return new Probe.Pending(() -> Remount.move(live, target));
   }
 
-  /** The pause has moved a successor aside, but its quotas still name the old path. */
+  /**
+   * Updates the quotas of a replacement mount that the pause moved aside, because they still have
+   * its old path.
+   */
   private WriteStep repointQuotas(NamespacedMount successor, PlannedChange change) {
     FullPath aside =
         successor.at(Objects.requireNonNull(pause.movedAside().get(successor.uuid()))).path();

@@ -87,7 +87,10 @@ final class MountRoute {
         wanted, difference.plus(State.MISSING, remarks), content, ids.ofMount(original, replaced));
   }
 
-  /** A part of a mount is recovered as the whole mount would be, only without the other items. */
+  /**
+   * Returns the unselected items of a deleted mount. A partial selection recovers the whole mount
+   * without them.
+   */
   private List<MountItem> findLeftOut(Revert.WholeMount wanted) throws IOException {
     FullPath path = wanted.original().path();
     boolean wantsAll = selection.wants(wanted.item());
@@ -101,7 +104,10 @@ final class MountRoute {
         .toList();
   }
 
-  /** The pause changes only the table of mounts, so leases would go to the original. */
+  /**
+   * The pause moves a mount only in the mount table, so it must have no leases: they would end up
+   * with the recovered mount.
+   */
   private boolean mayMoveAside(NamespacedMount successor) throws IOException {
     return MOVABLE.contains(successor.entry().type())
         && successor.entry().isSelfContained()

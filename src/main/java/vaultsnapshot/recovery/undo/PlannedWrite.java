@@ -7,7 +7,7 @@ import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * A wanted write, with how it is made.
+ * A write from the merge, with its route: the API or the pause.
  *
  * @param difference what changes. Its problems are why the cluster can't take the write
  * @param inPause what a pause would write. If that is empty, the API writes the item

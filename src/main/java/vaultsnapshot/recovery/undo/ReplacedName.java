@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.undo;
 
 import java.util.function.Predicate;
 
-/** The name of a mount or key that gives way to its original, and is kept. */
+/** The new name of a mount or key that is kept, but renamed to make room for the original. */
 final class ReplacedName {
   static final String END = "-replaced";
 

@@ -26,7 +26,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvVersions;
 
 /** Reads the states of some secrets in a KV engine. */
 final class SecretReader {
-  /** From so many secrets on, reading all names is faster than jumping to each. */
+  /** With at least this many secrets, scanning all names is faster than seeking to each. */
   private static final int MANY = 10_000;
 
   private final OpenSnapshot snapshot;
@@ -36,7 +36,9 @@ final class SecretReader {
   private final Predicate<String> needsValue;
   private final Map<String, SecretState> states = new LinkedHashMap<>();
 
-  /** Nearly all secrets have the same settings, and these need more memory than all the rest. */
+  /**
+   * Deduplicates settings, which are the same for nearly all secrets and would dominate memory use.
+   */
   private final Map<JsonObject, JsonObject> sharedSettings = new HashMap<>();
 
   /**

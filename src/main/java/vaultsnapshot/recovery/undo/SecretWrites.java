@@ -26,7 +26,9 @@ import vaultsnapshot.recovery.write.api.LiveSecret;
 
 /** Writes the secrets of one KV engine. It reads their old values from the snapshot as it goes. */
 record SecretWrites(LiveMount live, StepWriter writer) {
-  /** From so many secrets on, reading all names is faster than computing the keys of these. */
+  /**
+   * With at least this many secrets, scanning all names is faster than computing each storage key.
+   */
   private static final int MANY = 1_000;
 
   void run(SnapshotMounts older, List<Revert.KvSecret> secrets)
@@ -94,12 +96,15 @@ record SecretWrites(LiveMount live, StepWriter writer) {
             || !current.isDestroyed(secret.old().version()));
   }
 
-  /** Undeleting gives a version the time of deletion that the current settings call for. */
+  /**
+   * Cancels scheduled deletions by undeleting the versions, which makes Vault recompute their
+   * deletion time from the current settings.
+   */
   static Probe.Reading keep(LiveMount live, Revert.KeptVersions kept)
       throws IOException, InterruptedException {
     JsonObject versions =
         Json.objectOrEmpty(live.read("metadata/" + kept.secret()).orElse(Json.of()), "versions");
-    // One that was deleted on purpose since the plan has another time.
+    // Skip versions that someone deleted since planning, which have a different deletion time.
     List<Long> unchanged =
         kept.ends().keySet().stream()
             .filter(number ->

@@ -17,8 +17,8 @@ import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 import vaultsnapshot.recovery.write.MountItem;
 
 /**
- * Checks that each typed path means a change. After a typing error, the command would take back too
- * little, or what the user wants to keep.
+ * Checks that each path from the user matches a change. With a typo, the command would revert too
+ * little, or revert what the user wants to keep.
  */
 public final class SelectionCheck {
   private SelectionCheck() {}
@@ -60,7 +60,7 @@ public final class SelectionCheck {
     require("--path", selection.paths(), typeable, selection);
     require("--paths", selection.lines(), changed, selection);
     require("--old-credentials", selection.oldCredentials(), typeable, selection);
-    // Somebody who was removed from a group on purpose is excluded by their own path.
+    // An unchanged entity can be excluded too, to keep its intended removal from a group.
     typeable.addAll(waysToType(incident.identityPaths()));
     require("--exclude", selection.excluded(), typeable, selection);
   }

@@ -55,8 +55,8 @@ final class TouchedItems {
   }
 
   /**
-   * A quota belongs to its mount. If that is replaced, the quota is another one with the same
-   * fields.
+   * Includes all quotas, even unchanged ones: after its mount is replaced, a quota with the same
+   * fields applies to a different mount.
    */
   void addQuotas() {
     hasQuotas = true;
@@ -102,7 +102,7 @@ final class TouchedItems {
     return states;
   }
 
-  /** Reads all else. */
+  /** Reads everything except the KV secrets. */
   ClusterState readFrom(SnapshotMounts mounts, Map<String, FullPath> quotaPaths)
       throws IOException {
     OpenSnapshot snapshot = mounts.snapshot();

@@ -46,7 +46,7 @@ import vaultsnapshot.recovery.write.Obstacles;
 import vaultsnapshot.recovery.write.OwnToken;
 import vaultsnapshot.recovery.write.roles.RoleWrites;
 
-/** Makes the plan of an undo, in the steps that {@link #plan} lists. Each returns a value. */
+/** Plans an undo: merges, routes each write, and checks the result. Start at {@link #plan}. */
 public final class UndoPlanner {
   private final Merger merger;
   private final SnapshotMounts older;
@@ -55,7 +55,7 @@ public final class UndoPlanner {
   private final UndoSelection selection;
   private final boolean exact;
 
-  /** Returns what is left to do with a choice. */
+  /** Runs the merge for a selection. */
   @FunctionalInterface
   public interface Merger {
     Merge merge(UndoSelection selection) throws IOException, InterruptedException;
@@ -238,7 +238,7 @@ public final class UndoPlanner {
     return Obstacles.find(cluster, pause, token, replaced::contains);
   }
 
-  /** The result has the IDs of the items in the place of their paths. */
+  /** Checks references. The result is keyed by item ID instead of by path. */
   private ReferenceCheck.Result checkReferences(List<PlannedWrite> writes, IdIndexes ids)
       throws IOException, InterruptedException {
     Map<String, ReferenceChange> changes = new LinkedHashMap<>();

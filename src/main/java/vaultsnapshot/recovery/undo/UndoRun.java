@@ -143,7 +143,10 @@ public final class UndoRun implements PlannedRun<UndoRun> {
     return pause;
   }
 
-  /** The command that reverts a conflict anyway must not revert anything else. */
+  /**
+   * Returns the paths that differ from the first snapshot, so that a suggested command for
+   * overriding a conflict reverts nothing else.
+   */
   public List<FullPath> differingPaths() throws IOException {
     if (differing.isEmpty()
         && plan.skipped().stream().anyMatch(skip -> skip.category() == Skip.Category.CONFLICT)) {

@@ -32,7 +32,9 @@ import vaultsnapshot.recovery.write.api.Policies;
 import vaultsnapshot.recovery.write.api.SecretLimits;
 import vaultsnapshot.recovery.write.identity.IdentitySteps;
 
-/** Gives each write of an undo that needs no pause its steps. Their results go to the verdict. */
+/**
+ * Builds the steps for the writes of an undo that need no pause. The verdict checks their results.
+ */
 public final class UndoSteps {
   private final List<ListedWrite<Revert>> writes;
   private final SnapshotMounts older;
@@ -123,7 +125,8 @@ public final class UndoSteps {
   }
 
   /**
-   * Under the wrong limit, undeleting would only schedule a deletion that no later run recognizes.
+   * Skips the undelete if reverting {@code delete_version_after} failed, because it would then only
+   * schedule a deletion that no later run recognizes.
    */
   private void addKeptVersions(ListedWrite<Revert.KeptVersions> listed) {
     Revert.KeptVersions kept = listed.wanted();
@@ -143,8 +146,8 @@ public final class UndoSteps {
                   }
                 })
             .separating(Set.of(listed.change().path())));
-    // Once the limit is reverted, an undo up to now no longer sees it. The run can stop at any
-    // time.
+    // Register the manual fix before any write, because the run can stop at any time. Once the
+    // limit is reverted, an undo up to now no longer finds these versions.
     Note remedy =
         Problem.UNDELETE_MANUALLY.about(
             kept.mount().path().resolve("undelete/" + kept.secret()),

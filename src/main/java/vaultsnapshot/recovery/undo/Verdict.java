@@ -24,20 +24,20 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * How the cluster is after an undo.
+ * The state of the cluster after an undo, from repeating the merge on a fresh snapshot.
  *
  * @param merge what the same merge as in the plan still wants, and what it leaves
  * @param since all that differs from the first snapshot, also later work
  */
 public record Verdict(Merge merge, SnapshotDiff since) {
-  /** Judges by a snapshot that was taken after the writing. */
+  /** Repeats the merge with a snapshot that was taken after the writes. */
   public static Verdict of(Incident incident, UndoSelection selection, CurrentCluster afterwards)
       throws IOException, InterruptedException {
     Merge merge = incident.merge(incident.with(afterwards), afterwards, selection);
     return new Verdict(merge, incident.changesUntil(afterwards.snapshot()));
   }
 
-  /** Corrects what the runner knows by what the snapshot shows. */
+  /** Corrects the runner's result with what the fresh snapshot shows. */
   public RunResult resultOf(Plan plan, RunResult run) {
     List<Skip> remaining = new ArrayList<>();
     merge.leftovers().forEach(leftover -> remaining.add(leftover.asSkip()));
@@ -50,7 +50,7 @@ public record Verdict(Merge merge, SnapshotDiff since) {
         .forEach(remaining::add);
     Set<FullPath> differing = failedPaths(remaining);
     differing.addAll(wanted);
-    // An item that matches is written, whatever became of its requests.
+    // An item that now matches counts as written, even if its requests failed.
     List<Skip> failures =
         run.remaining().stream()
             .filter(
@@ -81,7 +81,10 @@ public record Verdict(Merge merge, SnapshotDiff since) {
         .collect(Collectors.toCollection(HashSet::new));
   }
 
-  /** Returns what an attacker could still use. */
+  /**
+   * Returns notices about what an attacker could still use: added items, changed credentials, and
+   * new secret IDs and tokens.
+   */
   private List<Note> whatStays() {
     List<Note> notices = new ArrayList<>();
     notices.add(Notice.ADDED_SINCE.about(pathsOf(change -> change.kind() == Change.Kind.ADDED)));

@@ -18,8 +18,9 @@ import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 
 /**
- * Chooses the way of entities and groups, and computes their records. They name each other, so all
- * of a namespace take the same way: the API if that keeps every ID, and otherwise the pause.
+ * Routes entities and groups to the API or the pause, and computes their records. They refer to
+ * each other, so all in a namespace take the same route: the API if that keeps every ID, and
+ * otherwise the pause.
  */
 public final class IdentityRecords {
   private final SnapshotMounts older;
@@ -104,7 +105,7 @@ public final class IdentityRecords {
         .toList();
   }
 
-  /** Returns what some writes do to IDs together. */
+  /** Returns the combined effect of these writes on IDs and references. */
   public static ReferenceChange referencesOf(List<Revert.EntityOrGroup> writes) {
     List<Identity> now = writes.stream().flatMap(write -> write.expected().stream()).toList();
     List<Identity> afterwards = writes.stream().flatMap(write -> write.wanted().stream()).toList();

@@ -33,7 +33,10 @@ public final class IdentityRemarks {
     this.currentNames = currentNames;
   }
 
-  /** Describes a write. Of one that is recovered, it names the policies and the links. */
+  /**
+   * Describes a write. For a recreated entity or group, this includes its policies, memberships and
+   * aliases.
+   */
   public Difference of(Revert.EntityOrGroup write) {
     if (write.wanted().isEmpty()) {
       Identity removed = write.expected().orElseThrow();

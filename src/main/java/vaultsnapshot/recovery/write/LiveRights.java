@@ -85,7 +85,8 @@ public record LiveRights(DataApi api, SnapshotMounts older) implements OperatorR
         lacksMount |= first.isFolder();
         marked.add(step.denied());
       } else {
-        // The operator may lose the right to the allowed ones while regaining the others.
+        // Split the step: the operator may lose the right to the allowed writes while regaining it
+        // for the denied ones.
         waitingItems.addAll(deniedPaths);
         if (!allowed.isEmpty()) {
           marked.add(step.only(allowed));
@@ -173,7 +174,10 @@ public record LiveRights(DataApi api, SnapshotMounts older) implements OperatorR
     return Stream.of(new Endpoint(path, writes));
   }
 
-  /** A path has no capabilities, not even {@code deny}, if the token may not ask for them. */
+  /**
+   * Reads the token's capabilities by path. If the token may not query them, each list is empty,
+   * without even {@code deny}.
+   */
   private Map<String, List<String>> readCapabilities(List<String> paths)
       throws IOException, InterruptedException {
     String namespace = api.ownToken().namespace();

@@ -31,7 +31,9 @@ import vaultsnapshot.recovery.snapshot.kv.KvMount;
  * @param isMountsOwn whether the mount's other items need it, as they need its settings or its CA
  */
 public record MountItem(ItemRef item, Set<String> keys, boolean isMountsOwn) {
-  /** Lists what can be left out. Salts and revocations never are. */
+  /**
+   * Lists the items of a mount that can be left out. Salts and certificate revocations never can.
+   */
   public static List<MountItem> allOf(SnapshotMounts snapshot, NamespacedMount mount)
       throws IOException {
     RecordNames names = new RecordNames(snapshot.snapshot());

@@ -25,7 +25,10 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 import vaultsnapshot.recovery.write.api.OwnAccess;
 
-/** Finds out whether a plan could take from the command's own token what it needs to go on. */
+/**
+ * Detects whether a plan could revoke the command's own token, or remove permissions that it needs
+ * to finish.
+ */
 public final class OwnToken {
 
   private final TokenStatus token;
@@ -60,8 +63,8 @@ public final class OwnToken {
   }
 
   /**
-   * Returns why the command must not begin a pause with this token. That needs more than that the
-   * token goes on working: it must keep its permissions.
+   * Returns why the command must not begin a pause with this token. The token must not only stay
+   * valid, but also keep its permissions.
    *
    * @param isReplaced whether the run changes the policy with this name
    */

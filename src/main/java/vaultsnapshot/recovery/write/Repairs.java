@@ -39,8 +39,8 @@ import vaultsnapshot.recovery.write.api.LiveMounts;
 
 /**
  * Finds and makes the requests that recovered items still need: a CRL for a CA, a rotation for a
- * static role, a check-in for an LDAP library. It judges by the cluster's state, so {@code recover}
- * and {@code undo} both finish what an interrupted run began.
+ * static role, a check-in for an LDAP library. It decides from the cluster's current state, so
+ * {@code recover} and {@code undo} both finish what an interrupted run began.
  */
 public final class Repairs {
   private static final String ISSUERS = "config/issuer/";

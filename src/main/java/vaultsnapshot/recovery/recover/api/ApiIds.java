@@ -67,7 +67,7 @@ public final class ApiIds implements ClusterIds {
         });
   }
 
-  /** The API removes no ID, so nothing asks this. */
+  /** Writes through the API never remove an ID, so the reference check needs no referrers. */
   @Override
   public List<Referrer> referrersOf(String id) {
     return List.of();

@@ -27,7 +27,7 @@ public final class ApiItemSource {
 
   /**
    * @param selection has only paths in this mount
-   * @param search learns the complete path of each item, and returns whether it is wanted
+   * @param search is called with the complete path of each item, and returns whether it is wanted
    */
   public ApiItemSource(
       RecoveryRequest request,
@@ -62,7 +62,7 @@ public final class ApiItemSource {
         .toList();
   }
 
-  /** Returns whether a typed path is in a folder, or contains it. */
+  /** Returns whether a requested path is under this prefix, or contains it. */
   public boolean touches(String folder) {
     return typedNames().stream()
         .anyMatch(name -> name.startsWith(folder) || folder.startsWith(name));

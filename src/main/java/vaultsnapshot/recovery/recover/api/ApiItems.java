@@ -24,7 +24,7 @@ public interface ApiItems {
     return false;
   }
 
-  /** Returns whether writing an item makes requests fail that run at the same time. */
+  /** Returns whether writing an item can make concurrent requests fail. */
   default boolean disturbsOthers(ApiItem item) {
     return false;
   }
@@ -50,7 +50,8 @@ public interface ApiItems {
   }
 
   /**
-   * Explains why {@link #read} found nothing at these names, where it knows more than that.
+   * Explains why {@link #read} found nothing at these names, for those that have a more specific
+   * reason.
    *
    * @throws ExplainedException if the user has probably meant another path
    */

@@ -89,7 +89,7 @@ public final class ApiPlanner {
     }
     List<WantedPath> paths = typed.stream().map(path -> withTargetIn(live, path)).toList();
     Map<WantedPath, List<Note>> absent = new MountSearch(mount, live, paths).run();
-    // As for 'vault kv get', a blank or a slash at the end counts only if the snapshot has such a
+    // As in 'vault kv get', ignore a trailing space or slash, unless the snapshot has exactly that
     // path.
     Map<WantedPath, WantedPath> stripped = new LinkedHashMap<>();
     for (WantedPath path : absent.keySet()) {
@@ -262,7 +262,8 @@ public final class ApiPlanner {
 
     private Note explainAbsence(WantedPath path) throws ExplainedException {
       String shown = request.show(path.path());
-      // People know a mount by the path that enables it, under which only its tuning is an item.
+      // Users may type sys/mounts/PATH or sys/auth/PATH for a mount, but only its tuning is an item
+      // there.
       if (findings.isFolder(path)
           && kind == ApiKind.SYSTEM
           && nameOf(path).matches("(mounts|auth)/.+")) {
@@ -324,8 +325,8 @@ public final class ApiPlanner {
         }
       }
       items.requirePlannedSettings();
-      // An imported CA may do anything until its settings are written, so no role may use it
-      // before.
+      // An imported CA is unrestricted until its settings are written, so roles are skipped if
+      // writing an issuer failed.
       List<FullPath> issuers =
           written.stream()
               .filter(key -> kind == ApiKind.PKI && key.startsWith(live.fullPath() + "issuer/"))
@@ -366,7 +367,7 @@ public final class ApiPlanner {
       }
     }
 
-    /** A mount that is enabled again gets its settings, also if only one secret is wanted. */
+    /** A mount that is enabled again gets its settings, even if only one secret is wanted. */
     private List<ApiItem> wantedSettings() throws IOException, InterruptedException {
       List<ApiItem> wanted = new ArrayList<>();
       boolean isWholeMount = source.typedNames().contains("") && source.targetOf("").isEmpty();
@@ -404,7 +405,8 @@ public final class ApiPlanner {
       if (live.exists()) {
         run((path, compare) -> findings.compare(path, compare, isNamed), item);
       } else {
-        // A new mount's defaults would count as the same, although Vault has no such mount.
+        // Skip settings that equal a new mount's defaults. They would count as unchanged, although
+        // the mount doesn't exist.
         Task<LiveComparison> inNewEngine = () -> LiveComparison.of(item.inNewEngine().read());
         if (!Task.unlessRefused(inNewEngine)
             .map(LiveComparison::difference)

@@ -45,7 +45,7 @@ public final class ApiSteps {
   @FunctionalInterface
   interface Action {
     /**
-     * Gets one item.
+     * Handles one item.
      *
      * @param key the item's key in the {@link Findings}
      * @param compare asks the cluster each time that it runs

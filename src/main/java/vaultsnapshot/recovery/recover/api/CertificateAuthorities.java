@@ -54,7 +54,10 @@ final class CertificateAuthorities {
   /** The snapshot's issuers by their IDs. */
   private final Map<String, StoredIssuer> issuers = new TreeMap<>();
 
-  /** Whether the CA that issued by default is recovered as such. */
+  /**
+   * Whether the live mount has no default issuer, so that the old default becomes the default
+   * again.
+   */
   private final boolean hasNoDefault;
 
   /** The live engine's issuers by their certificates. */
@@ -98,7 +101,7 @@ final class CertificateAuthorities {
     readLiveIssuers();
     List<ApiItem> items = new ArrayList<>();
     Map<String, JsonObject> pending = PkiItems.inFolder(records, "config/key/");
-    // A chain can only name CAs that exist, and those have shorter chains.
+    // A manual_chain can only refer to existing issuers, so import those with shorter chains first.
     List<StoredIssuer> ordered = new ArrayList<>(issuers.values());
     ordered.sort(Comparator.comparingInt(issuer -> issuer.manualChain().size()));
     for (StoredIssuer issuer : ordered) {
@@ -194,7 +197,10 @@ final class CertificateAuthorities {
         .flatMap(found -> Json.text(found, "issuer_id"));
   }
 
-  /** Returns how a role names its CA now, or nothing if it names a missing CA by its ID. */
+  /**
+   * Returns the current equivalent of a role's {@code issuer_ref}, or empty if it is the ID of a
+   * missing issuer.
+   */
   Optional<String> liveReference(String reference) {
     return issuers.containsKey(reference) ? liveId(reference) : Optional.of(reference);
   }
@@ -209,8 +215,9 @@ final class CertificateAuthorities {
   }
 
   /**
-   * Vault accepts a role whatever its CA's name means today. A new default beside the old one is no
-   * loss, because such roles are meant to follow it.
+   * Warns if a role's issuer is missing, or its name now belongs to a different issuer, because
+   * Vault accepts the role anyway. A changed default is fine while the old issuer exists: such
+   * roles are meant to follow the default.
    */
   List<Note> lostCa(String reference) {
     StoredIssuer old =
@@ -271,7 +278,8 @@ final class CertificateAuthorities {
   }
 
   private LiveComparison compare(StoredIssuer issuer) throws IOException, InterruptedException {
-    // A standby of OpenBao can have answered before it got the last write.
+    // Read the issuer again, because an OpenBao standby may have responded before it got the last
+    // write.
     Optional<String> id = liveId(issuer.id());
     if (id.isPresent()) {
       readLiveIssuer(id.get());
@@ -329,7 +337,10 @@ final class CertificateAuthorities {
     return chain.size() == issuer.manualChain().size() ? Optional.of(chain) : Optional.empty();
   }
 
-  /** The live roles that name the old ID can't issue certificates. */
+  /**
+   * Warns about roles that refer to the issuer's old ID, because they can't issue certificates once
+   * it has a new one.
+   */
   private List<Note> lostId(StoredIssuer issuer) {
     List<FullPath> roles =
         PkiItems.inFolder(records, "role/").entrySet().stream()
@@ -412,7 +423,10 @@ final class CertificateAuthorities {
         && !hasForeignDefault();
   }
 
-  /** Vault makes the first imported CA the default. Any other was created since the plan. */
+  /**
+   * Returns whether the default issuer isn't one from the snapshot. Vault makes the first imported
+   * CA the default, so any other was created since planning.
+   */
   private boolean hasForeignDefault() throws IOException, InterruptedException {
     String current = text(liveDefaults(), "default");
     return !current.isEmpty()

@@ -9,7 +9,9 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.write.api.HeldVersion;
 import vaultsnapshot.recovery.write.api.LiveMount;
 
-/** Finds out without any key whether Vault itself still has the wanted version of a secret. */
+/**
+ * Checks, without decrypting a snapshot, whether Vault still has the wanted version of a secret.
+ */
 public final class KvAdvice {
   private KvAdvice() {}
 

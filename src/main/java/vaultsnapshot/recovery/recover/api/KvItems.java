@@ -47,7 +47,7 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
   private final Set<String> deleted = new TreeSet<>();
   private final Map<String, Note> unreadable = new HashMap<>();
 
-  /** The settings of the secrets that have nothing else, by their names. */
+  /** The settings of the secrets that have metadata but no version, by name. */
   private final Map<String, JsonObject> withoutVersions = new HashMap<>();
 
   private boolean hasSecretNamedLikeSettings;
@@ -101,7 +101,10 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
     return source.wants(name);
   }
 
-  /** People delete secrets on purpose too, so a deleted one is recovered only by its name. */
+  /**
+   * Chooses the version to recover. A secret that is deleted in the snapshot is recovered only if
+   * the user names it, because the deletion may be intended.
+   */
   @Override
   public Optional<Long> version(KvMetadata secret, Instant takenAt) {
     String name = secret.name();
@@ -162,7 +165,10 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
                     .deletion().stream().toList()));
   }
 
-  /** The current version is missing if it was deleted. */
+  /**
+   * Returns whether the write changes the secret's value. MISSING counts, because it includes a
+   * deleted current version.
+   */
   private static boolean replacesValue(Difference difference) {
     return difference.has(SideEffect.KEEPS_VERSION)
         || difference.has(SideEffect.LOSES_VALUE)
@@ -187,7 +193,8 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
     if (!hasSecretNamedLikeSettings) {
       return List.of(item);
     }
-    // A token that may only use that secret is enough for its path.
+    // The user named the secret "config". Skip the engine's settings at the same path if the token
+    // can't read them.
     if (source.live.exists() && source.isNamed(SETTINGS) && source.live.readConfig().isEmpty()) {
       return List.of();
     }

@@ -84,7 +84,10 @@ final class MissingEngine {
         writer -> isEnabled = writer.attempt(this::read));
   }
 
-  /** Gives up a step with its items if it couldn't be enabled. Another engine may have its path. */
+  /**
+   * Fails a step's items if the engine couldn't be enabled, because another engine may be at its
+   * path.
+   */
   boolean blocks(StepWriter writer) {
     return !isEnabled && writer.isBlockedBy(listedAt.orElseThrow());
   }

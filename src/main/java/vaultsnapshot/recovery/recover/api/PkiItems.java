@@ -119,7 +119,7 @@ public final class PkiItems implements ApiItems {
     return items;
   }
 
-  /** Leaves the addresses that the API can't unset, and says so. */
+  /** Keeps the cluster URLs that the API can't unset, and reports them as problems. */
   private ApiItem keepingAddresses(ApiItem item, JsonObject wanted) {
     return new ApiItem(
         item.name(),

@@ -69,7 +69,10 @@ final class PkiKeys {
     return Omission.UNSUPPORTED_FIELDS.ifAny(StoredFields.otherThan(KNOWN, key));
   }
 
-  /** Returns a key without a certificate. It waits until another CA has signed its request. */
+  /**
+   * Returns the item for a key that has no certificate yet, because its CSR is waiting to be
+   * signed.
+   */
   ApiItem pending(String id, JsonObject key) {
     Difference missing =
         Difference.of(State.MISSING, List.of(SideEffect.IMPORTS_KEY.note()))
@@ -114,7 +117,9 @@ final class PkiKeys {
     imported.add(id);
   }
 
-  /** Vault would accept a name twice, and then use any of the two keys. */
+  /**
+   * Checks that the name is free, because Vault would accept a duplicate and then use either key.
+   */
   void rename(String liveId, String name) throws IOException, InterruptedException {
     for (String other : live.api().list(live.path() + "keys")) {
       JsonObject key = live.read("key/" + other).orElse(Json.of());

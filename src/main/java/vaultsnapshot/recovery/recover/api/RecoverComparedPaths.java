@@ -18,7 +18,8 @@ import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveMounts;
 
 /**
- * Knows where {@code recover} has looked. Only saved plans ask, so it reads the cluster on demand.
+ * Tracks which paths {@code recover} has compared. Only saved plans need this, so it reads the
+ * cluster on demand.
  */
 final class RecoverComparedPaths implements ComparedPaths {
   private final SnapshotMounts older;

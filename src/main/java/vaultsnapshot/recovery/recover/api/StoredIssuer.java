@@ -23,9 +23,9 @@ import vaultsnapshot.recovery.write.api.JsonItem;
  * A CA certificate as a PKI engine stores it.
  *
  * @param manualChain the IDs of the CAs whose certificates it hands out with its own
- * @param usage what it may do, as bits
+ * @param usage the issuer's usage flags, as a bit mask
  * @param notAfter what happens if a certificate would live longer than the CA
- * @param signature how it signs its revocation lists
+ * @param signature the signature algorithm for its CRLs
  */
 record StoredIssuer(
     String id,
@@ -68,7 +68,10 @@ record StoredIssuer(
   private static final Map<Long, String> NOT_AFTER =
       Map.of(0L, "err", 1L, "truncate", 2L, "permit", 3L, "always_enforce_err");
 
-  /** The server chooses for 0, and Ed25519 has only one way. */
+  /**
+   * Signature algorithm names by stored number. 0 lets the server choose, and Ed25519 keys have
+   * only one algorithm, so neither is listed.
+   */
   private static final Map<Long, String> SIGNATURES =
       Map.of(
           4L,
@@ -159,7 +162,7 @@ record StoredIssuer(
         .filter(behavior -> !forOpenBao || !behavior.equals("always_enforce_err"));
   }
 
-  /** Like Vault, lists the usages in alphabetical order. Each CA can be read. */
+  /** Like Vault, lists the usages in alphabetical order. {@code read-only} is always included. */
   private static String describeUsage(long usage) {
     return USAGES.entrySet().stream()
         .filter(one -> ((usage | 1) & one.getKey()) != 0)

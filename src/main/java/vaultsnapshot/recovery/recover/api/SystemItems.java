@@ -30,8 +30,8 @@ import vaultsnapshot.recovery.write.api.Workflows;
 
 /**
  * The items below {@code sys/}: policies, workflows, the settings of mounts, quotas and autopilot.
- * The pause uses the quotas, and a restore can lose nodes with old settings of autopilot, so
- * neither may be recovered in a pause.
+ * Quotas and autopilot settings are never recovered in a pause: the pause itself uses quotas, and a
+ * restore with old autopilot settings can remove nodes.
  */
 public final class SystemItems implements ApiItems {
   private static final String QUOTA_SETTINGS = "quotas/config";
@@ -112,7 +112,7 @@ public final class SystemItems implements ApiItems {
     }
   }
 
-  /** A request that meets a quota while it is replaced gets the error "store is stopped". */
+  /** While a quota is being replaced, requests that it applies to fail with "store is stopped". */
   @Override
   public boolean disturbsOthers(ApiItem item) {
     return item.name().startsWith("quotas/");

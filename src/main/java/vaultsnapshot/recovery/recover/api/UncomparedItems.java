@@ -11,8 +11,9 @@ import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 
 /**
- * Finds the items of a folder that the API's way doesn't reach. Comparing them would take a
- * snapshot of the cluster and an administrator's token, which a folder of CAs or keys doesn't need.
+ * Finds the items under a requested path that the API route can't compare. Comparing them would
+ * take a snapshot of the cluster and an administrator's token, which recovering CAs or keys doesn't
+ * otherwise need.
  */
 final class UncomparedItems {
   private UncomparedItems() {}

@@ -74,7 +74,8 @@ final class IdentityDecisions {
       boolean exists = outcome.before().get(id).isPresent();
       Difference difference;
       if (conflict != null && (own.isEmpty() || exists)) {
-        // Without --overwrite, a folder promises nothing about what exists.
+        // Without --overwrite, a path prefix only recovers missing items, so a conflict with an
+        // existing one isn't a failure.
         boolean mayStay =
             !isNamed
                 && !request.overwrite()
@@ -160,7 +161,7 @@ final class IdentityDecisions {
         : difference;
   }
 
-  /** Names the groups that store a membership with it only afterwards. */
+  /** Lists the groups that an entity joins, or the subgroups that a group regains. */
   private static List<Note> joinedGroups(Identity identity, Outcome merge) {
     Set<String> before =
         merge.before().get(identity.id()).stream()
@@ -176,7 +177,7 @@ final class IdentityDecisions {
                 .toList());
   }
 
-  /** Adds the IDs and secrets that only a pause brings back. */
+  /** Adds notes about the IDs and MFA secrets that only a pause can recover. */
   private Difference withLostIds(Difference difference, Identity original) {
     boolean byName = outcome.scope().trustsNames();
     if (kept.merged().copies().containsKey(original.id())) {
@@ -213,7 +214,10 @@ final class IdentityDecisions {
     return difference.losing(lost);
   }
 
-  /** Adds the links that aren't recovered, and the copies that get one. */
+  /**
+   * Adds notes about the memberships and aliases that aren't recovered, or that go to a recreated
+   * copy.
+   */
   private Difference withNotes(Difference difference, List<Leftover> notes) {
     List<Note> lost = new ArrayList<>();
     List<Note> problems = new ArrayList<>();
@@ -252,7 +256,10 @@ final class IdentityDecisions {
         : referencesOfAliases(writes);
   }
 
-  /** The API brings no ID back, and removes none. Only an alias can name a dead one. */
+  /**
+   * Writes through the API neither restore nor remove IDs, so only an alias can have a broken
+   * reference.
+   */
   private static ReferenceChange referencesOfAliases(List<Revert.EntityOrGroup> writes) {
     Set<String> now = new HashSet<>();
     Set<String> afterwards = new HashSet<>();

@@ -193,7 +193,8 @@ public final class IdentityPlanner {
   }
 
   /**
-   * Through the API, a partly recovered identity would count as a different one with the same name.
+   * Merges repeatedly, leaving out each identity that has a conflict. If it were partly recovered
+   * through the API, it would count as a different one with the same name.
    */
   private Outcome merge(
       IdentityStore current, IdentityScope scope, Set<String> refused, PathsLeftOut withheld) {
@@ -224,7 +225,7 @@ public final class IdentityPlanner {
 
   private UndoSelection selectionWithout(
       Set<String> blocked, Set<String> refused, PathsLeftOut withheld) {
-    // Without any line, the choice would be everything.
+    // Start with a placeholder, because an empty selection means everything.
     Set<FullPath> lines = new HashSet<>(Set.of(mount.path()));
     Set<FullPath> oldCredentials = new HashSet<>();
     wanted.forEach((path, identity) -> {
@@ -239,7 +240,7 @@ public final class IdentityPlanner {
         Stream.concat(refused.stream(), request.selection().excluded().stream())
             .map(FullPath::new)
             .collect(Collectors.toCollection(HashSet::new));
-    // To a Choice, the group /dev also means /dev/eu. To 'recover', it means only itself.
+    // To UndoSelection, the group /dev also means /dev/eu. To 'recover', it means only itself.
     Set<FullPath> prefixes =
         lines.stream().flatMap(line -> line.withFolders().stream()).collect(Collectors.toSet());
     Set<FullPath> exact =

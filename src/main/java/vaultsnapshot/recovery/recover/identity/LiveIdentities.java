@@ -19,11 +19,11 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.write.api.LiveMount;
 
 /**
- * Reads through the API what the merge must know about some entities and groups: they themselves,
- * their namesakes, the other ends of their memberships, and the holders of their aliases.
+ * Reads the selected entities and groups through the API, and what the merge needs with them:
+ * others with the same name, their members and groups, and the current owners of their aliases.
  */
 final class LiveIdentities {
-  /** From so many members on, one list of all entities is faster than a request for each. */
+  /** With at least this many members, listing all entities is faster than reading each. */
   private static final int MANY = 100;
 
   private final LiveMount mount;
@@ -94,7 +94,7 @@ final class LiveIdentities {
     }
   }
 
-  /** Reads some paths, and all that their answers make necessary. */
+  /** Reads these paths, and the related entities and groups that the responses refer to. */
   private boolean readAll(List<String> paths) throws IOException, InterruptedException {
     open.addAll(paths);
     while (!open.isEmpty()) {

@@ -26,8 +26,8 @@ public record Decision(Action action, Difference difference) {
   }
 
   /**
-   * Decides for all kinds of items. A named item shows that the user wants it back, but not that
-   * Vault may lose a value.
+   * Chooses the action for any kind of item. Naming an item allows replacing it, but destroying its
+   * current value also requires {@code --overwrite}.
    */
   public static Decision of(Difference difference, boolean isNamed, boolean overwrite) {
     if (difference.state() == Difference.State.LOSES_VALUE && isNamed && !overwrite) {
@@ -71,7 +71,10 @@ public record Decision(Action action, Difference difference) {
     return action != Action.KEEP && action != Action.REFUSE;
   }
 
-  /** Returns how the item will still differ afterwards. Some of these can have no reason. */
+  /**
+   * Returns how the item will still differ afterwards. The list can include skips without a reason,
+   * which the plan drops.
+   */
   public List<Skip> skipsAt(FullPath path) {
     Skip repair = new Skip(path, Skip.Category.NEEDS_REPAIR, difference.problems());
     return switch (action) {

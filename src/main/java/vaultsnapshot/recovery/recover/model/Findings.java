@@ -28,12 +28,13 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
  * What the steps of the planner have found out so far. Paths are complete. Several threads of a
- * step can compare items. A later refusal takes an item out, whichever way it would have gone.
+ * step can compare items. A later refusal removes an item from the plan, whether it was routed to
+ * the API or the pause.
  */
 public final class Findings {
   /**
-   * Ends the key of a second item at one path, such as the settings of KV beside a secret named
-   * {@code config}.
+   * The key suffix for a second item at the same path, such as a KV engine's settings and a secret
+   * named {@code config}.
    */
   public static final String TWIN = "\0";
 
@@ -46,10 +47,12 @@ public final class Findings {
 
   private final Map<String, ReferenceChange> references = new ConcurrentHashMap<>();
 
-  /** The number of items that Vault already has. */
+  /** The number of items that already match the snapshot. */
   private final AtomicInteger same = new AtomicInteger();
 
-  /** What the pause would write of each item that it has compared. No other way compares these. */
+  /**
+   * What the pause would write of each item that it has compared. The API route skips these items.
+   */
   private final Map<String, PauseContent> inPause = new TreeMap<>();
 
   /** The items in {@link #inPause} that the API would have written if the run needed no pause. */
@@ -84,7 +87,7 @@ public final class Findings {
     return copy;
   }
 
-  /** Decides about an item. One that is entirely the same is only counted. */
+  /** Records the decision for an item. An unchanged item is only counted. */
   public void add(String path, Difference difference, boolean isNamed, ReferenceChange change) {
     add(
         path,
@@ -124,7 +127,7 @@ public final class Findings {
     }
   }
 
-  /** Refuses an item, also if it was planned before. */
+  /** Refuses an item, even if it was already planned. */
   public void refuse(String path, Note reason) {
     refuse(path, List.of(reason));
   }
@@ -144,7 +147,7 @@ public final class Findings {
     return new FullPath(key.replace(TWIN, ""));
   }
 
-  /** Changes what the plan says about an item, if the user expects that back. */
+  /** Updates an item's difference, unless the item is kept or refused. */
   public void amend(String path, UnaryOperator<Difference> change) {
     Decision before =
         decisions.getOrDefault(path, new Decision(Decision.Action.NONE, Difference.SAME));
@@ -186,7 +189,7 @@ public final class Findings {
     return false;
   }
 
-  /** Notes that the paths which ask for an item have something to compare. */
+  /** Marks the requested paths that cover an item as found in the snapshot. */
   public void markFound(Selection selection, String item) {
     selection.pathsOf(item).forEach(this::markFound);
   }
@@ -267,8 +270,9 @@ public final class Findings {
   }
 
   /**
-   * Returns the exclusions that match nothing, although the snapshot has their folder. The other
-   * end of a membership lies in no typed folder.
+   * Returns the exclusions that match nothing, although the snapshot has the requested path above
+   * them. An excluded entity or group is checked whenever an identity was found, because it can be
+   * a member outside the requested paths.
    */
   public List<String> findUnusedExclusions(Selection selection) {
     return selection.excluded().stream()

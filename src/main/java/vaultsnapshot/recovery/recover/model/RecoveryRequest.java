@@ -25,7 +25,7 @@ public record RecoveryRequest(
 
   /** What the user allows. */
   public enum Permission {
-    /** Replace values that Vault would lose. */
+    /** Overwrite current values, even if that destroys them. */
     OVERWRITE,
     /** Bring mounts back as a whole, also if the API could write their data. */
     WHOLE,

@@ -10,8 +10,8 @@ import java.util.Set;
 import vaultsnapshot.recovery.snapshot.Folders;
 
 /**
- * Answers whether the user wants an item, for all kinds of items. All paths begin at the root
- * namespace. The time for an answer doesn't grow with the number of paths.
+ * Decides whether an item of any kind is selected. All paths begin at the root namespace. A lookup
+ * doesn't get slower with the number of paths.
  */
 public final class Selection {
   private final List<WantedPath> paths;

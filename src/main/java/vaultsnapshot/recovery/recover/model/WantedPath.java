@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  *
  * @param path a path in the snapshot. With a slash at its end, it means a folder or a mount
  * @param target where it goes. It differs only with {@code --to}
- * @param onlyPlace whether it means where a mount is, and not what is inside
+ * @param onlyPlace whether it selects only a mount's location, and not its contents
  */
 public record WantedPath(String path, String target, boolean onlyPlace) {
   private static final Pattern POLICY = Pattern.compile("sys/polic(?:y|ies/acl)(?:/(.*))?");
@@ -99,7 +99,7 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
     return new WantedPath(spelling, isCopy() ? target : spelling, onlyPlace);
   }
 
-  /** Removes blanks and a slash at the end, as {@code vault kv get} does. */
+  /** Removes trailing whitespace and a trailing slash, as {@code vault kv get} does. */
   public WantedPath stripped() {
     return new WantedPath(
         path.replaceFirst("/?\\s*$", ""), target.replaceFirst("/?\\s*$", ""), onlyPlace);

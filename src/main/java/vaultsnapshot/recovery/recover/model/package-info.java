@@ -1,6 +1,6 @@
 /**
- * What the user asks for, and the plan that both ways of recovering fill. Nothing here writes.
- * Start reading at {@code RecoveryRequest}, and then at {@code Findings}.
+ * What the user asks for, and the findings that the API and pause planners add to. Nothing here
+ * writes. Start reading at {@code RecoveryRequest}, and then at {@code Findings}.
  */
 @NullMarked
 package vaultsnapshot.recovery.recover.model;

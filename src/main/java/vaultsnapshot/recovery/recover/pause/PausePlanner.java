@@ -106,7 +106,10 @@ public final class PausePlanner {
         .toList();
   }
 
-  /** Plans a mount as a whole instead of through the API, if it was disabled and has room. */
+  /**
+   * Plans a mount as a whole instead of through the API, if it was disabled and nothing blocks its
+   * path.
+   */
   public void planWholeIfDisabled(NamespacedMount mount) throws IOException, InterruptedException {
     SnapshotMounts now = currentMounts();
     if (!isWhole(mount)

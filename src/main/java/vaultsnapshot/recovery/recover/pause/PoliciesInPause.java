@@ -19,8 +19,8 @@ import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.write.api.Policies;
 
 /**
- * Puts ACL policies into a pause that happens anyway. Otherwise, a role could return while its
- * policy is still too wide.
+ * Puts ACL policies into a pause that happens anyway. Otherwise, a role could be recovered while
+ * its policy still grants too much.
  */
 public record PoliciesInPause(SnapshotMounts older, SnapshotMounts fresh) {
 

@@ -88,7 +88,7 @@ final class RecordPlanner {
 
   /** Plans all items. The cluster is only read if the snapshot has any. */
   void planAll() throws IOException, InterruptedException {
-    // Settings exist also without a record.
+    // Settings have defaults even without a stored record.
     Set<String> settings = new HashSet<>();
     paths.forEach((path, mount) -> {
       if (ItemTable.namesSettings(
@@ -105,7 +105,7 @@ final class RecordPlanner {
         findings.refuse(folder.path(), Problem.NO_SINGLE_ITEMS.note());
       }
     }
-    // A salt is refused whatever the cluster has.
+    // A salt can never be recovered, so refusing it needs no snapshot of the cluster.
     List<StoredItem> compared = new ArrayList<>();
     for (StoredItem item : wanted) {
       if (!canGoBack(item) && selection.names(item.path())) {
@@ -132,7 +132,7 @@ final class RecordPlanner {
   void planWhereApiIsNotExact() throws IOException, InterruptedException {
     List<StoredItem> wanted = readOld();
     readCurrent();
-    // The roles and settings of a PKI engine name its CAs, so they take the same way.
+    // A PKI engine's roles and settings refer to its issuers, so they take the same route.
     Set<NamespacedMount> withCas = new HashSet<>();
     for (StoredItem item : wanted) {
       if (CaRecords.materialOf(item).isPresent() && !now.containsKey(item.id())) {
@@ -260,7 +260,7 @@ final class RecordPlanner {
       throws IOException, InterruptedException {
     Optional<StoredItem> current = successors.inPlaceOf(item);
     Optional<StoredItem> namesake = successors.namesakeOf(item);
-    // Another key can have encrypted or signed something, so it never loses its name.
+    // A different key may have encrypted or signed data, so it is never replaced.
     boolean givesWay =
         namesake.equals(current)
             && namesake

@@ -30,7 +30,7 @@ public record ApiComparer(LiveMount live, Products products) {
           "transit", Pattern.compile("(?s)policy/.+"),
           "pki", Pattern.compile("(?s)role/.+|urls|config/(crl|cluster)"));
 
-  /** Returns whether {@link #compare} knows the item with this main record. */
+  /** Returns whether {@link #compare} supports the item with this main record. */
   public static boolean hasFormFor(Mount mount, RecordName record) {
     Pattern names = RECORDS.get(ItemTable.kindOf(mount));
     return names != null && names.matcher(record.name()).matches();

@@ -9,7 +9,7 @@ import vaultsnapshot.recovery.snapshot.Content;
 
 /**
  * A secret, key, CA, policy or setting of a snapshot. Each of its stored fields is written, or
- * computed by the server, or named in its {@link Difference}.
+ * computed by the server, or reported in its {@link Difference}.
  *
  * @param name the item's path below its engine
  * @param inNewEngine the item's difference to an engine that doesn't exist yet
@@ -28,14 +28,16 @@ public record ApiItem(
   @FunctionalInterface
   public interface Comparer {
     /**
-     * Asks the cluster.
+     * Compares the item with the live cluster.
      *
      * @param target the item's path below the live engine. With {@code --to}, it isn't its name
      */
     LiveComparison compare(String target) throws IOException, InterruptedException;
   }
 
-  /** Returns the item with fields that the snapshot alone shows to be lost. */
+  /**
+   * Adds notes about the fields that can't be recovered, as far as the snapshot alone shows that.
+   */
   public ApiItem losing(Content<List<Note>> fields) {
     return new ApiItem(
         name,

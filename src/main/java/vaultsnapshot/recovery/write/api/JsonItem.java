@@ -36,16 +36,15 @@ public final class JsonItem {
   }
 
   /**
-   * Names fields that the API leaves out while they aren't set. It doesn't know other missing ones.
+   * Declares the fields that the API omits while they are unset. Any other field missing from a
+   * response counts as unsupported.
    */
   public JsonItem omitting(Collection<String> names) {
     omitted.addAll(names);
     return this;
   }
 
-  /**
-   * Returns an item of settings that the engine has from its start, at first with their defaults.
-   */
+  /** Returns this item as engine settings, which always exist and start with their defaults. */
   public ApiItem asSettings(String name, LiveMount engine) {
     return new ApiItem(
         name,
@@ -61,7 +60,7 @@ public final class JsonItem {
   /**
    * Compares the item with the one that the server has now.
    *
-   * @param write gets a body that also switches off what only the live item has
+   * @param write gets a body that also clears the fields that only the live item has set
    */
   public LiveComparison compare(
       Optional<JsonObject> live, State whenDifferent, Receiver<JsonObject> write) {
@@ -103,7 +102,9 @@ public final class JsonItem {
     return body;
   }
 
-  /** Leaves out the fields of another version or product. */
+  /**
+   * Returns the wanted fields, without those that this server version or product doesn't support.
+   */
   private JsonObject knownTo(JsonObject live) {
     JsonObject known = wanted.deepCopy();
     known.keySet().removeIf(name -> !live.has(name) && !omitted.contains(name));

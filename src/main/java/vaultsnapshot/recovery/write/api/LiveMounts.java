@@ -102,7 +102,10 @@ public final class LiveMounts {
     return namespaces.orElseThrow();
   }
 
-  /** Each token may read the first list, which has only the mounts that it may use. */
+  /**
+   * Lists a namespace's mounts. Any token may read {@code sys/internal/ui/mounts}, but it shows
+   * only the mounts that the token may use.
+   */
   private List<LiveMount> list(String namespace) throws IOException, InterruptedException {
     List<LiveMount> mounts = byNamespace.get(namespace);
     if (mounts == null) {

@@ -84,7 +84,7 @@ public final class LiveSecret {
     if (hasMetadata()) {
       difference = difference.seeing(List.of(settings.seen(), versions.current()));
     }
-    // Versions have the same numbers only in the same secret.
+    // Version numbers are comparable only if the live secret is the one from the snapshot.
     List<Long> destroyed = versionOf(wanted).map(versions::destroyedBefore).orElse(List.of());
     if (named && !destroyed.isEmpty()) {
       difference =
@@ -251,7 +251,10 @@ public final class LiveSecret {
         .seeing(value.get());
   }
 
-  /** Returns when Vault will delete the current version, if the snapshot's version had no end. */
+  /**
+   * Returns when Vault will delete the current version, if the snapshot's version had no deletion
+   * time.
+   */
   private Optional<Instant> unwantedEnd(KvSecret wanted) {
     boolean hadEnd =
         wanted
@@ -338,12 +341,13 @@ public final class LiveSecret {
   }
 
   /**
-   * Writes the value, and in KV v2 also the settings. There it fails if the secret has got another
-   * version since it was compared.
+   * Writes the value, and in KV v2 also the settings. In KV v2, this fails if another version was
+   * written since the comparison.
    */
   private void write(KvSecret wanted, Optional<JsonElement> comparedValue)
       throws IOException, InterruptedException {
-    // Vault decides on a version's end when it is written, so only a new one stays.
+    // Vault sets a version's deletion time when it is written, so avoiding that deletion takes a
+    // new version.
     boolean needsVersion =
         !engine.isVersioned()
             || !hasValue(comparedValue, wanted)
@@ -353,9 +357,10 @@ public final class LiveSecret {
   }
 
   /**
-   * Writes settings, where it has others.
+   * Writes the settings if they differ, and then the value.
    *
-   * @param value becomes its newest version, unless it has got another one since it was read
+   * @param value becomes the newest version. In KV v2, check-and-set fails if another version was
+   *     written since the read
    */
   public void write(JsonObject settings, Optional<KvSecret> value)
       throws IOException, InterruptedException {
@@ -399,7 +404,7 @@ public final class LiveSecret {
   private void writeSettings(JsonObject wanted) throws VaultException, InterruptedException {
     JsonObject body = NEW_METADATA.deepCopy();
     body.asMap().putAll(wanted.asMap());
-    // OpenBao can demand the number of the current settings. Vault ignores it.
+    // OpenBao can require check-and-set for metadata. Vault ignores this field.
     body.addProperty(
         "metadata_cas",
         Json.wholeNumber(metadata.orElse(NEW_METADATA), "current_metadata_version").orElse(0L));

@@ -157,7 +157,7 @@ public final class MountSettings {
     JsonObject description = Upgrades.withOwnHeader(exact.orElse(mount.description()));
     JsonObject settings = Json.objectOrEmpty(description, "config").deepCopy();
     if (exact.isEmpty()) {
-      // Elsewhere, HashiCorp Vault shows the server's default for a lifetime that isn't set.
+      // In sys/internal/ui/mounts, HashiCorp Vault shows the server's default for an unset TTL.
       LIFETIMES.stream().filter(name -> !wanted.has(name)).forEach(settings::remove);
     }
     settings.asMap().remove("token_type", new JsonPrimitive("default"));
@@ -165,7 +165,8 @@ public final class MountSettings {
   }
 
   /**
-   * Adds what the mount table has beside its settings. A mount's version of KV can't be reverted.
+   * Adds the mount's options, description and plugin version. Its KV version is left out, because
+   * that can't be reverted.
    */
   private static JsonObject withOtherSettings(JsonObject settings, JsonObject description) {
     JsonObject options = Json.objectOrEmpty(description, "options").deepCopy();

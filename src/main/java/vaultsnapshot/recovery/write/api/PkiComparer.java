@@ -27,10 +27,16 @@ public final class PkiComparer {
   private static final Map<String, String> NAMES =
       Map.of("extended_key_usage_list", "ext_key_usage", "issuer", ISSUER);
 
-  /** The old form of the lifetimes, and a default that only Vault Enterprise can change. */
+  /**
+   * Stored fields that aren't sent: the legacy TTL fields, and one whose default only Vault
+   * Enterprise can change.
+   */
   private static final String NOT_SHOWN = "(max_)?ttl|no_store_metadata";
 
-  /** What a role of an older version or of the other product gets. That is what it always did. */
+  /**
+   * The defaults for fields that a role from an older version or the other product lacks. They
+   * match how that role behaved.
+   */
   private static final JsonObject DEFAULTS =
       Json.of(
           ISSUER,
@@ -67,7 +73,7 @@ public final class PkiComparer {
   /** Returns stored settings in the form of the API. */
   public static JsonObject settingsOf(JsonObject storedSettings) {
     JsonObject settings = storedSettings.deepCopy();
-    // Vault stores unset addresses as empty texts, but doesn't accept those.
+    // Vault stores unset URLs as empty strings, but rejects those in a request.
     settings.asMap().values().removeIf(new JsonPrimitive("")::equals);
     // The server computes this field.
     settings.remove("version");
@@ -91,7 +97,8 @@ public final class PkiComparer {
   }
 
   /**
-   * Keeps each field, so that the comparison with Vault's answer names those that Vault ignores.
+   * Converts a stored role to its API form. Unknown fields are kept, so that the comparison with
+   * Vault's response reports those that Vault ignores.
    */
   public static JsonObject roleOf(JsonObject stored) {
     JsonObject role = new JsonObject();

@@ -87,7 +87,7 @@ public record Policies(LiveMount system, Products products) {
                 AccessGain.attaching(Set.of(name))));
   }
 
-  /** Makes items of the stored policies, which it gets by their names. */
+  /** Converts stored policies, keyed by name, into items. */
   public void read(Map<String, JsonObject> policies, Receiver<ApiItem> receiver)
       throws IOException, InterruptedException {
     for (Map.Entry<String, JsonObject> policy : policies.entrySet()) {
@@ -118,7 +118,8 @@ public record Policies(LiveMount system, Products products) {
     if (!products.toOpenBao()) {
       return Json.of("policy", policy.text());
     }
-    // Vault always fills a template with a value that has a slash.
+    // Vault always allows slashes in template values, so a templated policy from Vault needs this
+    // option in OpenBao.
     boolean slashes =
         products.fromOpenBao()
             ? policy.allowsSlashes().orElse(false)
@@ -136,7 +137,7 @@ public record Policies(LiveMount system, Products products) {
         policy.allowsWildcards().orElse(false));
   }
 
-  /** Go stores the year 1 if there is no time. */
+  /** Parses a timestamp. Go's zero time, in the year 1, means that it is unset. */
   private static Optional<Instant> time(String text) {
     return Optional.of(text)
         .filter(time -> !time.startsWith("0001"))

@@ -78,7 +78,7 @@ public final class Remount {
                 Printable.shellWord(mount.text())));
   }
 
-  /** Writes the quotas that limit the mount at one path, so that they limit another path. */
+  /** Rewrites the quotas under one mount path, so that they apply to another. */
   public static boolean repoint(DataApi api, RateLimits quotas, FullPath from, FullPath to)
       throws IOException, InterruptedException {
     for (Map.Entry<String, JsonObject> quota : quotas.limits().entrySet()) {
@@ -92,7 +92,10 @@ public final class Remount {
     return true;
   }
 
-  /** Old servers move at once, and not each token may read the status. */
+  /**
+   * Returns whether the move has finished. Falls back to the mount's path, because old servers move
+   * synchronously, and not every token may read the status.
+   */
   private static boolean hasEnded(DataApi api, String id, NamespacedMount target)
       throws IOException, InterruptedException {
     Optional<String> status =

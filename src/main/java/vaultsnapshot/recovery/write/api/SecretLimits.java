@@ -44,7 +44,7 @@ public record SecretLimits(JsonObject current, JsonObject wanted, JsonObject eng
     }
   }
 
-  /** Says after which time Vault deletes a new version. */
+  /** Returns a note if {@code delete_version_after} will delete the new version. */
   public Optional<Note> deletion() {
     return shorterLifetime(wanted, engine).map(SideEffect.DELETED_AFTER::note);
   }
@@ -70,7 +70,10 @@ public record SecretLimits(JsonObject current, JsonObject wanted, JsonObject eng
     return limitWith(current) == 1 || limitWith(wanted) == 1;
   }
 
-  /** Says if the wanted limit is lower than the number of versions that the secret has. */
+  /**
+   * Returns a warning if the wanted {@code max_versions} is lower than the secret's number of
+   * versions.
+   */
   public Optional<Note> destruction(int versions) {
     return limitWith(wanted) != limitWith(current) && versions > limitWith(wanted)
         ? Optional.of(SideEffect.DESTROYS_VERSIONS.note())

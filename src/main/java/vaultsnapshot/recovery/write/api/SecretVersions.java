@@ -107,7 +107,7 @@ final class SecretVersions {
     return field(version, "destroyed").equals("true");
   }
 
-  /** Returns whether the version is deleted, but not destroyed. */
+  /** Returns whether the version's deletion time has passed. It may also be destroyed. */
   boolean isDeleted(long version) {
     return deletionTime(version).filter(Instant.now()::isAfter).isPresent();
   }

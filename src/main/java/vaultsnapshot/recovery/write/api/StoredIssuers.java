@@ -19,7 +19,10 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
-/** Answers two questions about the CAs in a snapshot, whichever way they are recovered. */
+/**
+ * Finds the keys without a certificate and the since-revoked CAs in a snapshot, for both the API
+ * and the pause.
+ */
 public final class StoredIssuers {
   private static final Pattern ISSUERS = Pattern.compile("config/issuer/.+");
   private static final Pattern KEYS = Pattern.compile("config/key/.+");
@@ -39,7 +42,7 @@ public final class StoredIssuers {
   }
 
   /**
-   * Finds the wanted CAs that the CA above them has revoked since the snapshot.
+   * Finds the wanted CAs that their parent CA has revoked since the snapshot.
    *
    * @param isWanted gets each CA with its engine
    * @return the path of the engine that has revoked each

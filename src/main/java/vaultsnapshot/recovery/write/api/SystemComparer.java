@@ -30,7 +30,7 @@ public final class SystemComparer {
     if (name.startsWith(Quotas.FOLDER)) {
       return compareQuota(system, name, stored, Quotas.pathOf(stored));
     }
-    // Only Vault's password policies have it.
+    // Only HashiCorp Vault's password policies have entropy_source.
     List<String> optional = products.toOpenBao() ? List.of() : List.of("entropy_source");
     return compare(
         system,
@@ -42,7 +42,7 @@ public final class SystemComparer {
   /**
    * Compares a stored quota.
    *
-   * @param path what it is to limit, as the API has that
+   * @param path the path that the quota should apply to, in the API's form
    */
   public static LiveComparison compareQuota(
       LiveMount system, String name, JsonObject stored, String path)
@@ -61,7 +61,10 @@ public final class SystemComparer {
         body -> RateLimits.write(system.api(), system.path() + name, body));
   }
 
-  /** The API has one path instead of three, and seconds. */
+  /**
+   * Converts a stored quota to its API form, which has one path field instead of three, and
+   * durations in seconds.
+   */
   private static JsonItem rateLimit(JsonObject stored, String path) {
     JsonObject limit = stored.deepCopy();
     limit

@@ -25,8 +25,8 @@ import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
 /**
- * Compares and writes a transit key with all its versions. The API takes a missing key as it is
- * stored. Of a key that exists, it changes only the settings.
+ * Compares and writes a transit key with all its versions. The API restores a missing key exactly
+ * as stored, but changes only the settings of an existing key.
  */
 public final class TransitComparer {
   private static final String SOFT_DELETED = "soft_deleted";
@@ -69,7 +69,7 @@ public final class TransitComparer {
       wanted.addProperty(flag, true);
       problems.add(Problem.NEEDS_EXACT.note(flag));
     }
-    // Products names the fields that the other product lacks.
+    // Products.lostOptions reports the fields that the other product lacks.
     wanted.keySet().retainAll(live.keySet());
     JsonItem item = new JsonItem(wanted, Fields.ofApi());
     Difference difference = item.differenceTo(live, State.DIFFERENT).failing(problems);
@@ -103,7 +103,7 @@ public final class TransitComparer {
     return looksSame && !hasOtherHmacKey(engine, target, policy);
   }
 
-  /** OpenBao shows no creation times for these. */
+  /** OpenBao shows no creation times for external keys. */
   private static boolean isExternal(JsonObject key) {
     return Json.text(key, "type").equals(Optional.of("external-key"));
   }
@@ -163,7 +163,10 @@ public final class TransitComparer {
     engine.api().write(pathFor(engine, "restore/", target), body, body);
   }
 
-  /** OpenBao has two paths of their own for deleting a key softly. */
+  /**
+   * Updates a key's settings. OpenBao has separate endpoints for soft deletion and for reverting
+   * it.
+   */
   private static void configure(LiveMount engine, String target, JsonObject changes)
       throws IOException, InterruptedException {
     Optional<Boolean> softDeleted = Json.flag(changes, SOFT_DELETED);
@@ -187,7 +190,10 @@ public final class TransitComparer {
     return Json.wholeNumber(key, name).orElse(0L);
   }
 
-  /** Public keys have a text, others only the seconds since 1970. */
+  /**
+   * The API shows an asymmetric key's version as an object with a timestamp, and any other as epoch
+   * seconds.
+   */
   private static long createdAt(JsonElement version) {
     return version instanceof JsonObject key
         ? OffsetDateTime.parse(key.get("creation_time").getAsString()).toEpochSecond()

@@ -18,7 +18,7 @@ public record Workflows(LiveMount system, Products products) {
 
   private static final String VERSION = "version";
 
-  /** The API has the stored fields, and replaces them all. */
+  /** The API uses the stored field names, and a write replaces all fields. */
   LiveComparison compare(String target, JsonObject stored)
       throws IOException, InterruptedException {
     if (!products.toOpenBao()) {

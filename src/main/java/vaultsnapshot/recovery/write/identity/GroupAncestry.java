@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.write.api.Policies;
 
 /**
- * All that a member gets from a group.
+ * The groups and policies that a member inherits from a group.
  *
  * @param groups the IDs of the group and of every group above it
  * @param policies the policies of all those groups

@@ -10,7 +10,10 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
-/** Decides whether the server would store a role unchanged. In any doubt, the answer is no. */
+/**
+ * Decides whether writing a role through the API would store it unchanged. If in doubt, it returns
+ * false.
+ */
 record RoleCheck(RoleKind kind, String name, boolean openBao) {
   private static final List<String> CONSTRAINTS =
       List.of(

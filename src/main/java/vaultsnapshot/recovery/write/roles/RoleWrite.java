@@ -129,7 +129,10 @@ final class RoleWrite {
         Json.texts(wanted, POLICIES), Json.texts(current.orElse(Json.of()), POLICIES));
   }
 
-  /** Checks the token. It doesn't read the role, which can rewrite its record. */
+  /**
+   * Returns whether the token may write and read the role. This doesn't read the role itself,
+   * because a read can rewrite its record.
+   */
   boolean isAllowed(VaultSession session, NamespacedMount mount)
       throws IOException, InterruptedException {
     String fullPath = mount.namespacePrefix() + kind.apiPath(mount.entry(), name);
@@ -208,7 +211,8 @@ final class RoleWrite {
       }
     }
     if (kind == RoleKind.TOKEN) {
-      // Given both twins, the token store would clear the deprecated one.
+      // If a request has both a deprecated field and its token_* equivalent, the token store clears
+      // the deprecated one.
       List.copyOf(body.keySet()).forEach(field -> body.remove("token_" + field));
     }
     return body;

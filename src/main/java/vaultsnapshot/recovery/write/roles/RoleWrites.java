@@ -27,7 +27,7 @@ import vaultsnapshot.recovery.snapshot.TestedVersions;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
-/** Replaces a pause that would write only roles with API requests. */
+/** Writes roles through the API when only roles would need a pause. */
 public final class RoleWrites {
   public static final RoleWrites NONE = new RoleWrites(Map.of());
 
@@ -76,7 +76,7 @@ public final class RoleWrites {
     for (Map.Entry<FullPath, RoleWrite> write : writes.entrySet()) {
       RoleWrite role = write.getValue();
       Phase phase = role.phase(path -> planned.apply(path).isPresent());
-      // A late role finds its mount moved and tuned.
+      // In the ROLES phase, the run has already moved and tuned the role's mount.
       Optional<NamespacedMount> old =
           phase == Phase.ROLES ? older.byUuid(role.mount().uuid()) : Optional.empty();
       NamespacedMount mount =
