@@ -7,7 +7,7 @@ import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.profiles.ProfileProperty;
 
-/** Reads credentials that are stored as they are, in variables or a profile. */
+/** Reads static access keys from environment variables or a profile. */
 final class AccessKeys {
   private AccessKeys() {}
 

@@ -47,14 +47,14 @@ public final class AwsProfileChoice {
     return typedRegion;
   }
 
-  /** Returns the options that were typed, each after a space, for a command that we suggest. */
+  /** Returns the user's {@code --profile} and {@code --region} options, each with a leading space, for a suggested command. */
   public String typedOptions() {
     return typedProfile.map(name -> " --profile " + Printable.shellWord(name)).orElse("")
         + typedRegion.map(name -> " --region " + Printable.shellWord(name)).orElse("");
   }
 
   /**
-   * Returns the Region of the option, the shell or the profile.
+   * Returns the Region from {@code --region}, the environment or the profile, in that order.
    *
    * @param configured the profile in samconfig.toml
    */
@@ -80,8 +80,7 @@ public final class AwsProfileChoice {
   }
 
   /**
-   * Returns a session, without logging in. A profile's sessions share one login, which uses STS in
-   * the Region of the first.
+   * Returns a session, without logging in. A profile's sessions share one login, which uses STS in the Region of the first session.
    *
    * @param configured the profile in samconfig.toml
    */
@@ -103,7 +102,7 @@ public final class AwsProfileChoice {
     return session;
   }
 
-  /** A misspelled name must not lead to this machine's role, in whatever account. */
+  /** Rejects an unknown profile. Otherwise, a typo would fall back to this machine's IAM role, which may be in another account. */
   private String requireProfile(Optional<String> chosen) throws InvalidInputException {
     String name = chosen.orElse(variables.profile());
     Set<String> known = new TreeSet<>(files().all().profiles().keySet());

@@ -9,7 +9,7 @@ import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
 import software.amazon.awssdk.utils.SystemSetting;
 
-/** The shell's AWS settings. An empty variable counts as unset. */
+/** The AWS environment variables. An empty variable counts as unset. */
 final class AwsVariables {
   private final Map<String, String> variables;
 
@@ -43,7 +43,7 @@ final class AwsVariables {
     return get(SdkSystemSetting.AWS_REGION).or(() -> get("AWS_DEFAULT_REGION"));
   }
 
-  /** Returns the access keys, if both of their parts are set. */
+  /** Returns the access keys, if both the key ID and the secret key are set. */
   Optional<AwsCredentials> keys() {
     return AccessKeys.of(
         get(SdkSystemSetting.AWS_ACCESS_KEY_ID),
@@ -55,7 +55,7 @@ final class AwsVariables {
     return !Boolean.parseBoolean(get(SdkSystemSetting.AWS_EC2_METADATA_DISABLED).orElse("false"));
   }
 
-  /** Returns a file whose name can start with {@code ~/}. */
+  /** Converts a file name to a path, expanding a leading {@code ~/}. */
   Path file(String name) {
     String home = get("HOME").orElse(System.getProperty("user.home"));
     return name.startsWith("~/") ? Path.of(home, name.substring(2)) : Path.of(name);

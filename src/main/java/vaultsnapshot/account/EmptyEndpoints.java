@@ -9,8 +9,7 @@ import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.core.exception.SdkClientException;
 
 /**
- * Treats an empty {@code AWS_ENDPOINT_URL} variable as unset, as the AWS CLI does. The SDK takes it
- * for an address, and can only ignore all configured endpoints. So the others are looked up here.
+ * Treats an empty {@code AWS_ENDPOINT_URL} variable as unset, as the AWS CLI does. The SDK parses the empty value as a URL, and can only ignore all configured endpoints at once, so this class resolves the non-empty ones itself.
  */
 record EmptyEndpoints(AwsVariables variables, ProfileFiles files, String profile) {
   private static final String VARIABLE = "AWS_ENDPOINT_URL";
@@ -56,7 +55,7 @@ record EmptyEndpoints(AwsVariables variables, ProfileFiles files, String profile
     try {
       return new URI(text);
     } catch (URISyntaxException invalid) {
-      // The text could contain a password.
+      // Don't quote the URL, because it could contain a password.
       throw SdkClientException.create("An AWS endpoint isn't a valid URL.");
     }
   }

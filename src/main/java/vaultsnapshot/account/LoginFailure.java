@@ -16,15 +16,14 @@ import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 
-/** Says why a profile gives no credentials, and how to log in again. */
+/** Explains why a profile failed to provide credentials, and how to log in again. */
 final class LoginFailure {
   private static final int MAX_CAUSE_LENGTH = 600;
 
   private LoginFailure() {}
 
   /**
-   * Returns a failure that can pass through the SDK's clients. {@code AwsSettingsError} finds the
-   * message in it.
+   * Returns an exception that the SDK's clients propagate. {@code AwsSettingsError} extracts its message.
    *
    * @param problem continues the sentence "The AWS profile ..."
    */
@@ -73,7 +72,7 @@ final class LoginFailure {
   }
 
   private static String cause(ProfileChain.Source source, Throwable root) {
-    // The parser quotes what it has read, which can be a key.
+    // The JSON parser's message quotes its input, which can contain a secret key.
     if (root.getClass().getName().contains(".jackson.")) {
       return "the credential data isn't valid JSON";
     }
@@ -106,7 +105,7 @@ final class LoginFailure {
   }
 
   private static String remedy(ProfileChain chain, List<Throwable> causes) {
-    // If STS has answered, the login before the role has worked.
+    // An error from STS means that the source profile's login worked, so logging in again won't help.
     return logInAgain(chain)
         .filter(_ -> causes.stream().noneMatch(StsException.class::isInstance))
         .orElse(

@@ -9,7 +9,7 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.SdkSystemSetting;
 import vaultsnapshot.account.ProfileChain.Source;
 
-/** The logins of one command. The caller synchronizes access. */
+/** Caches the AWS credential providers for one CLI command. The caller synchronizes access. */
 final class Logins {
   private final AwsVariables variables;
   private final Map<ProfileChain.Link, ProfileLogin> byProfile = new HashMap<>();
@@ -33,7 +33,7 @@ final class Logins {
     return shell.orElseThrow();
   }
 
-  /** Returns whether the variables provide credentials without a profile. */
+  /** Returns whether the environment variables provide credentials without a profile. */
   boolean shellHasOwn() {
     return variables.keys().isPresent() || hasWebIdentity();
   }
@@ -45,7 +45,7 @@ final class Logins {
     }
     SdkProviders providers = new SdkProviders(variables, settings);
     Source source = ProfileChain.of(settings.files(), settings.profile()).first().source();
-    // For SAM, a profile's role overrides a web identity in the variables. Its other logins don't.
+    // As in SAM, a profile's role overrides a web identity in the environment, but the profile's other credential sources don't.
     if (hasWebIdentity() && source != Source.ROLE) {
       return new ProfileLogin(providers::shellWebIdentity).explainedBy(LoginFailure::ofWebIdentity);
     }

@@ -8,13 +8,13 @@ import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.profiles.ProfileProperty;
 
 /**
- * A profile, followed by those through which it reaches its role ({@code source_profile}).
+ * An AWS profile, followed by its chain of {@code source_profile} references.
  *
  * @param links empty if the profile doesn't exist. It ends early at a missing or circular source
  */
 record ProfileChain(String name, List<Link> links) {
   /**
-   * Where credentials come from. If a profile has several, the AWS CLI takes the first of these.
+   * Where credentials come from. If a profile has several, the AWS CLI uses the first in this order.
    */
   enum Source {
     ROLE,
@@ -80,7 +80,7 @@ record ProfileChain(String name, List<Link> links) {
     } else if (hasKeys(profile) || has(profile, ProfileProperty.AWS_SESSION_TOKEN)) {
       return Source.CONFIG_FILE;
     }
-    // An incomplete login must fail, rather than lead to this machine's role.
+    // An incomplete SSO or role configuration must fail instead of falling back to this machine's IAM role.
     if (has(profile, "sso_session", ProfileProperty.SSO_START_URL)) {
       return Source.IDENTITY_CENTER;
     }

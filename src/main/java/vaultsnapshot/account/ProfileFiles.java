@@ -16,7 +16,7 @@ import vaultsnapshot.core.text.Printable;
  * The user's AWS config and credentials files.
  *
  * @param all both files, merged
- * @param credentials only the credentials file, whose keys rank higher than the config file's
+ * @param credentials only the credentials file, whose access keys take precedence over the config file's
  */
 record ProfileFiles(ProfileFile all, ProfileFile credentials) {
   private static final Pattern SETTING = Pattern.compile("([\\w.-]+)\\s*[=:](.*)");
@@ -80,7 +80,7 @@ record ProfileFiles(ProfileFile all, ProfileFile credentials) {
         .filter(value -> !value.isBlank());
   }
 
-  /** The files contain keys. */
+  /** Omits the files' content, which includes secret keys. */
   @Override
   public String toString() {
     return "AWS profile files";

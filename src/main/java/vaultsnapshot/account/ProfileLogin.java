@@ -16,7 +16,7 @@ final class ProfileLogin implements AwsCredentialsProvider {
   private final Supplier<AwsCredentialsProvider> factory;
   private Optional<AwsCredentialsProvider> working = Optional.empty();
 
-  /** A login that has never worked isn't repeated. A renewal is, because AWS can be back soon. */
+  /** A failed first login isn't retried. A failed renewal is, because AWS may recover soon. */
   private Optional<RuntimeException> firstFailure = Optional.empty();
 
   /** Creates a login that does nothing until it is asked for credentials. */
@@ -44,8 +44,7 @@ final class ProfileLogin implements AwsCredentialsProvider {
   }
 
   /**
-   * Each provider of the SDK has other exceptions, including plain ones such as
-   * IllegalStateException.
+   * Returns a provider that replaces any failure with an explanation. Each SDK provider throws different exceptions, including generic ones such as IllegalStateException.
    */
   AwsCredentialsProvider explainedBy(Function<RuntimeException, SdkClientException> explanation) {
     return () -> {

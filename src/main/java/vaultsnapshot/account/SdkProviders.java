@@ -29,8 +29,7 @@ import software.amazon.awssdk.services.sts.model.AssumeRoleRequest;
 import vaultsnapshot.core.config.AwsHttpClients;
 
 /**
- * Creates the SDK's credential providers with a session's clients. Left to themselves, they would
- * build clients that ignore its Region, endpoints and CA bundle. The clients stay open for
+ * Creates the SDK's credential providers with a session's clients. By default, the providers would build clients that ignore the session's Region, endpoints and CA bundle. The clients stay open for
  * renewals.
  */
 record SdkProviders(AwsVariables variables, ClientSettings settings) {
@@ -189,8 +188,7 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
   }
 
   private AwsCredentialsProvider consoleLogin(Profile profile) {
-    // Only the Region of the sign-in can renew it. Older caches don't name that Region, but
-    // 'aws login' uses the profile's.
+    // A console login can only be renewed in the Region that issued it. Older caches don't record that Region, but 'aws login' uses the profile's.
     ClientSettings clients =
         profile.property(ProfileProperty.REGION).map(settings::inRegion).orElse(settings);
     return LoginCredentialsProvider.builder()

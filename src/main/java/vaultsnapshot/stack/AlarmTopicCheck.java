@@ -18,7 +18,7 @@ public record AlarmTopicCheck(BackupStack stack) {
 
   private static final String PENDING = "PendingConfirmation";
 
-  /** The policy of AWS's own key for SNS doesn't allow CloudWatch, and nobody can change it. */
+  /** Reports a topic that uses the AWS managed key for SNS. That key's policy doesn't allow CloudWatch, and can't be changed. */
   List<Finding> checkKey() {
     try {
       String topic = stack.alarmTopic();
@@ -41,8 +41,7 @@ public record AlarmTopicCheck(BackupStack stack) {
   }
 
   /**
-   * Checks that AlarmEmail is still subscribed, or anyone if it is empty. This needs only the list
-   * of subscriptions.
+   * Checks that AlarmEmail has a confirmed subscription or, if it is empty, that anyone has. This only needs to list the subscriptions.
    */
   public List<Finding> checkSubscription() {
     try {
@@ -54,7 +53,7 @@ public record AlarmTopicCheck(BackupStack stack) {
   }
 
   /**
-   * Checks that somebody is subscribed, and that no click can end the subscription of AlarmEmail.
+   * Checks that somebody is subscribed, and that AlarmEmail can't be unsubscribed without authentication.
    */
   List<Finding> checkMail() {
     try {
@@ -64,7 +63,7 @@ public record AlarmTopicCheck(BackupStack stack) {
       for (String state : subscriptions(topic)) {
         Map<String, String> attributes =
             email().isEmpty() || !isArn(state) ? Map.of() : attributes(state);
-        // LocalStack lists an ARN also before the confirmation.
+        // LocalStack lists an ARN even for an unconfirmed subscription.
         boolean pending = "true".equals(attributes.get(PENDING));
         states.add(pending ? PENDING : state);
         canBeEnded |= !pending && "false".equals(attributes.get("ConfirmationWasAuthenticated"));

@@ -29,7 +29,7 @@ public record AwsAccount(AwsProfileChoice aws, String region, Optional<String> p
   private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(30);
 
   /**
-   * As for {@code sam deploy}, the options come first, then the file's settings, then the shell's.
+   * Resolves the profile and Region like {@code sam deploy}: from the options, then samconfig.toml, then the environment.
    */
   public static AwsAccount of(AwsProfileChoice aws, SamConfig config) throws InvalidInputException {
     Optional<String> profile = aws.typedProfile().or(() -> config.setting("profile"));
@@ -39,7 +39,7 @@ public record AwsAccount(AwsProfileChoice aws, String region, Optional<String> p
         : inRegionOf(aws, profile);
   }
 
-  /** Returns the account of the options and the variables. */
+  /** Resolves the profile and Region from the options and the environment, ignoring samconfig.toml. */
   public static AwsAccount ofShell(AwsProfileChoice aws) throws InvalidInputException {
     return inRegionOf(aws, aws.typedProfile());
   }
@@ -82,7 +82,7 @@ public record AwsAccount(AwsProfileChoice aws, String region, Optional<String> p
   /** Returns a client that the caller must close. */
   public S3Client s3(StorageSettings settings) throws InvalidInputException {
     Apache5HttpClient.Builder http = AwsHttpClients.builder();
-    // The first request logs in. Scripts expect a failed login to have that request's exit code.
+    // Don't log in until the first request, because scripts expect a failed login to have that request's exit code.
     return aws.session(profile, region).client(S3Clients.builder(settings, http), http);
   }
 
@@ -99,7 +99,7 @@ public record AwsAccount(AwsProfileChoice aws, String region, Optional<String> p
     return call(builder, SOCKET_TIMEOUT, action, request);
   }
 
-  /** Like the other {@code call}, but waits so long for the answer. */
+  /** Like the other {@code call}, but with a custom socket timeout. */
   <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C extends SdkAutoCloseable, T>
       T call(B builder, Duration timeout, String action, Function<C, T> request)
           throws ExplainedException {

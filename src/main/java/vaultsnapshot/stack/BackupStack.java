@@ -41,7 +41,7 @@ public record BackupStack(
               stacks -> stacks.describeStacks(request -> request.stackName(name)).stacks());
       return found.stream().findFirst().map(stack -> of(account, stack));
     } catch (ExplainedException failure) {
-      // CloudFormation has no error code for this.
+      // CloudFormation has no specific error code for a missing stack.
       if (failure.getMessage().contains("does not exist")) {
         return Optional.empty();
       }
@@ -96,7 +96,7 @@ public record BackupStack(
         outputs);
   }
 
-  /** Each version of the template has these parameters, while its description has changed. */
+  /** Recognizes the template by parameters that all of its versions have, because its description has changed over time. */
   private boolean isOurs() {
     return parameters.keySet().containsAll(Set.of("ClusterName", "VaultAddr", SamConfig.SECRET));
   }

@@ -35,10 +35,10 @@ record Cron(
   /** A value or a range, and optionally a step. */
   private static final Pattern PART = Pattern.compile("(\\w+)(?:-(\\w+))?(?:/([1-9]\\d?))?");
 
-  /** Any two years contain each kind of interval, apart from those around a leap day. */
+  /** The start of the two-year sample. Any two years contain every interval, except those around a leap day. */
   private static final LocalDate FIRST_DAY = LocalDate.of(2027, 1, 1);
 
-  /** Returns nothing for single years, and for days such as "the last Friday" (L, W and #). */
+  /** Parses an expression. Returns empty if it restricts the year, or uses days such as "the last Friday" (L, W and #). */
   static Optional<Cron> parse(String text) {
     List<String> fields = List.of(text.toUpperCase(Locale.ROOT).split(" ", -1));
     if (fields.size() != 6 || !fields.get(5).equals("*")) {
@@ -71,7 +71,7 @@ record Cron(
       if (range.group(2) != null) {
         last = number(range.group(2), names);
       }
-      // A range such as 22-2 continues at the field's beginning.
+      // A range such as 22-2 wraps around.
       int length = Math.floorMod(last - first, count);
       for (int offset = 0; offset <= length; offset += step) {
         values.add(min + Math.floorMod(first - min + offset, count));

@@ -11,7 +11,7 @@ final class DeployDefaults {
 
   static SamConfig addTo(SamConfig environment, String region) throws InvalidInputException {
     String stack = SetupRequest.stack(environment);
-    // SAM doesn't read AWS_REGION, so it could deploy far from the secret.
+    // SAM doesn't read AWS_REGION, so it could deploy to a different Region than the secret's.
     SamConfig config =
         environment.withVersion().withSetting("stack_name", stack).withSetting("region", region);
     if (config.setting("capabilities").isEmpty()) {
@@ -28,7 +28,7 @@ final class DeployDefaults {
     return config;
   }
 
-  /** A sample prefix doesn't count, because a stack deployed from another clone may use it. */
+  /** Returns whether the environment has a unique s3_prefix. The sample file's prefixes don't count, because a stack deployed from another clone may use it. */
   private static boolean hasOwnPrefix(SamConfig config) throws InvalidInputException {
     Optional<String> prefix = config.setting("s3_prefix");
     return !prefix.orElse("").matches("|vault-snapshot(-staging)?")

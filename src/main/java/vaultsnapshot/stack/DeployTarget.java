@@ -50,7 +50,7 @@ public record DeployTarget(
   }
 
   /**
-   * Falling back to that profile could put the secret into an account that the user didn't mean.
+   * Suggests another environment's profile in the error. Using that profile automatically could create the secret in the wrong account.
    */
   private static InvalidInputException withProfileHint(
       SamConfig config, InvalidInputException failure) throws InvalidInputException {
@@ -91,7 +91,7 @@ public record DeployTarget(
     }
     SamConfig source = closest(config.used(), accountId, account.region());
     Optional<Mismatch> mismatch = compare(source, accountId);
-    // With several clusters in a file, the shell's profile can't be right for all of them.
+    // Save the profile in the new environment, because with several clusters in one file, the shell's profile may not suit all of them.
     SamConfig own =
         account.profile().isPresent()
             ? config.withSetting("profile", account.profile().get())
@@ -142,7 +142,7 @@ public record DeployTarget(
         .flatMap(used -> config.setting("profile").filter(own -> !own.equals(used)));
   }
 
-  /** Explains a failure afterwards, because a secret that another account shares can be read. */
+  /** Adds a hint to a failed read if the secret is in another account. This isn't checked in advance, because a cross-account secret can be readable. */
   ExplainedException withAccountHint(String secret, ExplainedException failure) {
     Optional<String> owner = Arn.tryFromString(secret).flatMap(Arn::accountId);
     boolean refused =

@@ -17,7 +17,7 @@ import vaultsnapshot.core.text.Json;
 /**
  * One of a stack's two Lambda functions.
  *
- * @param notes learns that the function must wake up first
+ * @param notes receives a message if Lambda must reactivate the function first
  */
 record DeployedFunction(BackupStack stack, String name, Consumer<String> notes) {
   /** Lambda sends nothing until the function ends, so the wait must outlast its timeout. */
@@ -27,9 +27,7 @@ record DeployedFunction(BackupStack stack, String name, Consumer<String> notes) 
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
 
   /**
-   * Lambda takes an idle function's network interfaces away. The next request fails, and makes
-   * Lambda create them again. Until then, the function is Pending, which is a conflict. An inactive
-   * function must also get its code again.
+   * The error codes while Lambda reactivates an idle function. Lambda reclaims its network interfaces, and the next invocation fails but recreates them. Meanwhile the function is Pending, which causes a conflict error. An inactive function's code must be reloaded too.
    */
   private static final Set<String> WAKING_UP =
       Set.of(
@@ -54,8 +52,7 @@ record DeployedFunction(BackupStack stack, String name, Consumer<String> notes) 
   }
 
   /**
-   * Runs the function, and waits for it. The request is repeated only while the function wakes up:
-   * after a lost answer, the function may be running.
+   * Runs the function, and waits for it. The request is retried only during reactivation, because after a lost response, the function may already be running.
    */
   Answer invoke(JsonObject detail) throws ExplainedException, InterruptedException {
     Instant deadline = Instant.now().plus(MAX_WAKE_UP);

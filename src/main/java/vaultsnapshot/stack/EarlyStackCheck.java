@@ -13,14 +13,14 @@ import vaultsnapshot.core.s3.LifecycleRule;
 import vaultsnapshot.stack.StackCheck.Finding;
 import vaultsnapshot.stack.StackCheck.Result;
 
-/** Recognises a stack for which docs/operate/upgrade.md has more than the usual steps. */
+/** Detects a stack from an early release, which needs the extra steps in docs/operate/upgrade.md. */
 record EarlyStackCheck(BackupStack stack, boolean pathStyle) {
   private static final String CHECK = "early version";
   private static final String STEPS =
       "read \"Early lifecycle rules\" in docs/operate/upgrade.md before you upgrade.";
   private static final Duration S3_LIMIT = Duration.ofMinutes(1);
 
-  /** Several releases have the first version's number. Only their lifecycle rules differ. */
+  /** Checks the bucket's lifecycle rules, the only difference between the releases that share version 0.1.0. */
   Optional<Finding> run() throws InvalidInputException, InterruptedException {
     StorageSettings storage = new StorageSettings(stack.bucket(), stack.cluster(), pathStyle);
     try (S3Client s3 = stack.account().s3(storage)) {

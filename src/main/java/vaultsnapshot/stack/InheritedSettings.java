@@ -11,7 +11,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.stack.Toml.Token;
 
 /**
- * The settings that a new environment takes over from an existing cluster's.
+ * The settings that a new SAM environment inherits from an existing cluster's environment.
  *
  * @param source the existing environment
  * @param copied the values by name

@@ -22,15 +22,15 @@ import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Json;
 
 /**
- * The secret with the function's login, in Secrets Manager.
+ * The Secrets Manager secret with the function's Vault credentials.
  *
  * @param id the secret's name or ARN
  */
 record LoginSecret(AwsAccount account, String id) {
-  /** Secrets Manager stores 65,536 bytes. The rest is for the login. */
+  /** A secret holds at most 65,536 bytes, and the credentials need the remainder. */
   private static final int MAX_CA_LENGTH = 60_000;
 
-  /** The user's client certificate isn't part of it, because it is a person's own credential. */
+  /** Builds the secret's value. It omits the user's client certificate, which is a personal credential. */
   static Secret content(Login.AppRole login, VaultSettings vault, boolean withHeaders)
       throws InvalidInputException {
     return new Secret(
@@ -80,7 +80,7 @@ record LoginSecret(AwsAccount account, String id) {
     return found.map(DescribeSecretResponse::arn);
   }
 
-  /** Returns nothing if the content is no login. */
+  /** Reads the secret, or returns empty if its content is invalid. */
   Optional<ClusterSecret> read() throws ExplainedException {
     String text =
         SecretStore.text(
@@ -90,7 +90,7 @@ record LoginSecret(AwsAccount account, String id) {
         .filter(_ -> problems.found().isEmpty());
   }
 
-  /** Returns the ARN. AWS refuses this if the secret exists. */
+  /** Creates the secret, and returns its ARN. Fails if the secret exists. */
   String create(Secret content, String cluster, Map<String, String> tags)
       throws ExplainedException {
     CreateSecretRequest.Builder request =

@@ -7,7 +7,7 @@ import java.net.UnknownHostException;
 import java.util.stream.Stream;
 import vaultsnapshot.core.config.VaultAddressParser;
 
-/** From where an address can be reached, as far as this machine's DNS shows. */
+/** The kind of network that an address is in, according to this machine's DNS. */
 public enum Network {
   PUBLIC,
   PRIVATE,

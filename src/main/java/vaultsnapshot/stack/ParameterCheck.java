@@ -31,7 +31,7 @@ record ParameterCheck(BackupStack stack) {
     List<Finding> findings = new ArrayList<>();
     for (String name : new TreeSet<>(stack.parameters().keySet())) {
       String deployed = stack.parameter(name);
-      // SAM removes the backslash before a blank or a quote.
+      // SAM removes the backslash before a space or a quote.
       String value = wanted.getOrDefault(name, TemplateDefaults.of(name)).replace("\\", "");
       if (deployed.equals(value)) {
         continue;

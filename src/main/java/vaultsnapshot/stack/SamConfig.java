@@ -88,7 +88,7 @@ public final class SamConfig {
     return toml.text();
   }
 
-  /** Returns the environments that belong to a cluster. */
+  /** Returns the environments that are configured for a cluster. */
   List<SamConfig> used() throws InvalidInputException {
     List<SamConfig> used = new ArrayList<>();
     for (String name : toml.topTables()) {
@@ -102,11 +102,11 @@ public final class SamConfig {
   /** Returns false if the environment is missing, or still has the example's secret. */
   boolean isUsed() throws InvalidInputException {
     String secret = parameters().getOrDefault(SECRET, "");
-    // "sam deploy --save-params" drops the parameters that weren't on its command line.
+    // A table without the secret still counts, because "sam deploy --save-params" drops the parameters that weren't on its command line.
     return secret.isEmpty() ? isTable(OVERRIDES) : !isExample();
   }
 
-  /** Returns whether the environment still has the secret that the file is shipped with. */
+  /** Returns whether the environment still has the placeholder secret ARN from the sample file. */
   public boolean isExample() throws InvalidInputException {
     return parameters().getOrDefault(SECRET, "").matches(".*:123456789012:secret:.*-AbCdEf");
   }
@@ -163,7 +163,7 @@ public final class SamConfig {
     return value(key).map(toml::source);
   }
 
-  /** {@code --save-params} writes parameters and tags as tables. */
+  /** Returns whether a setting is a TOML table, which is how {@code --save-params} writes parameters and tags. */
   boolean isTable(String key) {
     return !toml.keys(path(key)).isEmpty();
   }
@@ -249,14 +249,14 @@ public final class SamConfig {
     return with(toml.set(path(other.commandOf(key), key), other.source(key).orElseThrow()));
   }
 
-  /** SAM rejects a file without a version. */
+  /** Adds the {@code version} key if it is missing, because SAM requires it. */
   SamConfig withVersion() throws InvalidInputException {
     return toml.value(List.of("version")).isPresent()
         ? this
         : with(toml.replace(0, 0, "version = 0.1" + toml.lineBreak()));
   }
 
-  /** Sets a parameter, whose value has no blanks and no double quotes. */
+  /** Sets a parameter, whose value has no spaces and no double quotes. */
   SamConfig withParameter(String name, String value) throws InvalidInputException {
     if (value.equals(parameters().get(name))) {
       return this;
@@ -282,7 +282,7 @@ public final class SamConfig {
     List<Token> tokens = value(OVERRIDES).orElseThrow();
     Token last = tokens.getLast();
     if (tokens.size() == 1) {
-      // SAM reads only one of the two forms in a string.
+      // Match the existing syntax, because SAM can't mix Name=value and ParameterKey= in one string.
       return replace(
           last,
           last.text()
@@ -306,7 +306,7 @@ public final class SamConfig {
     return new SamConfig(file, changed, environment);
   }
 
-  /** Replaces the file in one step, so that a full disk can't leave half of it. */
+  /** Replaces the file atomically, so that a full disk can't truncate it. */
   void write() throws IOException {
     Path target = file.toRealPath();
     Path copy =

@@ -29,7 +29,7 @@ import vaultsnapshot.core.vault.login.RevocationResult;
 import vaultsnapshot.stack.SetupPlan.Part;
 
 /**
- * Creates the function's login, and writes the stack's values into {@code samconfig.toml}. It only
+ * Creates the function's Vault credentials, and writes the stack's values into {@code samconfig.toml}. It only
  * creates what is missing, so a run that failed can be repeated.
  *
  * @param vault how the user reaches the cluster
@@ -45,8 +45,7 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
     Optional<String> secret = findSecret(config, target);
     Map<String, String> present = config.parameters();
     Map<String, String> wanted = new LinkedHashMap<>(Map.of("ClusterName", request.cluster()));
-    // The addresses of a cluster that is set up can differ from the user's on purpose. Only
-    // its stored login shows that both mean the same cluster.
+    // An existing cluster's VaultAddr can differ from the user's VAULT_ADDR on purpose. Only the stored credentials prove that both are the same cluster.
     boolean keepsAddresses =
         config.isUsed() && secret.isPresent() && present.containsKey("VaultAddr");
     wanted.put("VaultAddr", keepsAddresses ? present.get("VaultAddr") : functionAddresses());
@@ -106,7 +105,7 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
             config.isUsed() ? Map.of() : findShared(config, addresses),
             wanted.containsKey("SubnetIds") || !present.getOrDefault("SubnetIds", "").isEmpty(),
             hasHeaders);
-    // Problems of the file must show before anything is created.
+    // Detect problems with samconfig.toml before anything is created.
     Path file = request.file().toRealPath();
     if (!edit(plan, secret.orElse("arn")).text().equals(config.text())
         && !(Files.isWritable(file) && Files.isWritable(file.resolveSibling("")))) {
@@ -208,9 +207,9 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
     return config.withParameter(SamConfig.SECRET, secretArn);
   }
 
-  /** Does the plan, and returns the secret's ARN. */
+  /** Applies the plan, and returns the secret's ARN. */
   public String write(SetupPlan plan) throws IOException, InterruptedException {
-    // The user may have answered late, and Vault replaces a policy or role without a warning.
+    // Plan again: things may have changed while the prompt was open, and Vault overwrites a policy or role without warning.
     SetupPlan now = plan(plan.request());
     if (!now.missing().equals(plan.missing())
         || !now.secretArn().equals(plan.secretArn())
@@ -249,7 +248,7 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
               plan.request().cluster(),
               plan.target().tags());
     } catch (IOException failure) {
-      // Without a clear refusal, AWS may have stored the login. Then the next run needs it.
+      // Destroy the secret ID only if AWS certainly didn't store it. Otherwise, the next run may need it.
       if (!sent
           || (failure.getCause() instanceof AwsServiceException error
               && error.statusCode() < 500)) {

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  * @param secretArn empty if the secret is missing
  * @param parameters the template's values that change, without the ARN of a new secret
  * @param addresses the addresses that the function will use
- * @param nodes more addresses that the user can choose
- * @param shared the addresses of a new stack that another environment has too, with its name
+ * @param nodes the addresses of individual nodes, which the user can add
+ * @param shared the addresses of a new stack that another environment also uses, mapped to that environment's name
  * @param hasSubnets whether the function will run in subnets
  * @param hasHeaders whether the secret has headers for a gateway, or will get the user's
  */
@@ -34,7 +34,7 @@ public record SetupPlan(
     Map<URI, String> shared,
     boolean hasSubnets,
     boolean hasHeaders) {
-  /** The parts of the function's login. */
+  /** The resources that the function needs to authenticate to Vault. */
   public enum Part {
     POLICY,
     LOGIN_METHOD,

@@ -34,7 +34,7 @@ record SnapshotRole(VaultSession admin, String name) {
 
   private static final String MOUNT = "approle";
 
-  /** Five refused logins would lock the role. */
+  /** Kept low, because five failed logins would lock out the role. */
   private static final int RETRIES = 2;
 
   private static final Duration STANDBY_DELAY = Duration.ofSeconds(1);
@@ -66,7 +66,7 @@ record SnapshotRole(VaultSession admin, String name) {
         true);
   }
 
-  /** Returns the parts that are missing in Vault. Refuses those with other content. */
+  /** Returns the parts that are missing in Vault. Fails if one exists with different settings. */
   Set<Part> findMissing() throws IOException, InterruptedException {
     require("read", List.of(policyPath(), "sys/auth", rolePath(), rolePath() + "/role-id"));
     Set<Part> missing = EnumSet.noneOf(Part.class);
@@ -98,7 +98,7 @@ record SnapshotRole(VaultSession admin, String name) {
     return missing;
   }
 
-  /** Comments, layout and the order of the rules don't count. */
+  /** Normalizes a policy for comparison, ignoring comments, whitespace and the order of the rules. */
   private static List<String> rules(String policy) {
     String bare = policy.replaceAll("(\"[^\"]*\")|#.*|//.*|[\\s,]", "$1");
     return Stream.of(bare.split("(?<=})")).sorted().toList();
@@ -123,7 +123,7 @@ record SnapshotRole(VaultSession admin, String name) {
                 .formatted(problem));
   }
 
-  /** Refuses a token that could create only some of the parts. */
+  /** Fails unless the user's token can create all missing parts. */
   void requirePermissions(Set<Part> missing) throws IOException, InterruptedException {
     require("create|update", missing.stream().map(this::path).toList());
     if (missing.contains(Part.LOGIN_METHOD)) {
@@ -160,7 +160,7 @@ record SnapshotRole(VaultSession admin, String name) {
     }
   }
 
-  /** Asks without a login, because five refused logins would lock the role. */
+  /** Checks the credentials with a secret ID lookup instead of a login, because five failed logins would lock out the role. */
   boolean accepts(Login login) throws IOException, InterruptedException {
     return login instanceof Login.AppRole(String mount, String roleId, Optional<Secret> secretId)
         && mount.replaceAll("^/|/$", "").equals(MOUNT)

@@ -12,9 +12,9 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.stack.DeployedFunction.Answer;
 
 /**
- * Lets a stack's function take a backup.
+ * Takes a backup by invoking a stack's function.
  *
- * @param notes learns why it takes longer
+ * @param notes receives messages that explain a delay
  */
 public record StackBackup(BackupStack stack, Consumer<String> notes) {
   /** Takes one backup, and returns its receipt. */
@@ -53,7 +53,7 @@ public record StackBackup(BackupStack stack, Consumer<String> notes) {
 
   /**
    * Returns whether alarms can be waiting for the first audit of a snapshot. The daily audit may
-   * not have run yet, or it has found an empty folder.
+   * not have run yet, or it ran before there was any snapshot.
    */
   public boolean needsFirstAudit(Receipt receipt, Instant now) {
     return receipt.previousKey().isEmpty() || stack.isInFirstDay(now);

@@ -34,16 +34,15 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
 
   public record Finding(Result result, String check, String text) {
     /**
-     * Matches AWS's request ID. Without the ID, a failure has the same text in the check and in the
-     * status.
+     * Matches AWS's request ID, which is removed so that {@code check} and {@code status} report a failure with the same text.
      */
     private static final String REQUEST_ID =
         ", %1$s| \\(%1$s\\)".formatted(AwsAnswer.REQUEST_ID_PATTERN);
 
     /**
-     * A missing permission is only a note, so that a policy for an earlier version keeps working.
+     * Returns the finding for a check that couldn't run. A missing permission is only a note, so that an IAM policy written for an earlier version keeps working.
      *
-     * @param question completes "It is unknown whether"
+     * @param question completes "Couldn't check whether"
      */
     public static Finding unchecked(String check, String question, ExplainedException failure) {
       boolean denied =
@@ -73,7 +72,7 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
   /**
    * Runs all checks.
    *
-   * @param notes learns why it takes longer
+   * @param notes receives messages that explain a delay
    */
   public Report run(Consumer<String> notes) throws ExplainedException, InterruptedException {
     DeployedFunction function = new DeployedFunction(stack, stack.function(), notes);
@@ -100,7 +99,7 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
     return finding.check().equals(MAIL) || finding.check().equals(AlarmTopicCheck.TOPIC);
   }
 
-  /** A function that failed answers with an error instead of checks. */
+  /** Parses the function's response, which contains an error instead of checks if the function failed. */
   static List<Finding> findings(JsonObject answer) {
     List<JsonObject> checks = Json.objects(answer, "checks");
     if (checks.isEmpty()) {
@@ -122,7 +121,7 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
         .toList();
   }
 
-  /** A result of a later version isn't known to be good. */
+  /** Parses a result. An unknown one, such as from a later version, counts as a warning. */
   private static Result result(String label) {
     return Stream.of(Result.values())
         .filter(known -> RecordJson.label(known).equals(label))

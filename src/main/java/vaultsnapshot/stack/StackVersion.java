@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import vaultsnapshot.core.config.Version;
 
 /**
- * The version of this project that a stack runs. The number stands only in pom.xml, so the template
+ * The version of this project that a stack runs. The number is defined only in pom.xml, so the template
  * doesn't have it, and the functions report it.
  *
  * @param number absent if no function has reported it since the last deployment
@@ -19,9 +19,9 @@ public record StackVersion(Optional<String> number) {
 
   private static final Pattern NUMBER = Pattern.compile("\\d{1,9}(\\.\\d{1,9}){2}(-[\\w.]+)?");
 
-  /** Returns the version, given what one of the stack's present functions has reported. */
+  /** Returns the version, given what one of the stack's current functions has reported. */
   public static StackVersion of(BackupStack stack, Optional<String> reported) {
-    // Each later template has this parameter.
+    // Every template after 0.1.0 has this parameter.
     if (!stack.parameters().containsKey("RestoreTestDays")) {
       return new StackVersion(Optional.of(FIRST));
     }
@@ -32,7 +32,7 @@ public record StackVersion(Optional<String> number) {
     return number.equals(Optional.of(FIRST));
   }
 
-  /** Returns what to do if the stack and this command have different versions. */
+  /** Returns what to do if the stack and the CLI have different versions. */
   public Optional<String> advice() {
     return number.flatMap(stack -> advice(stack, Version.NUMBER));
   }

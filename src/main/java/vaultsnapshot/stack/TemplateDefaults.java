@@ -3,7 +3,7 @@ package vaultsnapshot.stack;
 import java.util.Map;
 
 /**
- * The defaults of the parameters in template.yaml. The command also runs without that file, and
+ * The defaults of the parameters in template.yaml. The CLI also runs without that file, and
  * asking CloudFormation for them would need another permission.
  */
 final class TemplateDefaults {

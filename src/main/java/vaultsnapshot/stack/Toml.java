@@ -13,8 +13,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.errors.InvalidInputException;
 
 /**
- * A TOML text, and where its values stand. Java's TOML libraries write a file anew, which loses its
- * comments or its layout.
+ * A TOML document with the positions of its values, for editing in place. Java's TOML libraries rewrite the whole file, which loses its comments or layout.
  */
 final class Toml {
   private static final Pattern TOKEN =
@@ -34,9 +33,9 @@ final class Toml {
   private static final Pattern PAIR = Pattern.compile(KEY + "=.+");
   private static final Pattern MISSING_COMMA = Pattern.compile("[sw\\]}][s\\[{]|[s\\]}]w");
 
-  /** A string, a word, or a sign such as a bracket. */
+  /** A string, a word, or punctuation such as a bracket. */
   record Token(int start, int end, String source) {
-    /** Returns s for a string, w for a word, or the sign. */
+    /** Returns s for a string, w for a word, or the punctuation character itself. */
     String kind() {
       return source.substring(0, 1).replaceAll("[\\w+:-]", "w").replaceAll("[\"']", "s");
     }
@@ -92,7 +91,7 @@ final class Toml {
     }
   }
 
-  /** Returns the table of the next statement. */
+  /** Records a statement, and returns the table that the next statement belongs to. */
   private List<String> add(List<String> table, List<Token> statement) throws InvalidInputException {
     int start = statement.getFirst().start();
     String kinds = statement.stream().map(Token::kind).collect(Collectors.joining());
@@ -147,7 +146,7 @@ final class Toml {
     return text.contains("\r\n") ? "\r\n" : "\n";
   }
 
-  /** Returns the names of the tables at the top. */
+  /** Returns the names of the top-level tables. */
   List<String> topTables() {
     return values.keySet().stream()
         .filter(path -> path.size() > 1)

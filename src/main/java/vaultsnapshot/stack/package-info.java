@@ -1,6 +1,5 @@
 /**
- * Prepares a cluster for its stack, and finds, checks and starts a deployed stack. Knows no
- * terminal. Start reading at {@code Setup}. {@code StackFinder} finds a deployed stack, and {@code
+ * Prepares a cluster for its stack, and finds, checks and invokes a deployed stack. Does no terminal I/O. Start reading at {@code Setup}. {@code StackFinder} finds a deployed stack, and {@code
  * StackCheck} checks it.
  */
 @NullMarked

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The content of a snapshot, which is read in its order. */
+/** Sequential access to the content of a snapshot archive. */
 public interface ArchiveContent extends Closeable {
   /** Returns the text of {@code meta.json}. */
   String metaJson();
@@ -16,11 +16,11 @@ public interface ArchiveContent extends Closeable {
   /**
    * Returns the next entry of the database, or nothing after the last one.
    *
-   * @throws IOException also if it has more than {@link EntryLimit#MAX_BYTES}
+   * @throws IOException if reading fails, or the entry is larger than {@link EntryLimit#MAX_BYTES}
    */
   Optional<byte[]> readEntry() throws IOException;
 
-  /** Leaves out as many entries whose keys stand before {@code key} as it can without reading. */
+  /** Skips entries whose keys sort before {@code key}, as far as that is possible without reading them. */
   default void skipTowards(byte[] key) {}
 
   /** Returns the content of {@code SHA256SUMS}. Read all entries first. */

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a snapshot archive in its order, with constant memory.
+ * Reads a snapshot archive sequentially, with constant memory.
  *
  * <p>The archive is a gzipped tar of {@code meta.json}, {@code state.bin}, {@code SHA256SUMS} and
  * {@code SHA256SUMS.sealed}, in this order. Unknown members are skipped, because a later Vault may
@@ -35,8 +35,7 @@ public final class ArchiveReader implements ArchiveContent {
   private byte @Nullable [] sealedSums;
 
   /**
-   * Reads {@code meta.json} of an archive whose hashes needn't be checked here. Never closes the
-   * stream.
+   * Opens an archive and reads its {@code meta.json}, without verifying checksums. Never closes the stream.
    */
   public ArchiveReader(InputStream archive) throws IOException {
     this(new CompressedBytes(archive, (_, _) -> {}));
@@ -161,7 +160,7 @@ public final class ArchiveReader implements ArchiveContent {
     return length;
   }
 
-  /** Each byte holds 7 bits, the lowest first. Its highest bit is set if another byte follows. */
+  /** Reads a varint: 7 bits per byte, lowest first, with the high bit set if another byte follows. */
   private long readLength() throws IOException {
     long length = 0;
     for (int shift = 0; shift < Long.SIZE && state.remaining() > 0; shift += 7) {

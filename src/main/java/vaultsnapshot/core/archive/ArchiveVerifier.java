@@ -19,7 +19,7 @@ import vaultsnapshot.core.stream.Crc32c;
 public final class ArchiveVerifier {
   private static final int MAX_UNKNOWN_CONTENT = 20;
 
-  /** The rest of longer entries isn't shown, so that memory use stays constant. */
+  /** Callbacks receive at most this many bytes of each entry, so that memory use stays constant. */
   static final int SHOWN_BYTES = 4 << 10;
 
   private ArchiveVerifier() {}
@@ -50,7 +50,7 @@ public final class ArchiveVerifier {
         _ -> {});
   }
 
-  /** Verifies an archive, and collects what it shows of the seal. */
+  /** Verifies an archive, and collects its seal entries. */
   public static VerifiedSnapshot verify(
       InputStream archive, Cores cores, SealEntries.Collector seal) throws IOException {
     return verify(
@@ -90,7 +90,7 @@ public final class ArchiveVerifier {
     }
   }
 
-  /** Checks the sums and all else that follows the entries. Returns the unknown content. */
+  /** Verifies the checksums and the rest of the archive after the entries. Returns descriptions of any unrecognized content. */
   static List<String> verifyEnd(ArchiveReader reader, Consumer<byte[]> onSealedSums)
       throws IOException {
     byte[] sums = reader.readSums();

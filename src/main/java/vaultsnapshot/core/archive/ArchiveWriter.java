@@ -84,7 +84,7 @@ public final class ArchiveWriter {
     if (sizeBytes <= MAX_OCTAL) {
       put(header, 124, "%011o\0".formatted(sizeBytes));
     } else {
-      // The first bit marks a binary number.
+      // The high bit marks a binary (base-256) size.
       header.put(124, (byte) 0x80).putLong(128, sizeBytes);
     }
     put(header, 136, "%011o\0".formatted(System.currentTimeMillis() / 1000));

@@ -90,7 +90,7 @@ final class CompressedBytes {
       return true;
     }
     position = 0;
-    // A single read returns only one TLS record, which would cost a backup 5 % more CPU time.
+    // Fill the buffer: a single read returns only one TLS record, which would cost a backup 5% more CPU time.
     limit = in.readNBytes(buffer, 0, buffer.length);
     sizeBytes += limit;
     onBytes.accept(buffer, limit);

@@ -35,7 +35,7 @@ public final class DamagedArchiveException extends ExplainedException {
     this.brokeOff = false;
   }
 
-  /** Returns the failure of a file that isn't a snapshot as it is, but needn't be damaged. */
+  /** Returns the exception for a file that isn't a plain snapshot, but isn't necessarily damaged. */
   public static DamagedArchiveException ofOtherFile(String message) {
     return new DamagedArchiveException(message, false);
   }
@@ -56,7 +56,7 @@ public final class DamagedArchiveException extends ExplainedException {
     return new DamagedArchiveException(PREFIX + text, false);
   }
 
-  /** Returns the failure of an archive that its writer didn't complete. */
+  /** Returns the exception for a truncated archive. */
   static DamagedArchiveException brokenOff(String problem) {
     return new DamagedArchiveException(problem, "", true);
   }
@@ -76,12 +76,12 @@ public final class DamagedArchiveException extends ExplainedException {
     return completeBytes > 0 ? OptionalLong.of(completeBytes) : OptionalLong.empty();
   }
 
-  /** Returns this failure with advice for an archive that a cluster was just sending. */
+  /** Returns this failure for a download from Vault, with a hint about auto-unseal if the archive is truncated. */
   public DamagedArchiveException inDownload() {
     return brokeOff ? new DamagedArchiveException(problem + ". " + SEAL_HINT) : this;
   }
 
-  /** Returns this failure for a fresh snapshot of a cluster, which says nothing about a backup. */
+  /** Rewords this failure for a fresh snapshot of the running cluster, to make clear that stored backups aren't affected. */
   public ExplainedException ofRunningCluster() {
     return new ExplainedException(
         "This command needs a fresh snapshot of the running cluster, but the one that Vault sent is unusable: %s. Your existing backups aren't affected."

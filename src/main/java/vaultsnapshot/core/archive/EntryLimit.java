@@ -3,9 +3,9 @@ package vaultsnapshot.core.archive;
 import java.util.Locale;
 import vaultsnapshot.core.errors.ExplainedException;
 
-/** The limit for an entry that is held in memory. Backups and verifying hold none. */
+/** The size limit for a storage entry that is loaded into memory. Backups and verification never load a whole entry. */
 public final class EntryLimit {
-  /** Vault's default limit is 1 MiB, and people raise it to a few. */
+  /** Vault's default limit is 1 MiB, and operators raise it to a few MiB. */
   public static final int MAX_BYTES = 64 << 20;
 
   private EntryLimit() {}

@@ -5,7 +5,7 @@ import java.util.Arrays;
 
 /**
  * The first bytes of the Protobuf message {@code StorageEntry{1: key, 2: value}}. A field is
- * shorter if the entry is cut off or damaged. One object serves all entries of an archive, because
+ * shorter if the entry is cut off or damaged. One instance is reused for all entries of an archive, because
  * there can be millions.
  */
 final class EntryStart {
@@ -15,7 +15,7 @@ final class EntryStart {
   private int keyStart;
   private int keyEnd;
 
-  /** Receives each entry, with its place in {@code state.bin} and its size. */
+  /** Receives each entry, with its offset in {@code state.bin} and its size. */
   @FunctionalInterface
   interface Receiver {
     void accept(EntryStart entry, long offset, long sizeBytes) throws IOException;

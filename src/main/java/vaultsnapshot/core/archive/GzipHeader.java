@@ -14,7 +14,7 @@ final class GzipHeader {
   /** The fields MTIME, XFL and OS. */
   private static final int IGNORED_BYTES = 6;
 
-  /** Vault restores with Go's gzip reader, which accepts texts of up to 511 bytes. */
+  /** Vault restores with Go's gzip reader, which accepts a name or comment of up to 511 bytes. */
   private static final int MAX_TEXT_BYTES = 511;
 
   private GzipHeader() {}

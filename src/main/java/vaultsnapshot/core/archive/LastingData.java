@@ -1,16 +1,14 @@
 package vaultsnapshot.core.archive;
 
 /**
- * The size of the data that people would miss. Tokens, leases, AppRole's secret IDs and counters
- * come and go by themselves, and can be most of a snapshot.
+ * The size of a snapshot's long-lived data. It excludes tokens, leases, AppRole secret IDs and counters, which change constantly and can be most of a snapshot.
  */
 public record LastingData(long entries, long bytes) {
   /** How many bytes at the start of an entry are needed to classify it. */
   static final int START_BYTES = 128;
 
   /**
-   * Returns whether the entry whose key is in this range is short-lived. It compares bytes, because
-   * with C1, a text and a pattern for each entry would cost more than its checksums.
+   * Returns whether the entry whose key is in this range is short-lived. It compares raw bytes, because with the C1 compiler, a String and a regex match for each entry would cost more than the checksums.
    */
   static boolean isShortLived(byte[] key, int start, int end) {
     int root = Math.max(start, afterName(key, after(key, start, end, "namespaces/"), end));
@@ -36,7 +34,7 @@ public record LastingData(long entries, long bytes) {
     return start + text.length();
   }
 
-  /** Like {@link #after}, for any name with its slash. */
+  /** Like {@link #after}, but matches any one path segment and its trailing slash. */
   private static int afterName(byte[] key, int start, int end) {
     for (int i = start; i >= 0 && i < end; i++) {
       if (key[i] == '/') {

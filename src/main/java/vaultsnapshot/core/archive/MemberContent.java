@@ -26,7 +26,7 @@ final class MemberContent {
     hash = other;
   }
 
-  /** Saves the time for the hash, which is then wrong. */
+  /** Disables hashing to save time. The hash is then invalid. */
   void skipHash() {
     isHashed = false;
   }

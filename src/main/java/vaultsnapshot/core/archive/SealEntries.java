@@ -6,11 +6,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * What a snapshot shows of its cluster's seal without any key.
+ * The facts about a cluster's seal that can be read from a snapshot without decrypting it.
  *
  * @param rootKeySha256 the hash of the entry {@value #ROOT_KEY}; empty if there is none
  * @param recoveryKeySha256 the hash of the entry {@value #RECOVERY_KEY}; empty if there is none
- * @param kmsKeyArn the KMS key that the sealed checksums name; absent with other seals
+ * @param kmsKeyArn the KMS key that encrypted {@code SHA256SUMS.sealed}; absent with other seals
  */
 public record SealEntries(
     String rootKeySha256, String recoveryKeySha256, Optional<String> kmsKeyArn) {
@@ -19,7 +19,7 @@ public record SealEntries(
   public static final Pattern KMS_KEY =
       Pattern.compile("arn:[a-z0-9-]+:kms:[a-z0-9-]+:\\d+:key/[A-Za-z0-9-]+");
 
-  /** The ARNs of a multi-Region key's replicas differ only in the Region. */
+  /** Removes the Region from a multi-Region key's ARN, so that all of its replicas compare equal. */
   public static String withoutReplicaRegion(String arn) {
     return arn.replaceFirst("^(arn:[^:]+:kms:)[^:]+(?=:\\d+:key/mrk-)", "$1");
   }
@@ -42,7 +42,7 @@ public record SealEntries(
       }
     }
 
-    /** The message has the ARN as plain text. The byte after it is never a letter or a digit. */
+    /** Extracts the KMS key's ARN, which the sealed checksums contain in plaintext. The byte after it is never a letter or a digit. */
     void addSealedSums(byte[] message) {
       kmsKeyArn =
           KMS_KEY

@@ -5,17 +5,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides by a snapshot's keys whether the records of its seal are where this program knows them.
+ * Checks a snapshot's storage keys for a layout of seal records that this program doesn't support.
  */
 public final class SealLayout {
   public static final String CONFIG = "core/seal-config";
 
   private static final byte[] CORE = "core/".getBytes(StandardCharsets.US_ASCII);
 
-  /** OpenBao's design for several seals has a folder for each seal here. */
+  /** OpenBao's multi-seal design stores each seal's records under this prefix. */
   private static final String SEVERAL_SEALS = "core/seals/";
 
-  /** Unseal keys from before Vault 1.3 are the root key. Only they have none of these records. */
+  /** Either of these records implies a stored root key. Only Shamir seals from before Vault 1.3 have neither, because their unseal keys are shares of the root key itself. */
   private static final Set<String> NEED_ROOT_KEY =
       Set.of("core/shamir-kek", "core/recovery-config");
 
@@ -25,7 +25,7 @@ public final class SealLayout {
   private boolean hasRootKey;
   private boolean needsRootKey;
 
-  /** Takes the key of a record. Only those in {@code core/} count. */
+  /** Notes a record's storage key. Keys outside {@code core/} are ignored. */
   public void add(String key) {
     hasCore |= key.startsWith("core/");
     hasSeveralSeals |= key.startsWith(SEVERAL_SEALS);
@@ -34,7 +34,7 @@ public final class SealLayout {
     needsRootKey |= NEED_ROOT_KEY.contains(key);
   }
 
-  /** Makes no text of the other keys, because there can be millions. */
+  /** Decodes only keys under {@code core/}, because there can be millions of others. */
   void add(EntryStart entry) {
     if (entry.keyStartsWith(CORE)) {
       add(new String(entry.key(), StandardCharsets.UTF_8));
@@ -42,7 +42,7 @@ public final class SealLayout {
   }
 
   /**
-   * Describes what is unknown. Records at the known place don't help, because they can be stale.
+   * Describes the layout if it is unsupported. A multi-seal layout is unsupported even if the usual records exist too, because they can be stale.
    */
   public Optional<String> unknown() {
     if (hasSeveralSeals) {

@@ -28,7 +28,7 @@ final class StreamHash implements AutoCloseable {
     out.write(bytes, offset, length);
   }
 
-  /** Completes the copy, and returns the hash in hexadecimal. Call it once. */
+  /** Flushes the copy, and returns the hash in hexadecimal. Call it once. */
   String finish() throws IOException {
     out.flush();
     return HexFormat.of().formatHex(sha256.digest());

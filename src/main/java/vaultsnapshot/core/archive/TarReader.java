@@ -20,7 +20,7 @@ final class TarReader {
    */
   private static final long MAX_SMALL_MEMBER_BYTES = (8 << 10) - 1;
 
-  /** Limits the names and hashes in memory. */
+  /** Bounds the memory used for the members' names and hashes. */
   private static final int MAX_MEMBERS = 100;
 
   /** Tar writers fill their last record, by default 10 KiB, with zeros. */

@@ -19,7 +19,7 @@ import vaultsnapshot.core.stream.StagedFile;
  * Later passes neither decompress nor hash it, and they jump to the keys that they want.
  */
 public final class UnpackedArchive {
-  /** The index has one key for so many bytes. */
+  /** The minimum distance between two keys of the sparse index. */
   private static final int INDEX_STEP_BYTES = 256 << 10;
 
   private final StagedFile state;
@@ -58,7 +58,7 @@ public final class UnpackedArchive {
 
   private void addToIndex(EntryStart entry, long offset, long entryBytes) throws IOException {
     EntryLimit.require(entryBytes);
-    // A key that was cut off would stand too early, and make readers jump too far.
+    // Don't index a truncated key: it would sort too early, and make readers skip too far.
     if (offset >= nextIndexed && entry.value().length > 0) {
       index.putIfAbsent(entry.key(), offset);
       nextIndexed = offset + INDEX_STEP_BYTES;
@@ -78,7 +78,7 @@ public final class UnpackedArchive {
   /**
    * Begins a pass. Several can run at the same time.
    *
-   * @param onPosition receives how many bytes lie behind it
+   * @param onPosition receives the pass's current offset in {@code state.bin}
    */
   public Pass open(LongConsumer onPosition, Runnable onClose) {
     return new Pass(onPosition, onClose);

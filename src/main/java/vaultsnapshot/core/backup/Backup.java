@@ -25,7 +25,7 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
 
 /** Takes one backup: downloads a snapshot from Vault, verifies it, and stores it in S3. */
 public final class Backup {
-  /** Outlasts three attempts of 30 minutes. An older snapshot without a receipt won't get one. */
+  /** Longer than three Lambda attempts of 30 minutes each. If an older snapshot has no receipt, no running backup will still write it. */
   public static final Duration MAX_RUN_TIME = Duration.ofHours(2);
 
   private static final Duration MAX_COMPARISON_TIME = Duration.ofSeconds(60);
@@ -64,8 +64,7 @@ public final class Backup {
   }
 
   /**
-   * Returns whether the event's snapshot exists without a receipt. The audit advises to repeat the
-   * event then. This works also if the cluster was rebuilt since.
+   * Returns whether the event's snapshot exists without a receipt. The backup audit then tells users to resend the event, which works even if the cluster has been rebuilt since.
    */
   private static boolean needsOnlyAReceipt(SnapshotName named, Run run)
       throws IOException, InterruptedException {
@@ -76,7 +75,7 @@ public final class Backup {
 
   private Receipt backUp(Run run) throws IOException, InterruptedException {
     Optional<BucketObject> existing = run.time("lookup", () -> run.catalog().find(run.name()));
-    // Lambda repeats a failed event with the same request ID, so this is the run's own snapshot.
+    // Lambda retries a failed event with the same request ID, so this is the run's own snapshot.
     if (existing.flatMap(BucketObject::runId).equals(Optional.of(run.requestId()))) {
       return useExisting(run.name(), run);
     }
@@ -149,7 +148,7 @@ public final class Backup {
     }
   }
 
-  /** Lets old snapshots expire. The backup succeeds even if this fails. */
+  /** Tags old snapshots for expiration. The backup succeeds even if this fails. */
   private void tagOldSnapshots(Run run) throws InterruptedException {
     if (dependencies.settings().samLocal()) {
       log.info("A local run lets no snapshots expire.");

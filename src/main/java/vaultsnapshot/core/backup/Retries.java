@@ -14,16 +14,16 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.vault.http.VaultException;
 
-/** Repeats a task after temporary failures, with growing pauses. */
+/** Retries a task after transient failures, with backoff. */
 final class Retries {
   /**
-   * The pauses between requests for a snapshot. Each request can make Vault read its whole
+   * The delays between requests for a snapshot. Each request can make Vault read its whole
    * database, so a run sends at most four.
    */
   static final List<Duration> FOR_SNAPSHOTS =
       List.of(Duration.ofSeconds(5), Duration.ofSeconds(15), Duration.ofSeconds(45));
 
-  /** The pauses between searches for the active node. They outlast an election. */
+  /** The delays between searches for the active node. Together, they outlast a Raft election. */
   static final List<Duration> FOR_SEARCHES =
       List.of(
           Duration.ofSeconds(1),
@@ -75,7 +75,7 @@ final class Retries {
     return task.run();
   }
 
-  /** Returns the pause that Vault asked for, or {@code pauseLength} with jitter if it is longer. */
+  /** Returns the longer of Vault's Retry-After and {@code pauseLength} with jitter. */
   private static Duration waitAfter(Exception failure, Duration pauseLength) {
     // Functions that failed at the same time must not all retry at the same time.
     long percent = ThreadLocalRandom.current().nextLong(75, 126);

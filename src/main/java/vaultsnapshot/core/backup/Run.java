@@ -45,7 +45,7 @@ public final class Run {
   /** What is in the bucket now. */
   enum Result {
     NOTHING("Nothing was stored."),
-    /** S3 may complete a commit although this run no longer waits for the answer. */
+    /** S3 may complete a commit after this run has stopped waiting for the response. */
     UNCLEAR("The snapshot may still have reached S3. To find out, run 'vault-snapshot list'."),
     COMMITTED(
         "The snapshot is stored and complete, and you can restore it. Only its receipt (a .json metadata file) is missing. The next daily backup audit will tell you how to create that file."),
@@ -85,7 +85,7 @@ public final class Run {
     return new SnapshotName(dependencies.settings().storage().cluster(), time, request.label());
   }
 
-  /** Returns the name of an old event's snapshot, if the request has one. */
+  /** Returns the snapshot name for the event's original time, if the event is more than a day old. */
   Optional<SnapshotName> oldEvent() {
     return request.oldEventTime().map(this::name);
   }
@@ -130,7 +130,7 @@ public final class Run {
     result = newResult;
   }
 
-  /** Repeats the transfer or a part of it. The parts share the run's attempts in the receipt. */
+  /** Runs the transfer, or one phase of it, with retries. All phases share one attempt counter, which the receipt reports. */
   <T> T attempt(Task<T> transfer) throws IOException, InterruptedException {
     return transferAttempts.run(transfer);
   }
@@ -208,7 +208,7 @@ public final class Run {
     try {
       return time("active-node", () -> retries(Retries.FOR_SEARCHES).run(vault::findActiveNode));
     } catch (VaultException failure) {
-      // The search was already repeated for longer than an election takes.
+      // Make the failure non-retryable: the search was already retried for longer than an election takes.
       throw new VaultException(failure.getMessage(), failure);
     }
   }

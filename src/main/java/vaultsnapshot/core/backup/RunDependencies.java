@@ -38,7 +38,7 @@ public record RunDependencies(
     InstantSource clock,
     Sleeper sleeper,
     Path temporaryDirectory) {
-  /** Leaves time to report a quota that never lets up, even within the setup check's limit. */
+  /** How long to wait for a rate limit quota. Short enough to report a persistent 429 within the setup check's time limit. */
   private static final Duration QUOTA_WAIT = Duration.ofSeconds(30);
 
   /** Returns a client for the cluster. The caller closes it. */

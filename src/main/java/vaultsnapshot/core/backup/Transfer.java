@@ -175,7 +175,7 @@ final class Transfer {
   /**
    * Runs a stage until the run's deadline.
    *
-   * @param abort ends a read that blocks
+   * @param abort unblocks a pending read when the deadline passes
    */
   private <T> T runStage(String stage, Callable<T> call, Runnable abort)
       throws IOException, InterruptedException {

@@ -7,23 +7,22 @@ import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.BucketException;
 
 /**
- * The snapshots in all folders of a bucket. A shared bucket can be huge, so only the beginning of
- * each folder is read.
+ * The snapshots under all top-level prefixes of a bucket. A shared bucket can be huge, so only the first page of each prefix is listed.
  *
- * @param clusters the folders with snapshots of this program
+ * @param clusters the prefixes that contain this program's snapshots
  * @param foreignKeys snapshots that other tools stored
- * @param complete whether all folders were read
+ * @param complete whether all prefixes were listed
  */
 public record BucketOverview(List<String> clusters, List<String> foreignKeys, boolean complete) {
   private static final String PACKED =
       "\\.(gz|zip|xz|zst|bz2|lz4|7z|tar|tgz|gpg|pgp|asc|age|enc|b64)";
 
-  /** Each folder needs one request. */
+  /** Each prefix costs one S3 list request. */
   private static final int MAX_FOLDERS = 30;
 
   private static final int FULL_PAGE = 1_000;
 
-  /** Reads the overview. This fails with credentials that are limited to one folder. */
+  /** Reads the overview. This fails with credentials that are limited to one prefix. */
   public static BucketOverview read(Bucket bucket) throws BucketException, InterruptedException {
     List<String> keys = new ArrayList<>(bucket.firstKeys("", false));
     List<String> folders = keys.stream().filter(key -> key.endsWith("/")).toList();
@@ -39,12 +38,12 @@ public record BucketOverview(List<String> clusters, List<String> foreignKeys, bo
         complete);
   }
 
-  /** Returns whether a key ends as those of any tool's snapshots do. */
+  /** Returns whether a key has a snapshot's file extension, optionally followed by those of compression or encryption. */
   private static boolean looksLikeSnapshot(String key) {
     return key.matches("(?s).*\\.snap(shot)?(" + PACKED + ")*");
   }
 
-  /** Returns the cluster if there certainly is no other one. */
+  /** Returns the cluster's name if the bucket is known to contain exactly one cluster. */
   public Optional<String> onlyCluster() {
     return complete && clusters.size() == 1 ? Optional.of(clusters.getFirst()) : Optional.empty();
   }

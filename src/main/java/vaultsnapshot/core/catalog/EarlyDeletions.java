@@ -15,12 +15,10 @@ import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.tasks.Task;
 
 /**
- * Finds snapshots that were deleted or overwritten before their days were over, and can still be
- * brought back.
+ * Finds snapshots that were deleted or overwritten before their retention period expired, and can still be undeleted.
  *
- * <p>An attacker can set tags, and can upload snapshots with any metadata, also into the replica.
- * But nobody can change the metadata of a stored version. So tags don't count, and a later snapshot
- * can't shorten the days with which a deleted one was stored. Only RETENTION_DAYS can.
+ * <p>An attacker can set tags, and can upload snapshots with any metadata, even to the replica bucket.
+ * But nobody can change the metadata of a stored version. So tags are ignored, and a later snapshot can't shorten the retention period that a deleted one was stored with. Only RETENTION_DAYS can.
  */
 public record EarlyDeletions(SnapshotCatalog catalog) {
   /** The template's default. It applies if a deleted snapshot's own settings are unknown. */
@@ -68,7 +66,7 @@ public record EarlyDeletions(SnapshotCatalog catalog) {
       return days;
     }
     Optional<RetentionDays> newest = newestDays(folder);
-    // No snapshot can stand for another one, because any of them can be forged.
+    // Read each deleted snapshot's own settings, because any other snapshot could be forged.
     ParallelCalls.run(calls -> {
       for (Map.Entry<SnapshotName, DeletedObject> each : deleted.entrySet()) {
         calls.add(() -> {

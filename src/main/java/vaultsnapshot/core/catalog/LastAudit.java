@@ -9,11 +9,11 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 
 /**
- * What the newest audit found. This is the part of its record that the commands read.
+ * The part of the latest backup audit's record that the CLI reads.
  *
  * @param problems each with its subject and its remedy
- * @param copy absent if the stack had no replica, or if the audit function is an older version
- * @param toolVersion the audit function's version; absent in the records of the first one
+ * @param copy the replication status; absent if the stack had no replica, or if the audit function is an older version
+ * @param toolVersion the audit function's version; absent in records that the earliest version wrote
  */
 public record LastAudit(
     Instant finishedAt,
@@ -24,10 +24,10 @@ public record LastAudit(
   /** With 100,000 snapshots, a record has about 15 MB. */
   public static final int MAX_BYTES = 64 << 20;
 
-  /** A defect begins with this if the bytes are wrong. Stored records contain it, so keep it. */
+  /** The prefix of a defect message for a damaged snapshot. Don't reword it, because stored audit records contain it. */
   public static final String DAMAGED = "The snapshot is damaged";
 
-  /** A defect begins with this if S3 didn't deliver the bytes. Keep it too. */
+  /** The prefix of a defect message for a failed read from S3. Don't reword it, because stored audit records contain it. */
   public static final String UNREADABLE = "The audit couldn't read the snapshot";
 
   /**
@@ -41,7 +41,7 @@ public record LastAudit(
   public static Optional<LastAudit> read(SnapshotCatalog catalog, SnapshotListing folder)
       throws IOException, InterruptedException {
     List<String> keys = folder.auditRecords();
-    // The object with the earliest time only marks that the folder has had records.
+    // The object dated 1970 isn't a record. It only marks that this prefix has had audit records.
     if (keys.isEmpty() || keys.getLast().equals(catalog.auditRecordKey(Instant.EPOCH))) {
       return Optional.empty();
     }
@@ -49,7 +49,7 @@ public record LastAudit(
     String text = catalog.bucket().text(key, MAX_BYTES).orElse("");
     try {
       return Optional.of(RecordJson.read(Json.object(text).orElseThrow(), LastAudit.class));
-    } catch (RuntimeException unreadable) { // Each type has its own exception.
+    } catch (RuntimeException unreadable) { // The exception depends on the field's type.
       throw new ExplainedException(
           "The backup audit's result file %s is damaged. Audits still run and alert, but save no result until this file is seven days old. If this error repeats and you don't want to wait, delete the file."
               .formatted(key),

@@ -13,22 +13,21 @@ import vaultsnapshot.core.s3.BucketObject;
 /**
  * Finds the snapshot with the newest data up to a time.
  *
- * @param notes receives a text if there are snapshots from several clusters. After a rebuild,
+ * @param notes receives a message if there are snapshots from several clusters. After a rebuild,
  *     people may want the data of the old one
  */
 public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> notes) {
   /** Label prefix of the backups that {@code restore} takes. The search skips them. */
   public static final String BEFORE_RESTORE = "before-restore";
 
-  /** Each snapshot needs one request to S3. */
+  /** Each snapshot checked costs one S3 request. */
   private static final int MAX_CHECKED = 100;
 
   /** A download starts some seconds after the time in the name, and later after an election. */
   private static final Duration MAX_START = Duration.ofMinutes(5);
 
   /**
-   * Returns the snapshot, or nothing if there is none. The time in a snapshot's name selects this
-   * snapshot, unless Lambda delivered its event late.
+   * Returns the newest snapshot taken by the given time, if any. Passing the exact time in a snapshot's name selects that snapshot, unless Lambda delivered its event late.
    */
   public Optional<SnapshotName> find(Instant until) throws IOException, InterruptedException {
     List<SnapshotName> candidates =

@@ -38,7 +38,7 @@ public final class ObjectMetadata {
    *
    * @param requestId identifies the run
    * @param previous the newest stored snapshot
-   * @param days the present settings. Later backups compare theirs with them
+   * @param days the current retention settings, which later backups compare with their own
    */
   public static Map<String, String> of(
       String requestId,
@@ -69,7 +69,7 @@ public final class ObjectMetadata {
     return metadata;
   }
 
-  /** Returns the settings of the function that stored the snapshot, if it had any. */
+  /** Returns the retention settings of the function that stored the snapshot, if it had any. */
   static Optional<RetentionDays> retentionDays(BucketObject stored) {
     return text(stored, RETENTION_DAYS).flatMap(RetentionDays::parse);
   }
@@ -80,8 +80,7 @@ public final class ObjectMetadata {
   }
 
   /**
-   * Returns whether two neighbours come from different clusters, or from one that was rebuilt. The
-   * newer one has no mark if its backup couldn't read the older one.
+   * Returns whether two consecutive snapshots come from different clusters, or from before and after a rebuild. The newer one lacks the cluster-change metadata if its backup couldn't read the older one.
    */
   static boolean showChange(BucketObject older, BucketObject newer) {
     // After a late event, the snapshot with the earlier name has the later data.
@@ -91,7 +90,7 @@ public final class ObjectMetadata {
         .isPresent();
   }
 
-  /** Returns a value, if it exists. */
+  /** Returns a metadata value, if it exists. */
   public static Optional<String> text(BucketObject stored, String name) {
     return Optional.ofNullable(stored.metadata().get(name));
   }
@@ -137,8 +136,7 @@ public final class ObjectMetadata {
   }
 
   /**
-   * Returns why a later ID and Raft index belong to another or a rebuilt cluster. A restore into a
-   * running cluster increases the index, so it isn't noticed.
+   * Returns the reason if a later cluster ID or Raft index indicates a different or rebuilt cluster. A restore into a running cluster increases the index, so it isn't detected.
    */
   private static Optional<String> findChange(
       BucketObject before, Optional<String> id, Optional<Long> index) {

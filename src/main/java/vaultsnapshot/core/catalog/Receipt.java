@@ -168,7 +168,7 @@ public record Receipt(
 
   /**
    * Returns by how many percent this snapshot is smaller than the previous one, in bytes or in
-   * entries, whichever is more. Only lasting data counts, if both receipts have it.
+   * entries, whichever is more. If both receipts record the size of the long-lived data, only that is compared.
    */
   public long sizeDropPercent(Receipt previous) {
     if (content.lasting.isPresent() && previous.content.lasting.isPresent()) {
@@ -224,7 +224,7 @@ public record Receipt(
     }
     try {
       return RecordJson.read(parts, Receipt.class);
-    } catch (RuntimeException unreadable) { // Each type has its own exception.
+    } catch (RuntimeException unreadable) { // The exception depends on the field's type.
       throw invalid(subject, "is damaged: " + unreadable.getMessage());
     }
   }

@@ -10,8 +10,7 @@ import vaultsnapshot.core.s3.BucketObject;
  * Whether S3 still copies new snapshots to the replica bucket.
  *
  * @param replica the ARN of that bucket
- * @param expectedSince a time at which replication was already turned on. S3 doesn't copy the
- *     snapshots from before
+ * @param expectedSince a time at which replication was already turned on. S3 doesn't replicate snapshots that were stored before it was enabled
  */
 public record ReplicaCopy(String replica, Instant expectedSince, State state) {
   /** S3 copies most objects within 15 minutes, but large ones can take hours. */
@@ -21,14 +20,14 @@ public record ReplicaCopy(String replica, Instant expectedSince, State state) {
     OK,
     /** No snapshot has been copied yet, and none is late. */
     WAITING,
-    /** S3 gives no status if no rule applies to the object. */
+    /** No replication rule applies to the snapshot, so S3 reports no status. */
     STOPPED,
     /** While the replica bucket is unavailable, the status stays PENDING. */
     STUCK,
     FAILED
   }
 
-  /** Asks S3 about the newest snapshot that has had enough time to be copied. */
+  /** Checks the replication status of the newest snapshot that has had enough time to be copied. */
   public static ReplicaCopy check(
       SnapshotCatalog catalog,
       SnapshotListing folder,

@@ -13,9 +13,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.config.RetentionDays;
 
 /**
- * Decides until when each snapshot stays. The first snapshot of a day, week or month represents it.
- * If its first day has none, the last snapshot before represents it. So a pause of the backups
- * needs no rule of its own.
+ * Calculates how long each snapshot is retained. The first snapshot of a day, week or month is kept as that period's snapshot. If the period's first day has none, the last earlier snapshot is kept instead, so a gap in the backups needs no special rule.
  */
 public final class Retention {
   /** The number of scheduled snapshots, and of manual ones, that never expire. */
@@ -24,10 +22,10 @@ public final class Retention {
   private Retention() {}
 
   /**
-   * How long a snapshot stays.
+   * The retention period of one snapshot.
    *
-   * @param tier the kind of snapshots that are kept so long; empty for the newest ones
-   * @param end when its days are over; {@link Instant#MAX} for the newest ones
+   * @param tier the retention tier that determines the period; empty for the newest ones
+   * @param end when the period expires; {@link Instant#MAX} for the newest ones
    */
   public record Stay(ListedSnapshot snapshot, Optional<Tier> tier, Instant end) {
     static Stay forDays(ListedSnapshot snapshot, Tier tier, Instant start, RetentionDays days) {
@@ -40,7 +38,7 @@ public final class Retention {
       return snapshot.name();
     }
 
-    /** Returns the same for a snapshot whose data no later one contains. */
+    /** Extends the retention to the longest tier's period, for a snapshot whose data no later snapshot contains. */
     Stay atLeastLongest(RetentionDays days) {
       return atLeast(snapshot.storedAt().plus(Duration.ofDays(days.longest())));
     }
@@ -50,8 +48,7 @@ public final class Retention {
     }
 
     /**
-     * Returns the tag that lets the snapshot expire. The days in its lifecycle rule are over by
-     * then, because no snapshot stays for less time.
+     * Returns the tag that lets the snapshot expire. The tag's lifecycle rule is already due when the tag is set, because no snapshot is retained for less than that rule's days.
      */
     public String expiryTag() {
       return (name().manual() ? Tier.MANUAL : Tier.HOURLY).tagValue();
@@ -64,7 +61,7 @@ public final class Retention {
   }
 
   /**
-   * Returns how long each snapshot stays.
+   * Returns each snapshot's retention period.
    *
    * @param snapshots all snapshots of the cluster
    */
@@ -99,7 +96,7 @@ public final class Retention {
    */
   private static Stay scheduled(
       LocalDate dayBefore, ListedSnapshot snapshot, ListedSnapshot next, RetentionDays days) {
-    // Until the next snapshot, this one has the cluster's current data.
+    // The hourly period starts at the next snapshot, because until then this one is the latest backup.
     Stay hourly = Stay.forDays(snapshot, Tier.HOURLY, next.storedAt(), days);
     return Stream.of(Tier.DAILY, Tier.WEEKLY, Tier.MONTHLY)
         .flatMap(tier ->
@@ -112,7 +109,7 @@ public final class Retention {
   private static Optional<Instant> represented(
       Tier tier, LocalDate dayBefore, ListedSnapshot snapshot, ListedSnapshot next) {
     LocalDate day = day(snapshot, 0);
-    // When summer time begins, two daily backups can be 23 hours apart, on the same day in UTC.
+    // When daylight saving time begins, two daily backups can be 23 hours apart, on the same day in UTC.
     LocalDate missing = tier.periodStart(day(next, tier == Tier.DAILY ? 23 : 24));
     if (missing.isAfter(day)) {
       return Optional.of(missing.atStartOfDay().toInstant(ZoneOffset.UTC));

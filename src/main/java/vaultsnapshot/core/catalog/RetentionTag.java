@@ -7,15 +7,14 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
 import vaultsnapshot.core.config.RetentionDays;
 
-/** The values of the tag {@value Tier#TAG} that people and earlier versions set. */
+/** Interprets the values of the tag {@value Tier#TAG} that users or earlier versions set. */
 public final class RetentionTag {
   private static final String UNTIL = "until-";
 
   private RetentionTag() {}
 
   /**
-   * Returns until when a tag keeps a snapshot: a tier for its days, {@code until-2028-01-31} until
-   * the end of this day, and any other value for ever.
+   * Returns when a snapshot with this tag may expire: after the tier's period for a tier name, at the end of the date for {@code until-2028-01-31}, and never for any other value.
    */
   public static Instant end(String value, Instant storedAt, RetentionDays days) {
     for (Tier tier : Tier.values()) {

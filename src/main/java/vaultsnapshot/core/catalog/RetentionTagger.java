@@ -12,17 +12,17 @@ import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.s3.BucketException;
 
 /**
- * Tags the snapshots whose days are over, so that S3 deletes them at the next midnight.
+ * Tags the snapshots whose retention period has expired, so that S3 deletes them at the next midnight.
  *
  * <p>A listing doesn't contain tags, and reading each costs a request. So a run reads only some,
  * and the cost of a backup doesn't grow with the bucket.
  */
 public final class RetentionTagger {
 
-  /** Each needs six requests. */
+  /** Tagging one snapshot costs up to six S3 requests. */
   private static final int MAX_TAGGED = 1_000;
 
-  /** A run stops after so many snapshots that it can't tag or needn't tag. */
+  /** Tagging stops after this many snapshots that couldn't be tagged or didn't need a tag. */
   private static final int MAX_UNCHANGED = 5;
 
   private final SnapshotCatalog catalog;
@@ -42,15 +42,15 @@ public final class RetentionTagger {
    */
   public int tagDue() throws IOException, InterruptedException {
     SnapshotListing folder = catalog.listFolder();
-    // The clock of a computer with the command line can be wrong.
+    // Use S3's time, because the clock of a machine that runs the CLI can be wrong.
     Instant now = folder.newestTime();
     RetentionDays days = DueSnapshots.days(catalog, folder, now).orElse(RetentionDays.FOR_EVER);
     DueSnapshots due = new DueSnapshots(catalog, folder, days);
     List<Stay> overdue = new ArrayList<>(due.at(now.minus(DueSnapshots.MAX_DELAY)));
     List<Stay> all = due.at(now);
-    // Earlier runs tagged all that are older than a tagged one, unless S3 refused it.
+    // Start with the most recently expired: earlier runs have tagged everything older than a tagged snapshot, unless S3 refused.
     tag(all.subList(0, all.size() - overdue.size()), due, now);
-    // A random choice, so that snapshots that are kept on purpose don't hide the others for ever.
+    // Shuffle, so that snapshots that are kept on purpose can't block the others forever.
     Collections.shuffle(overdue, new Random(now.getEpochSecond()));
     tag(overdue, due, now);
     tagAuditRecords(folder.auditRecords());
@@ -83,8 +83,7 @@ public final class RetentionTagger {
   }
 
   /**
-   * Lets the audit's records expire, except the newest one, and the oldest one, which is a mark.
-   * The audit may not set tags, because it could let snapshots expire.
+   * Tags the backup audit's records for expiration, except the newest record and the oldest object, which is a marker. The audit function has no permission to tag, because it could then expire snapshots.
    */
   private void tagAuditRecords(List<String> oldestFirst) throws IOException, InterruptedException {
     for (int i = oldestFirst.size() - 2; i > 0; i--) {

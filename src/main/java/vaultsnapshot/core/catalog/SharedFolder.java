@@ -9,20 +9,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import vaultsnapshot.core.s3.BucketObject;
 
-/** Finds out whether several clusters store their snapshots in the same folder. */
+/** Finds out whether several clusters store their snapshots under the same S3 prefix. */
 public record SharedFolder(SnapshotCatalog catalog) {
-  /** Each snapshot needs one request to S3. These are two days of hourly snapshots. */
+  /** Each snapshot costs one S3 request. This covers two days of hourly snapshots. */
   private static final int MAX_CHECKED = 50;
 
   /**
-   * Returns a message if the clusters of the newest snapshots alternate. After a rebuild and a
-   * restore of the old data, only one of them comes back, which isn't reported.
+   * Returns a message if the clusters of the newest snapshots alternate. After a rebuild followed by a restore of the old data, only one cluster ID reappears, which isn't reported.
    */
   public Optional<String> findProblem() throws IOException, InterruptedException {
     Map<String, String> clusters = new TreeMap<>();
     String previousId = "";
     Set<String> cameBack = new HashSet<>();
-    // With a wrong CLUSTER_NAME, a restore stores the data of another cluster here once.
+    // Skip the backups taken before a restore: with a wrong CLUSTER_NAME, a restore stores one snapshot of another cluster here.
     List<ListedSnapshot> snapshots =
         catalog.list().stream().filter(listed -> !listed.name().beforeRestore()).toList();
     for (ListedSnapshot listed : snapshots.subList(0, Math.min(MAX_CHECKED, snapshots.size()))) {

@@ -35,7 +35,7 @@ import vaultsnapshot.core.tasks.BoundedCall;
 public record SnapshotCatalog(Bucket bucket) {
   private static final String AUDIT_FOLDER = "audit/";
 
-  /** Vault's own audit logs can be in the same folder. */
+  /** Matches only the backup audit's records, because Vault's audit logs can be under the same prefix. */
   private static final String AUDIT_RECORD = AUDIT_FOLDER + "\\d{8}T\\d{6}Z-\\d{3}\\.json";
 
   private static final Comparator<ListedSnapshot> NEWEST_FIRST =
@@ -47,7 +47,7 @@ public record SnapshotCatalog(Bucket bucket) {
   }
 
   /**
-   * Finds a snapshot. Also returns nothing if the bucket doesn't exist, because S3 answers 404 in
+   * Finds a snapshot. Also returns nothing if the bucket doesn't exist, because S3 returns 404 in
    * both cases. {@link #list} reports a missing bucket.
    */
   public Optional<BucketObject> find(SnapshotName name)
@@ -71,7 +71,7 @@ public record SnapshotCatalog(Bucket bucket) {
     return listFolder().snapshots();
   }
 
-  /** Returns all objects that the functions know. */
+  /** Lists the cluster's snapshots, orphaned receipts and audit records. */
   public SnapshotListing listFolder() throws BucketException, InterruptedException {
     List<S3Object> objects = bucket.list();
     String cluster = bucket.settings().cluster();
@@ -82,7 +82,7 @@ public record SnapshotCatalog(Bucket bucket) {
     for (S3Object object : objects) {
       Optional<SnapshotName> name = SnapshotName.parse(cluster, object.key());
       if (name.isPresent()) {
-        // The receipts that remain have no snapshot.
+        // The receipts left in the set afterwards are orphaned.
         boolean hasReceipt = receipts.remove(name.get());
         String storage = Objects.requireNonNullElse(object.storageClassAsString(), "STANDARD");
         all.add(
@@ -114,7 +114,7 @@ public record SnapshotCatalog(Bucket bucket) {
   }
 
   /**
-   * Returns the snapshots that something deleted before their time, but not their receipts.
+   * Returns the snapshots that were deleted before they expired, and whose receipts still exist.
    *
    * @param relevant selects the snapshots to examine. Each needs s3:GetObjectTagging on its receipt
    */
@@ -138,7 +138,7 @@ public record SnapshotCatalog(Bucket bucket) {
   }
 
   /**
-   * Opens one version for reading. If the connection breaks, the reader continues from the same
+   * Opens one S3 object version for reading. If the connection breaks, the reader continues from the same
    * byte.
    *
    * @throws vaultsnapshot.core.s3.BucketException if the version is archived or was replaced
@@ -149,7 +149,7 @@ public record SnapshotCatalog(Bucket bucket) {
   }
 
   /**
-   * Reads and verifies one version.
+   * Reads and verifies one S3 object version of a snapshot.
    *
    * @param onBytes receives the number of bytes read so far, beginning with 0
    * @throws vaultsnapshot.core.archive.DamagedArchiveException if the snapshot is damaged
@@ -159,7 +159,7 @@ public record SnapshotCatalog(Bucket bucket) {
     return verify(version, onBytes, Cores.ONE, new SealEntries.Collector());
   }
 
-  /** Like {@link #verify(BucketObject, LongConsumer)}, and collects what it shows of the seal. */
+  /** Like {@link #verify(BucketObject, LongConsumer)}, and collects the snapshot's seal entries. */
   public VerifiedSnapshot verify(
       BucketObject version, LongConsumer onBytes, Cores cores, SealEntries.Collector seal)
       throws IOException, InterruptedException {
@@ -232,21 +232,20 @@ public record SnapshotCatalog(Bucket bucket) {
   }
 
   /**
-   * Returns a name for checks of permissions. Its key is like those of snapshots, so that the same
+   * Returns a snapshot name for testing permissions. Its key is like those of snapshots, so that the same
    * policy statements apply.
    */
   public SnapshotName testName() {
     return new SnapshotName(bucket.settings().cluster(), Instant.EPOCH, Optional.of("check"));
   }
 
-  /** Returns the cluster's folder, with a slash at the end. */
+  /** Returns the cluster's S3 prefix, with a trailing slash. */
   public String keyPrefix() {
     return bucket.settings().keyPrefix();
   }
 
   /**
-   * Returns the name for a key, or nothing if it isn't a key of this cluster's snapshots. The
-   * folder and {@code .snap} may be missing.
+   * Returns the name for a key, or nothing if it isn't a key of this cluster's snapshots. The prefix and {@code .snap} are optional.
    */
   public Optional<SnapshotName> name(String key) {
     String suffix = key.endsWith(".snap") ? "" : ".snap";

@@ -5,12 +5,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The content of a cluster's folder.
+ * The objects under a cluster's S3 prefix.
  *
  * @param snapshots the snapshots, newest first
  * @param misdated snapshots that only look like the newest ones; see {@link
  *     ListedSnapshot#isMisdated}
- * @param withoutSnapshot the names in receipts whose snapshots don't exist
+ * @param withoutSnapshot the names of missing snapshots whose receipts still exist
  * @param auditRecords the keys of the audit's records, oldest first
  */
 public record SnapshotListing(
@@ -19,7 +19,7 @@ public record SnapshotListing(
     List<SnapshotName> withoutSnapshot,
     List<String> auditRecords) {
 
-  /** Returns when the last backup was stored. This is S3's time. */
+  /** Returns when the last backup was stored. The time comes from S3's clock. */
   public Instant newestTime() {
     return newestTimeUpTo(Instant.MAX);
   }

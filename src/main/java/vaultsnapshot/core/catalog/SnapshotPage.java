@@ -22,7 +22,7 @@ public record SnapshotPage(String cluster, int total, List<Entry> entries, Optio
    *
    * @param takenAt the time of the snapshot's data
    * @param retention the tier or the retention tag; absent for the newest snapshots
-   * @param keptUntil when the snapshot's days are over; absent if it doesn't expire
+   * @param keptUntil when the snapshot's retention period expires; absent if it doesn't expire
    * @param raftIndex the index from the receipt, or from the object's metadata if there is none
    * @param unverifiedReason why the snapshot isn't verified; absent if it is
    */
@@ -37,7 +37,7 @@ public record SnapshotPage(String cluster, int total, List<Entry> entries, Optio
       Optional<Long> raftIndex,
       Optional<String> clusterId,
       @SerializedName("problem") Optional<String> unverifiedReason) {
-    /** Whether the receipt matches the object, and the last audit had no objection. */
+    /** Whether the receipt matches the object, and the last audit found no defect. */
     public boolean verified() {
       return unverifiedReason.isEmpty();
     }
@@ -46,7 +46,7 @@ public record SnapshotPage(String cluster, int total, List<Entry> entries, Optio
   /**
    * Returns the page as indented JSON.
    *
-   * @param deletedEarly what {@link EarlyDeletions} has found, if it could look
+   * @param deletedEarly what {@link EarlyDeletions} has found, if that search was possible
    */
   public String toJson(Optional<List<String>> deletedEarly) {
     JsonArray list = new JsonArray();

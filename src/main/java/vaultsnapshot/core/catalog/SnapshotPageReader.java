@@ -39,7 +39,7 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
                 from.isPresent()
                     && SnapshotName.OLDEST_FIRST.compare(listed.name(), from.get()) > 0)
             .toList();
-    // The command doesn't know RetentionDays, but the newest backup has stored them.
+    // The CLI doesn't know RetentionDays, so read it from the newest scheduled snapshot's metadata.
     Optional<RetentionDays> days =
         all.isEmpty()
             ? Optional.empty()
@@ -76,7 +76,7 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
       return Optional.empty();
     }
     BucketObject stored = found.get();
-    // Some stores have no tags, and read-only credentials often may not read them.
+    // Some S3-compatible stores don't support tags, and read-only credentials often can't read them.
     Optional<String> tag =
         Task.unlessRefused(() -> catalog.retention(listed.name())).orElse(Optional.of("?"));
     Instant end =

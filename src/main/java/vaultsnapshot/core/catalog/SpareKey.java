@@ -14,9 +14,9 @@ import vaultsnapshot.core.text.RecordJson;
  * A cluster's root key, encrypted with its recovery keys. This record only reads and writes the
  * file. docs/dev/formats.md describes the format, which every later release must be able to read.
  *
- * @param createdAt in ISO 8601. It stays a text, because its exact form is authenticated
+ * @param createdAt in ISO 8601. Kept as a string, because its exact bytes are authenticated
  * @param threshold how many recovery keys are needed
- * @param kmsCiphertext something that the KMS key has encrypted, in base64. It tests whether KMS
+ * @param kmsCiphertext a ciphertext from the KMS key, in base64, for testing whether KMS
  *     really is unavailable
  * @param rootKeyEntrySha256 the hash of the stored root key. A rekey changes it
  * @param recoveryKeyEntrySha256 the hash of the stored recovery key. New recovery keys change it
@@ -81,7 +81,7 @@ public record SpareKey(
           .orElseThrow(() -> damaged(field));
     }
 
-    /** Accepts only the one way to write the bytes, so that no change goes unnoticed. */
+    /** Accepts only canonical base64, so that no change goes unnoticed. */
     String base64(String field) throws ExplainedException {
       String value = text(field, BASE64);
       if (value.length() % 4 != 0
@@ -91,7 +91,7 @@ public record SpareKey(
       return value;
     }
 
-    /** A wrong file can contain secrets. */
+    /** Omits the JSON, because a file passed by mistake can contain secrets. */
     @Override
     public String toString() {
       return name;

@@ -8,9 +8,9 @@ import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.BucketException;
 
-/** The spare keys in a cluster's folder. They never expire, because old snapshots need old ones. */
+/** The spare keys under a cluster's S3 prefix. They never expire, because old snapshots need old spare keys. */
 public record SpareKeyFolder(Bucket bucket) {
-  /** Returns the folder's key. template.yaml keeps the functions from writing below it. */
+  /** Returns the S3 prefix of the spare keys. template.yaml prevents both functions from writing under it. */
   public String prefix() {
     return bucket.settings().keyPrefix() + "spare-keys/";
   }

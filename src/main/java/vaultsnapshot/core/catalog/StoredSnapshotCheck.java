@@ -92,7 +92,7 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
     } catch (InvalidInputException unreadable) {
       return new ReceiptLookup(Optional.empty(), Optional.of(unreadable.getMessage()));
     } catch (BucketException failure) {
-      // People restore an archived snapshot without its receipt.
+      // Users often retrieve a snapshot from an archive storage class, but leave its receipt archived.
       if (!(failure.getCause() instanceof InvalidObjectStateException)) {
         throw failure;
       }

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import vaultsnapshot.core.config.RetentionDays;
 
-/** The kinds of snapshots that are kept for different times. */
+/** The retention tiers, each with its own retention period. */
 public enum Tier {
   HOURLY,
   DAILY,

@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The addresses that replace those of AWS, if the SDK can't read them itself.
+ * Custom AWS endpoints, for when the SDK can't read them from the environment itself.
  *
  * <p>The template declares their variables without a value, or {@code sam local invoke} would drop
- * them. SAM passes the unused ones as empty texts, which the SDK takes for addresses.
+ * them. SAM passes the unused ones as empty strings, which the SDK tries to use as URLs.
  */
 public record AwsEndpoints(Optional<URI> s3, Optional<URI> secretsManager) {
   private static final String ALL = "AWS_ENDPOINT_URL";
@@ -38,7 +38,7 @@ public record AwsEndpoints(Optional<URI> s3, Optional<URI> secretsManager) {
     Optional<String> text = environment.text(name);
     Optional<URI> address = text.flatMap(AwsEndpoints::parse);
     if (text.isPresent() && address.isEmpty()) {
-      // The value could contain a password.
+      // Don't quote the value, because it could contain a password.
       environment.problems().add(name, "isn't a valid URL. Use one such as https://localhost:4566");
     }
     return address;

@@ -15,8 +15,7 @@ public final class AwsHttpClients {
   }
 
   /**
-   * Of {@code NO_PROXY}, the SDK itself understands only exact names. It uses {@code HTTP_PROXY}
-   * also for https, so that variable stays the alternative to {@code HTTPS_PROXY}.
+   * Applies the proxy variables here, because the SDK matches only exact host names in {@code NO_PROXY}. As in the SDK, {@code HTTP_PROXY} also applies to HTTPS if {@code HTTPS_PROXY} isn't set.
    */
   static Apache5HttpClient.Builder builder(Map<String, String> variables) {
     Environment environment = new Environment(variables, new Problems());

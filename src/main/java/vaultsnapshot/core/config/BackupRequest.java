@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param oldEventTime the event's time if it is more than a day old. If a snapshot with this time
  *     has no receipt, the run only writes the receipt
  * @param label the label of a manual snapshot; empty for a scheduled one
- * @param requestId Lambda's id of the invocation. Lambda repeats a failed event with the same id
+ * @param requestId the Lambda request ID, which stays the same when Lambda retries a failed event
  */
 public record BackupRequest(
     Action action,

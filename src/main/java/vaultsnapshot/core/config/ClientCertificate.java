@@ -5,7 +5,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
- * The certificate that the client shows during the TLS handshake.
+ * The certificate that the client presents during the TLS handshake.
  *
  * @param chain the certificate, followed by its issuers if the PEM text contains them
  */

@@ -22,24 +22,23 @@ import vaultsnapshot.core.text.Json;
 
 /**
  * Reads a cluster's secret. If a value is missing or wrong, the reader adds a problem and continues
- * with an empty text.
+ * with an empty string.
  */
 final class ClusterSecretReader {
   private static final String METHODS = "token, approle, userpass, ldap, cert, aws or jwt";
   private static final String HEADER_TEXT = "[!-~]+";
 
-  /** Secrets of an early version can have these. VAULT_ADDR has the address now. */
+  /** Obsolete keys that older secrets may still contain, and that are ignored. The address comes from VAULT_ADDR. */
   private static final Set<String> FORMER_KEYS = Set.of("address", "namespace");
 
   private static final Set<String> LISTS = Set.of(letters("allowed_hosts"), letters("ca_cert"));
 
   /**
-   * The values by the letters of their keys, because people also write {@code roleId} or {@code
-   * ROLE_ID}.
+   * The secret's values by normalized key, because users also write {@code roleId} or {@code ROLE_ID}.
    */
   private final JsonObject json = new JsonObject();
 
-  /** The keys that nothing has read yet, as the user wrote them, by their letters. */
+  /** The original spelling of each key that hasn't been read yet, by normalized key. */
   private final Map<String, String> unused = new LinkedHashMap<>();
 
   private final UnaryOperator<String> naming;
@@ -188,7 +187,7 @@ final class ClusterSecretReader {
         .orElse(List.of());
   }
 
-  /** Returns the method that the keys imply. A user name means userpass, not ldap. */
+  /** Returns the auth method that the keys imply. A user name means userpass, not ldap. */
   private String inferMethod() {
     if (has("token")) {
       return "token";
@@ -233,8 +232,7 @@ final class ClusterSecretReader {
   }
 
   /**
-   * Returns the password with its leading and trailing blanks, which may be part of it. Line breaks
-   * at its end come from files and commands.
+   * Returns the password with its leading and trailing spaces, which may be part of it. Removes trailing line breaks, which come from files and command output.
    */
   private Secret password(String method) {
     required("password", method);

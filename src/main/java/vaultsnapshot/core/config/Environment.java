@@ -10,7 +10,7 @@ import vaultsnapshot.core.errors.Problems;
  */
 public record Environment(Map<String, String> variables, Problems problems) {
 
-  /** Returns the value without surrounding blanks, or empty if it is unset or blank. */
+  /** Returns the value without surrounding whitespace, or empty if it is unset or blank. */
   public Optional<String> text(String name) {
     return Optional.ofNullable(variables.get(name))
         .map(String::strip)
@@ -18,7 +18,7 @@ public record Environment(Map<String, String> variables, Problems problems) {
   }
 
   /**
-   * Returns the value. If it is unset, adds a problem and returns an empty text.
+   * Returns the value. If it is unset, adds a problem and returns an empty string.
    *
    * @param description what the variable contains, such as "the name of the S3 bucket"
    */
@@ -31,7 +31,7 @@ public record Environment(Map<String, String> variables, Problems problems) {
   }
 
   /**
-   * Adds the problem that a variable has a wrong value, which must not be a secret.
+   * Reports a variable's value as invalid. The message quotes the value, so don't use this for secrets.
    *
    * @param advice continues the sentence after the value
    */

@@ -12,12 +12,11 @@ import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Json;
 
 /**
- * Converts the text of an event to AWS's event type. That type drops all keys that it doesn't know,
- * so this class moves or refuses them first.
+ * Parses an event into AWS's event class. That class silently drops unknown keys, so this parser first moves them into {@code detail} or rejects them.
  *
- * @param detailKeys the keys that may also stand outside of {@code detail}
+ * @param detailKeys the keys that may also appear outside of {@code detail}
  * @param acceptsPipelines whether custom sources, Step Functions and Terraform may send the event
- * @param advice how to run the function without an event's keys
+ * @param advice the error hint that says how to invoke the function with an empty event
  */
 record EventParser(
     Set<String> detailKeys, boolean acceptsPipelines, String advice, Problems problems) {
@@ -43,7 +42,7 @@ record EventParser(
 
   private static final Set<String> SCHEDULES = Set.of("aws.events", "aws.scheduler");
 
-  /** A notification from S3 or a Lambda destination would let each backup start the next one. */
+  /** Matches AWS event sources, which are rejected: with an S3 notification or a Lambda destination, each backup would trigger the next. */
   private static final Pattern AWS_SOURCE = Pattern.compile("(?is)lambda|aws[.:].*");
 
   record Parsed(ScheduledEvent event, boolean fromPipeline) {}
@@ -92,7 +91,7 @@ record EventParser(
     return detail;
   }
 
-  /** EventBridge Scheduler sends {@code detail} as a text. */
+  /** EventBridge Scheduler sends {@code detail} as a JSON string. */
   private JsonObject object(String subject, String text) {
     if (isEmpty(text)) {
       return new JsonObject();
@@ -104,7 +103,7 @@ record EventParser(
         });
   }
 
-  /** Refuses what other AWS services send, and misspelled keys. */
+  /** Rejects events from other AWS services, and misspelled keys. */
   private void checkKeys(Set<String> keys) {
     List<String> unknown =
         keys.stream()

@@ -22,14 +22,14 @@ public final class EventReader {
   private static final String LABEL = "label";
   private static final String ACTION = "action";
 
-  /** An early version only backed up a rebuilt cluster with this key. */
+  /** An obsolete key that is accepted and ignored. An early version required it to back up a rebuilt cluster. */
   private static final String FORMER_KEY = "acceptRebuild";
 
   /** The clocks of EventBridge and of this machine may differ. */
   public static final Duration FUTURE_TOLERANCE = Duration.ofMinutes(5);
 
   /**
-   * Lambda delivers events up to six hours late. So an older one comes from a person, such as the
+   * Lambda delivers events up to six hours late. An event older than this limit was therefore sent manually, such as the
    * console's test event, whose time is in 1970.
    */
   public static final Duration MAX_DELAY = Duration.ofDays(1);
@@ -55,7 +55,7 @@ public final class EventReader {
    * other event is a manual backup. Without a time, or with one of more than a day ago, the
    * snapshot is named after the current time.
    *
-   * @param requestId Lambda's id of the invocation
+   * @param requestId the Lambda request ID
    */
   public static BackupRequest readBackupRequest(
       String event, String requestId, Instant now, Problems problems) {

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Json;
 
-/** The HTTP headers that a gateway in front of Vault demands. Their values are secrets. */
+/** The HTTP headers that a gateway in front of Vault requires. Their values are secrets. */
 public record GatewayHeaders(Map<String, Secret> byName) {
   public static final GatewayHeaders NONE = new GatewayHeaders(Map.of());
 
@@ -23,14 +23,13 @@ public record GatewayHeaders(Map<String, Secret> byName) {
       Pattern.compile(
           "(?i)X-Vault-.*|Host|Connection|Expect|Content-Length|(Accept|Transfer)-Encoding");
 
-  /** Hiding a value such as "1" would only make messages unreadable. */
+  /** Shorter values aren't redacted, because redacting a value such as "1" would make messages unreadable. */
   private static final int MIN_SECRET_LENGTH = 4;
 
   private static final Pattern TOKEN_IN_VALUE = Pattern.compile("[^\\s;,=\"]{12,}");
 
   /**
-   * Reads the format of {@code VAULT_HEADERS}. Use the result only if {@code problems} is empty. No
-   * problem contains a name or a value, because people can swap them.
+   * Reads the format of {@code VAULT_HEADERS}. Use the result only if {@code problems} is empty. Error messages quote neither names nor values, because users may swap the two.
    */
   static GatewayHeaders read(String subject, String text, Problems problems) {
     Optional<JsonObject> json = Json.handWritten(text);
@@ -69,7 +68,7 @@ public record GatewayHeaders(Map<String, Secret> byName) {
     return byName.isEmpty();
   }
 
-  /** Returns what no message may contain: each value, and the token in one like "Bearer TOKEN". */
+  /** Returns the strings to redact from messages: each header value, and the token in a value like "Bearer TOKEN". */
   public List<Secret> secrets() {
     return byName.values().stream()
         .map(Secret::value)
@@ -81,7 +80,7 @@ public record GatewayHeaders(Map<String, Secret> byName) {
         .toList();
   }
 
-  /** Returns the format of {@code VAULT_HEADERS}. */
+  /** Returns the headers in the format of {@code VAULT_HEADERS}. */
   public Secret toJson() {
     JsonObject json = new JsonObject();
     byName.forEach((name, value) -> json.addProperty(name, value.value()));

@@ -26,7 +26,7 @@ public record HostPattern(String host, boolean wildcard, Optional<Integer> port)
     if (matcher.matches()) {
       Optional<Integer> port = Optional.ofNullable(matcher.group(3)).map(Integer::valueOf);
       HostPattern pattern = new HostPattern(matcher.group(2), matcher.group(1) != null, port);
-      // A wildcard must not stand for a whole top-level domain.
+      // A wildcard must not match a whole top-level domain.
       if (!pattern.wildcard || pattern.host.contains(".")) {
         return Optional.of(pattern);
       }

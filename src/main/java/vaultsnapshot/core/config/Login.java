@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The login to a cluster. Each record is one login method. {@code mount} is the path of the auth
+ * The credentials for a Vault cluster, with one record for each auth method. {@code mount} is the path of the auth
  * method, without {@code auth/}.
  *
  * <p>{@link ClusterSecretReader} reads a method's keys, and {@code LoginApi} sends its request.

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import vaultsnapshot.core.errors.Problems;
 
 /**
- * Reads certificates and keys from PEM (RFC 7468). Line breaks may be blanks, as after pasting into
+ * Reads certificates and keys from PEM (RFC 7468). Line breaks may be spaces, as after pasting into
  * an input field, or {@code \\n} or {@code \\r\\n}, as in JSON that was escaped twice. The whole
  * text may be in base64, as in Kubernetes. No message contains any part of the text.
  */

@@ -31,7 +31,7 @@ public final class ProxyRoutes extends DefaultRoutePlanner {
     return settings.proxyFor(URI.create(target.toURI())).map(ProxyRoutes::host).orElse(null);
   }
 
-  /** Returns the passwords of proxies. */
+  /** Returns a provider of the proxies' credentials. */
   public static CredentialsProvider credentials(ProxySettings... proxies) {
     BasicCredentialsProvider provider = new BasicCredentialsProvider();
     for (ProxySettings settings : proxies) {

@@ -32,7 +32,7 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
     return days;
   }
 
-  /** Reads four numbers, separated by commas. Returns nothing for other texts. */
+  /** Reads four numbers, separated by commas. Returns empty for any other input. */
   public static Optional<RetentionDays> parse(String text) {
     if (!text.matches("[1-9][0-9]{0,4}(,[1-9][0-9]{0,4}){3}")) {
       return Optional.empty();
@@ -41,7 +41,7 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
     return Optional.of(new RetentionDays(days[0], days[1], days[2], days[3]));
   }
 
-  /** Returns the larger of both numbers for each kind of snapshot. */
+  /** Returns the longer of the two periods for each tier. */
   public RetentionDays orLonger(RetentionDays other) {
     return new RetentionDays(
         Math.max(hourly, other.hourly),

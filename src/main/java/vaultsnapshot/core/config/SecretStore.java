@@ -30,7 +30,7 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
     return client(secretId, Optional.empty());
   }
 
-  /** Like {@link #client(String)}, with an address that replaces the one of AWS. */
+  /** Like {@link #client(String)}, with an optional custom endpoint. */
   public static SecretsManagerClient client(String secretId, Optional<URI> endpoint) {
     SecretsManagerClientBuilder builder =
         SecretsManagerClient.builder()
@@ -80,7 +80,7 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
     }
   }
 
-  /** Returns the content, also of a binary secret. */
+  /** Returns the secret's value as text, even if it was stored as binary. */
   public static String text(GetSecretValueResponse response) {
     return Optional.ofNullable(response.secretString())
         .map(TextDecoder::repair)

@@ -21,7 +21,7 @@ public record Settings(
     return new Settings(
         VaultAddressParser.read(environment),
         ProxySettings.read(environment),
-        // Later backups read the days from a snapshot, so it must not have the template's default.
+        // A local run only has the template's default retention. Don't record that in the snapshot, because later backups would read it.
         samLocal
             ? StorageSettings.read(environment).withoutRetentionDays()
             : StorageSettings.read(environment),

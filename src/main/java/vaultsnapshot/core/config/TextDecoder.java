@@ -8,11 +8,11 @@ import java.nio.charset.Charset;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 
-/** Decodes texts as editors and Windows shells save them. The texts must begin with ASCII. */
+/** Decodes text in the encodings that editors and Windows shells use. The text must begin with an ASCII character. */
 public final class TextDecoder {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
 
-  /** The byte order marks of UTF-8 and UTF-16 if a program takes them for Windows-1252. */
+  /** The byte order marks of UTF-8 and UTF-16 when misread as Windows-1252. */
   private static final Pattern MISREAD_MARK =
       Pattern.compile("(\u00EF\u00BB\u00BF|\u00FF\u00FE|\u00FE\u00FF).*", Pattern.DOTALL);
 
@@ -24,14 +24,13 @@ public final class TextDecoder {
     return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
   }
 
-  /** Returns whether {@link #decode} replaces nothing. Valid text can contain U+FFFD too. */
+  /** Returns whether the bytes decode without loss. Searching for U+FFFD wouldn't work, because valid text can contain it too. */
   public static boolean isValid(byte[] bytes) {
     return Arrays.equals(new String(bytes, charset(bytes)).getBytes(charset(bytes)), bytes);
   }
 
   /**
-   * Repairs a text that the AWS CLI read from a file. It keeps byte order marks, and on Windows it
-   * takes every file for Windows-1252.
+   * Repairs text that the AWS CLI read from a file. The AWS CLI keeps byte order marks, and on Windows it decodes every file as Windows-1252.
    */
   static String repair(String text) {
     boolean misread = MISREAD_MARK.matcher(text).matches();

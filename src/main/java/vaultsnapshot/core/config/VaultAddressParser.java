@@ -22,12 +22,12 @@ public final class VaultAddressParser {
   private static final Pattern HOST_AND_PORT =
       Pattern.compile("(\\[[0-9A-Fa-f:.]+]|[A-Za-z0-9._-]+)(?::(\\d{0,5}))?");
 
-  /** Checks only the text, because a DNS server must not decide which host is local. */
+  /** Matches the host name without resolving it, because a DNS server must not decide which host is local. */
   private static final Pattern LOOPBACK =
       Pattern.compile("localhost|127\\.\\d{1,3}\\.\\d{1,3}\\.\\d{1,3}|\\[::1]|\\[0:0:0:0:0:0:0:1]");
 
   /**
-   * The template allows the same characters. A server would resolve the folders . and .. itself.
+   * Allows the same characters as template.yaml. Rejects the segments "." and "..", which a server would resolve.
    */
   private static final Pattern PATH = Pattern.compile("(?:/(?!\\.\\.?(?:/|$))[\\w.~-]++)*+");
 
@@ -87,7 +87,7 @@ public final class VaultAddressParser {
         scheme + "://" + authority.group(1).toLowerCase(Locale.ROOT) + ":" + port + path);
   }
 
-  /** Returns the host of an address, also if it contains an underscore. */
+  /** Returns the host of an address, even if it contains an underscore. */
   public static String host(URI address) {
     return address.getRawAuthority().replaceFirst(":\\d*$", "");
   }

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param tlsServerName the name that certificates must contain, and that the client sends as SNI.
  *     If empty, this is the host in the address
  * @param allowedHosts more hosts to which the cluster may redirect the client
- * @param clientCertificate for listeners that demand one, and for {@code cert} logins
+ * @param clientCertificate for listeners that require one, and for {@code cert} logins
  * @param headers are sent with each request
  */
 public record VaultSettings(
@@ -32,7 +32,7 @@ public record VaultSettings(
    * @param connect the limit for connecting, and for each read during the TLS handshake
    * @param firstByte the maximum wait for the headers of a snapshot. Vault reads its whole database
    *     before it sends them
-   * @param stall the maximum wait for more data, and for the answer to most other calls
+   * @param stall the maximum wait for more data, and for the response to most other calls
    */
   public record Timeouts(Duration connect, Duration firstByte, Duration stall) {
     public static final Timeouts DEFAULT =

@@ -43,7 +43,7 @@ public final class VaultVariables {
     return new Environment(all, new Problems(replaced));
   }
 
-  /** Returns a message if it is unclear which cluster a command should change. */
+  /** Returns an error message if {@code VAULT_ADDR} and {@code BAO_ADDR} disagree. */
   public static Optional<String> findConflict(Environment environment) {
     String vault = environment.text("VAULT_ADDR").orElse("");
     return environment
@@ -59,7 +59,7 @@ public final class VaultVariables {
     return VaultAddressParser.read(new Environment(Map.of("VAULT_ADDR", text), new Problems()));
   }
 
-  /** Reads how to connect and log in. */
+  /** Reads the connection settings and the token. */
   public static ClusterSecret read(Environment environment) {
     String token = token(environment);
     return read(environment, token.isEmpty() ? NO_TOKEN : token);
@@ -69,13 +69,13 @@ public final class VaultVariables {
     return environment.required("VAULT_TOKEN", "your token, or run 'vault login'");
   }
 
-  /** Returns the namespace for secrets. It is empty for the root namespace. */
+  /** Returns the Vault namespace from {@code VAULT_NAMESPACE}. It is empty for the root namespace. */
   public static String namespace(Environment environment) {
     String path = environment.text("VAULT_NAMESPACE").orElse("").replaceAll("^/+|/+$", "");
     return path.equals("root") ? "" : path;
   }
 
-  /** Reads how to connect, without the token. */
+  /** Reads the connection settings, without the token. */
   public static VaultSettings settings(Environment environment) {
     ClusterSecret secret = read(environment, NO_TOKEN);
     return secret.settings(VaultAddressParser.read(environment), ProxySettings.read(environment));

@@ -9,7 +9,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 public record AwsAnswer(AwsServiceException error) {
   private static final String REQUEST_ID = "request id ";
 
-  /** Matches the part of {@link #describe} that is another one each time. */
+  /** Matches the request ID in {@link #describe}, which differs for every request. */
   public static final String REQUEST_ID_PATTERN = REQUEST_ID + "[^);, ]*";
 
   /**

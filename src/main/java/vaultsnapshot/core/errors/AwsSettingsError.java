@@ -23,7 +23,7 @@ public final class AwsSettingsError {
                         .formatted(Failures.sentence(failure))));
   }
 
-  /** The SDK counts its attempts to send. Timeouts and interruptions have their own classes. */
+  /** Returns whether the SDK failed before sending a request. Otherwise, it would have recorded an attempt count. Timeouts and interruptions have their own exception classes. */
   private static boolean nothingWasSent(SdkException failure) {
     return failure.getClass() == SdkClientException.class
         && Failures.chain(failure).stream()

@@ -28,7 +28,7 @@ public class ExplainedException extends IOException {
     this.canRetry = canRetry;
   }
 
-  /** Keeps the end of the message, because it says what to do. */
+  /** Cuts out the middle of a long message, because the end says what to do. */
   private static String shorten(String message) {
     return message.length() <= MAX_LENGTH
         ? message

@@ -18,7 +18,7 @@ public final class Problems {
   }
 
   /**
-   * @param names the names that messages show for some subjects
+   * @param names replacement names for subjects, such as BAO_ADDR for VAULT_ADDR
    */
   public Problems(Map<String, String> names) {
     this.names = Map.copyOf(names);

@@ -74,18 +74,18 @@ import vaultsnapshot.core.stream.Crc32c;
 /**
  * The bucket with the snapshots. Each method sends one kind of request to S3.
  *
- * <p>The SDK repeats failed requests until the deadline. A failure says what to do.
+ * <p>The SDK retries failed requests until the deadline. A failure says what to do.
  *
  * @param s3 stays open
  */
 public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
-  /** Each attempt to send a part has this time, plus one second per MiB. */
+  /** The timeout for each attempt to upload a part is this, plus one second per MiB. */
   private static final Duration MIN_PART_TIMEOUT = Duration.ofSeconds(60);
 
   private static final int MIB = 1 << 20;
   private static final int MAX_TEXT_BYTES = MIB;
 
-  /** S3 answers HEAD without a body, so it gives no reason for these. */
+  /** HEAD responses have no body, so S3 gives no reason for these statuses. */
   private static final Set<Integer> UNEXPLAINED_STATUSES = Set.of(400, 403);
 
   /** Returns the same bucket with another deadline. */
@@ -94,8 +94,7 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
   }
 
   /**
-   * Returns the current version of an object, or nothing if it doesn't exist. S3 answers the same
-   * if the bucket doesn't exist.
+   * Returns the current version of an object, or nothing if it doesn't exist. S3 also returns 404 if the bucket doesn't exist.
    */
   public Optional<BucketObject> head(String key) throws BucketException, InterruptedException {
     HeadObjectRequest request =
@@ -126,7 +125,7 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
     return find(request, s3::headObject).map(HeadObjectResponse::lastModified);
   }
 
-  /** Returns whether an object existed and was deleted. Only buckets with versions know this. */
+  /** Returns whether an object existed and was deleted. This works only in a versioned bucket. */
   public boolean isDeleted(String key) throws BucketException, InterruptedException {
     HeadObjectRequest request =
         HeadObjectRequest.builder().bucket(settings.bucket()).key(settings.fullKey(key)).build();
@@ -139,7 +138,7 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
   }
 
   /**
-   * Sends a GET for the same object. It needs the same permissions, and only its answer has a body
+   * Sends a GET for the same object. It needs the same permissions, and only its response has a body
    * in which S3 can give a reason.
    */
   private BucketException explainByGet(String key, BucketException refused)
@@ -159,7 +158,7 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
     }
   }
 
-  /** Opens exactly this version, from a byte to its end. The caller closes the stream. */
+  /** Opens exactly this object version, starting at a byte offset. The caller closes the stream. */
   ResponseInputStream<GetObjectResponse> open(BucketObject version, long from)
       throws BucketException, InterruptedException {
     GetObjectRequest.Builder request = get(version.key()).ifMatch(version.eTag());
@@ -171,7 +170,7 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
     return text(key, MAX_TEXT_BYTES);
   }
 
-  /** Returns an object as text, or nothing if it doesn't exist. Fails if it is larger. */
+  /** Returns an object as text, or nothing if it doesn't exist. Fails if it exceeds {@code maxBytes}. */
   public Optional<String> text(String key, int maxBytes)
       throws BucketException, InterruptedException {
     Optional<ResponseInputStream<GetObjectResponse>> found = find(get(key).build(), s3::getObject);
@@ -254,7 +253,7 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
     return objects;
   }
 
-  /** Lists the deleted and overwritten objects of this cluster whose original S3 still has. */
+  /** Lists the deleted and overwritten objects of this cluster whose original version still exists. */
   public List<DeletedObject> listDeleted() throws BucketException, InterruptedException {
     ListObjectVersionsRequest.Builder request =
         ListObjectVersionsRequest.builder()
@@ -292,7 +291,7 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
             new DeletedObject(shortKey(original.key()), original.versionId(), storedAt, time));
   }
 
-  /** Returns the original of a deleted object, unless S3 has just removed it. */
+  /** Returns the original version of a deleted object, unless S3 has just removed it. */
   public Optional<BucketObject> headOriginal(DeletedObject deleted)
       throws BucketException, InterruptedException {
     HeadObjectRequest request =
@@ -308,9 +307,9 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
   }
 
   /**
-   * Returns up to 1,000 keys in any folder.
+   * Returns up to 1,000 keys under a prefix, which doesn't have to be the cluster's.
    *
-   * @param deep whether to return the keys in its subfolders instead of their names
+   * @param deep whether to list recursively, instead of returning common prefixes
    */
   public List<String> firstKeys(String folder, boolean deep)
       throws BucketException, InterruptedException {
@@ -375,7 +374,7 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
   }
 
   /**
-   * Sends a request that creates an object. If S3 denies it, a policy may demand an encryption
+   * Sends a request that creates an object. If S3 denies it, a policy may require an encryption
    * header, so this method tries again with one. Without a header, S3 uses the bucket's default
    * key.
    */
@@ -411,13 +410,13 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
           .flatMap(rule -> Stream.ofNullable(rule.applyServerSideEncryptionByDefault()))
           .findFirst();
     } catch (BucketException unreadable) {
-      // The first answer says more.
+      // The caller reports the original 403, which is more useful.
       return Optional.empty();
     }
   }
 
   /**
-   * Sends a part and compares S3's checksum. Each attempt has its own limit, because it can hang.
+   * Sends a part and compares S3's checksum. Each attempt has its own timeout, because an upload can hang.
    */
   CompletedPart sendPart(String key, String uploadId, int number, byte[] buffer, int length)
       throws BucketException, InterruptedException {
@@ -557,7 +556,7 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
     return Optional.ofNullable(versionId).filter(id -> !id.equals("null"));
   }
 
-  /** Sends a request. Returns nothing if S3 answers that the object or setting doesn't exist. */
+  /** Sends a request. Returns nothing if S3 reports that the object or setting doesn't exist. */
   private <R extends S3Request, T> Optional<T> find(R request, Function<R, T> call)
       throws BucketException, InterruptedException {
     try {
@@ -579,7 +578,7 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
     if (answer.sentCode().isEmpty() && !(request instanceof HeadObjectRequest)) {
       throw failure;
     }
-    // S3 answers 405 for the tags of a deleted object if the bucket keeps versions.
+    // In a versioned bucket, S3 returns 405 for the tags of a deleted object.
     if ((failure.status() == 404 && !answer.code().equals("NoSuchBucket"))
         || (failure.status() == 405 && request.getValueForField("Key", String.class).isPresent())) {
       return answer;

@@ -16,19 +16,18 @@ public class BucketException extends ExplainedException {
   }
 
   /**
-   * Returns a failure that can pass, although the SDK's own retries failed. An upload must then
-   * send all parts again.
+   * Returns a transient failure that outlasted the SDK's own retries. Retrying an upload then means sending all parts again.
    */
   static BucketException temporary(String message) {
     return new BucketException(message, true, null);
   }
 
-  /** Returns a failure that can pass. */
+  /** Returns a transient failure. */
   static BucketException temporary(String message, Throwable cause) {
     return new BucketException(message, true, cause);
   }
 
-  /** Returns the HTTP status of S3's answer, or 0 if there was none. */
+  /** Returns the HTTP status of S3's response, or 0 if there was none. */
   public int status() {
     return getCause() instanceof AwsServiceException answer ? answer.statusCode() : 0;
   }

@@ -9,7 +9,7 @@ import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.text.Printable;
 
 /**
- * What S3 says about one version of an object.
+ * The attributes and metadata of one S3 object version.
  *
  * @param versionId the object's version, if the bucket keeps versions
  * @param eTag with its quotes. Reads compare it, so you restore the same bytes that you verified
@@ -35,7 +35,7 @@ public record BucketObject(
 
   private static final String INTELLIGENT_TIERING = "INTELLIGENT_TIERING";
 
-  /** The default storage class, which S3 leaves out of its answers. */
+  /** The default storage class, which S3 leaves out of its responses. */
   public static final String STANDARD = "STANDARD";
 
   /** The metadata key for the id of the run that stored the snapshot. */
@@ -109,8 +109,7 @@ public record BucketObject(
   }
 
   private String restoreCommand(StorageSettings settings) {
-    // Intelligent-Tiering moves the object back instead of copying it, and refuses a number of
-    // days.
+    // Intelligent-Tiering moves the object out of the archive instead of making a temporary copy, so it rejects Days.
     String request = storageClass.equals(INTELLIGENT_TIERING) ? "'{}'" : "Days=7";
     return "aws s3api restore-object --bucket %s --key %s --restore-request %s"
         .formatted(bucket, Printable.shellWord(settings.fullKey(key)), request);

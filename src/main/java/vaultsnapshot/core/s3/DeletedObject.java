@@ -3,7 +3,7 @@ package vaultsnapshot.core.s3;
 import java.time.Instant;
 
 /**
- * The original version of an object that was deleted or overwritten. It can still be brought back.
+ * The original version of an object that was deleted or overwritten. It can still be undeleted.
  *
  * @param deletedAt when it stopped being the current version
  */

@@ -20,7 +20,7 @@ import software.amazon.awssdk.services.s3.model.NoncurrentVersionExpiration;
  * @param removesVersions whether current or older versions expire, after some days or at a date
  * @param archives whether objects move to a storage class in which they can't be read
  * @param abortDays the age at which incomplete uploads are aborted
- * @param noncurrentDays how long deleted objects stay; empty if some versions stay for ever
+ * @param noncurrentDays how long noncurrent versions are kept; empty if some are kept forever
  * @param filtersBySize whether it applies only to objects of some sizes
  */
 public record LifecycleRule(

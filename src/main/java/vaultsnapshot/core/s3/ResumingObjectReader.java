@@ -73,7 +73,7 @@ public final class ResumingObjectReader extends BulkReadInputStream {
     return -1;
   }
 
-  /** Rejects a proxy's own page, which would otherwise be reported as a damaged snapshot. */
+  /** Rejects a page that a proxy sent instead of the object, which would otherwise be reported as a damaged snapshot. */
   private void requireObject(GetObjectResponse response) throws IOException {
     if (response.eTag() == null
         && response.contentRange() == null
@@ -100,7 +100,7 @@ public final class ResumingObjectReader extends BulkReadInputStream {
     }
   }
 
-  /** Ends a blocked read too. Any thread may call this. */
+  /** Closes the stream, and unblocks a pending read. Any thread may call this. */
   @Override
   public void close() {
     closed = true;

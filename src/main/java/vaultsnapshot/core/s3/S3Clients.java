@@ -42,7 +42,7 @@ public final class S3Clients {
                 .retryStrategy(
                     AwsRetryStrategy.standardRetryStrategy().toBuilder()
                         .maxAttempts(MAX_ATTEMPTS)
-                        // A proxy's own page is rarely valid XML.
+                        // Retry on invalid XML, which usually is a page from a proxy.
                         .retryOnExceptionOrCauseInstanceOf(XMLStreamException.class)
                         .build()));
   }

@@ -34,7 +34,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
           + ROLE_POLICY
           + " and in the key policy. Check that the key is enabled and in the bucket's region";
 
-  /** Returns the hint, or an empty text if S3's own message says enough. */
+  /** Returns the hint, or an empty string if S3's own message says enough. */
   String find(AwsAnswer answer) {
     String code = answer.code();
     return switch (code) {
@@ -88,7 +88,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
     return "SNAPSHOT_BUCKET ('" + settings.bucket() + "')";
   }
 
-  /** S3 gives each answer a request ID. */
+  /** Suggests a proxy as the cause if the request ID is missing, because every S3 response has one. */
   private static String proxyHint(AwsServiceException error) {
     return error.requestId() == null
         ? ". The response has no S3 request ID, so it may have come from a proxy. Check HTTPS_PROXY and NO_PROXY too"

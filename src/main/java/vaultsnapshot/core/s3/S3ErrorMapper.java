@@ -77,7 +77,7 @@ public record S3ErrorMapper(
 
   private boolean isRetryable(AwsServiceException error, String code) {
     if (operation == S3Operation.GET && error.statusCode() == 412) {
-      // The object was replaced, and the checked version doesn't come back.
+      // The object was replaced, so a retry can't read the expected version either.
       return false;
     }
     return (error.statusCode() >= 500 && error.statusCode() != 501)

@@ -25,7 +25,7 @@ import vaultsnapshot.core.tasks.Task;
  * bucket only with {@link #commit}. If you close the upload before, its parts are deleted.
  */
 public final class SnapshotUpload extends OutputStream {
-  /** The parts are deleted also after the run's deadline. */
+  /** The abort has its own timeout, so that the parts are deleted even after the run's deadline. */
   private static final Duration ABORT_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration MAX_LOOKUP_TIME = Duration.ofSeconds(15);
@@ -41,7 +41,7 @@ public final class SnapshotUpload extends OutputStream {
   private Optional<byte[]> buffer = Optional.empty();
   private int filled;
 
-  /** Writing stops with the first one. */
+  /** Failed part uploads. The first failure stops further writes. */
   private final Deque<IOException> partFailures = new ConcurrentLinkedDeque<>();
 
   /** Whether the upload can be aborted without deleting a snapshot that may be complete. */
@@ -98,13 +98,13 @@ public final class SnapshotUpload extends OutputStream {
   /**
    * Makes the snapshot visible under its key, if S3 has received exactly the verified bytes.
    *
-   * <p>If S3's answer is lost, or says that the key exists, this method looks the object up. Size,
+   * <p>If S3's response is lost, or says that the key exists, this method looks the object up. Size,
    * checksum and run id show whether this upload stored it.
    *
    * @param crc32c the CRC32C of the complete snapshot
    * @param deadline for the commit and the lookup together
    * @throws AlreadyCommittedException if the key has an object of another upload
-   * @throws UnclearCommitException if S3 may store the snapshot, although it gave no clear answer
+   * @throws UnclearCommitException if S3 may store the snapshot, although it gave no clear response
    * @throws BucketException if S3 refused the commit
    */
   public BucketObject commit(long sizeBytes, String crc32c, Instant deadline)
@@ -134,7 +134,7 @@ public final class SnapshotUpload extends OutputStream {
 
   /**
    * Checks that a commit reaches the store, is allowed, and has only headers that the store knows.
-   * This one names a missing part, so that it stores nothing.
+   * The test commit lists a part that doesn't exist, so that it stores nothing.
    */
   public void testCommit() throws IOException, InterruptedException {
     CompletedPart missing =
@@ -160,7 +160,7 @@ public final class SnapshotUpload extends OutputStream {
       throw new UnclearCommitException(failure, lookupFailure);
     }
     if (found.isEmpty() && failure.getCause() instanceof SdkClientException) {
-      // S3 gave no answer, so it may still complete the upload.
+      // S3 didn't respond, so it may still complete the upload.
       throw new UnclearCommitException(failure);
     }
     Optional<BucketObject> own =

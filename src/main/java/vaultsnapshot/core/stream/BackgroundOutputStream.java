@@ -12,12 +12,12 @@ import vaultsnapshot.core.tasks.Task;
 
 /**
  * Writes to another stream on a thread of its own, so that the caller can go on. If that stream
- * fails, so does a later write, or {@link #flush}. Small contents need no thread.
+ * fails, so does a later write, or {@link #flush}. No thread is started for less than one buffer of data.
  */
 public final class BackgroundOutputStream extends OutputStream {
   static final int PIECE_BYTES = 256 << 10;
 
-  /** The caller waits if so many pieces aren't written yet, so that memory use stays constant. */
+  /** Writes block while this many buffers are pending, so that memory use stays constant. */
   static final int MAX_PIECES = 8;
 
   private final OutputStream out;
@@ -88,7 +88,7 @@ public final class BackgroundOutputStream extends OutputStream {
     out.flush();
   }
 
-  /** Ends the thread, and waits for that. Call {@link #flush} first, or bytes can be missing. */
+  /** Stops the thread, and waits for it to exit. Call {@link #flush} first, or bytes can be missing. */
   @Override
   public void close() {
     thread.shutdownNow();

@@ -15,7 +15,7 @@ public abstract class BulkReadInputStream extends InputStream {
   @Override
   public abstract int read(byte[] buffer, int offset, int length) throws IOException;
 
-  /** Copies in large steps, because each can be a system call for a file. */
+  /** Copies in large chunks, because each write to a file can cost a system call. */
   @Override
   public long transferTo(OutputStream out) throws IOException {
     byte[] buffer = new byte[256 << 10];

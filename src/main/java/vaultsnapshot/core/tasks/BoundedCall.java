@@ -12,7 +12,7 @@ import vaultsnapshot.core.errors.ExplainedException;
  * every byte, and name resolution has none.
  */
 public final class BoundedCall {
-  /** An aborted call ends at once, unless it resolves a name. */
+  /** How long to wait for an aborted call. It returns immediately unless it is in a DNS lookup. */
   private static final Duration MAX_ABORT_TIME = Duration.ofSeconds(5);
 
   private BoundedCall() {}
@@ -30,8 +30,7 @@ public final class BoundedCall {
       throw tooLate();
     }
     FutureTask<T> task = new FutureTask<>(call);
-    // A platform thread, because hashing never blocks. On a single core, a virtual thread would
-    // stop all others, such as the uploads.
+    // A platform thread, because hashing never blocks. On a single core, a virtual thread would starve all others, such as the uploads.
     Thread thread = Thread.ofPlatform().daemon().name("bounded-call").start(task);
     boolean ended = false;
     try {

@@ -50,7 +50,7 @@ public final class ParallelCalls {
   }
 
   /**
-   * Runs a call soon.
+   * Submits a call, and blocks while too many are pending.
    *
    * @throws IOException if an earlier call failed
    */

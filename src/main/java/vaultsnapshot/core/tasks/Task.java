@@ -13,8 +13,8 @@ public interface Task<T> {
   T run() throws IOException, InterruptedException;
 
   /**
-   * Returns nothing if the server refuses the task for good, for example because a permission is
-   * missing. An outage is still a failure.
+   * Returns nothing if the task fails with a non-retryable error, for example because a permission is
+   * missing. Transient failures are rethrown.
    */
   static <T> Optional<T> unlessRefused(Task<T> task) throws IOException, InterruptedException {
     try {
@@ -27,7 +27,7 @@ public interface Task<T> {
     }
   }
 
-  /** Waits for a task on another thread, and fails as it did. */
+  /** Waits for a task on another thread, and rethrows its exception. */
   static <T> T await(Future<T> task) throws IOException, InterruptedException {
     try {
       return task.get();

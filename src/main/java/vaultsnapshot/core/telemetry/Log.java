@@ -18,7 +18,7 @@ import vaultsnapshot.core.text.Printable;
  * Writes log lines as JSON objects. Use it instead of Lambda's own logger, which would wrap each
  * object into a string.
  *
- * @param forPeople whether to write only problems, and as sentences
+ * @param forPeople whether to write only warnings and errors, as plain sentences instead of JSON
  */
 public record Log(PrintStream out, InstantSource clock, List<LogField> context, boolean forPeople) {
   enum Level {

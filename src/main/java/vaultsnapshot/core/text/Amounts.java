@@ -3,7 +3,7 @@ package vaultsnapshot.core.text;
 import java.util.List;
 import java.util.Locale;
 
-/** Writes counts and sizes for people, in one form. */
+/** Formats counts and sizes in a consistent, human-readable form. */
 public final class Amounts {
   private static final List<String> UNITS = List.of("kB", "MB", "GB", "TB");
 

@@ -61,7 +61,7 @@ public final class Json {
   }
 
   /**
-   * Builds an object from names and values in turn. A value is JSON, a text, a number, a boolean,
+   * Builds an object from alternating names and values. A value is JSON, a string, a number, a boolean,
    * or a list of these. JSON isn't copied. An empty {@link Optional} leaves out its name.
    */
   public static JsonObject of(Object... namesAndValues) {
@@ -96,7 +96,7 @@ public final class Json {
     return object(text, STRICT).or(() -> objectWithLongNumbers(text));
   }
 
-  /** Parses strings in the place of long numbers, and then replaces them. */
+  /** Parses JSON with numbers that are too long for Gson, by substituting placeholder strings and restoring the numbers afterwards. */
   private static Optional<JsonObject> objectWithLongNumbers(String text) {
     String mark = UUID.randomUUID().toString();
     Map<String, JsonPrimitive> numbers = new HashMap<>();
@@ -132,7 +132,7 @@ public final class Json {
     return element;
   }
 
-  /** Compares also the digits of numbers, of which {@code equals} only sees the first 16 or so. */
+  /** Compares JSON values, including every digit of their numbers. Gson's {@code equals} compares only the first 16 or so. */
   public static boolean isIdentical(JsonElement one, JsonElement other) {
     return switch (one) {
       case JsonObject object ->
@@ -217,7 +217,7 @@ public final class Json {
     return array(object, name, JsonObject.class).toList();
   }
 
-  /** Returns the texts in the array at {@code name}, and none if there is no array. */
+  /** Returns the strings in the array at {@code name}, and none if there is no array. */
   public static List<String> texts(JsonObject object, String name) {
     return array(object, name, JsonPrimitive.class).map(JsonElement::getAsString).toList();
   }

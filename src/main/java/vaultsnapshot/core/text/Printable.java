@@ -9,10 +9,10 @@ import java.util.stream.Collectors;
 
 /**
  * Makes texts from servers and snapshots safe to print. Their control characters could delete lines
- * on a terminal, and their line breaks could add a false question.
+ * on a terminal, and their line breaks could fake a prompt.
  */
 public final class Printable {
-  // The first part only makes it faster, because most characters are in it.
+  // The [^ -~] class only speeds up matching, by ruling out printable ASCII first.
   private static final String CONTROL = "[[^ -~]&&[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]";
   private static final Pattern IN_LINE = Pattern.compile(CONTROL + "]");
   private static final Pattern IN_LINES = Pattern.compile(CONTROL + "&&[^\n\t]]");
@@ -32,7 +32,7 @@ public final class Printable {
     return isPlain(text, true) ? text : escape(IN_LINES, text);
   }
 
-  /** Most texts have only visible ASCII characters. A loop sees that much faster than a pattern. */
+  /** A fast path: most text is printable ASCII, which a loop detects much faster than a regex. */
   private static boolean isPlain(String text, boolean mayHaveLineBreaks) {
     for (int i = 0; i < text.length(); i++) {
       char character = text.charAt(i);
@@ -44,7 +44,7 @@ public final class Printable {
   }
 
   /**
-   * Returns a word of a command that people copy into a shell, where {@code $(...)} in a name must
+   * Quotes an argument for a command that users paste into a shell, where {@code $(...)} in a name must
    * not run. The word never has a quote inside, so it also stays one word in a JSON log line, whose
    * backslashes are doubled, and in shells that don't know {@code $'...'}.
    */

@@ -51,7 +51,7 @@ public final class RecordJson {
     return (value, _, context) -> context.serialize(simpler.apply(value));
   }
 
-  /** Gives a lambda its type, because Gson takes any object. */
+  /** Gives a lambda a target type, because Gson's registration methods take an Object. */
   private static JsonDeserializer<?> readWith(JsonDeserializer<?> reader) {
     return reader;
   }

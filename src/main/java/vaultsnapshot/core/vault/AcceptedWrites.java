@@ -4,8 +4,7 @@ import java.io.IOException;
 import vaultsnapshot.core.tasks.IoRunnable;
 
 /**
- * Notices whether Vault has accepted any write of a task that sends several. The task's failure
- * only tells about its last request.
+ * Tracks whether Vault accepted any write of a task that sends several. If the task fails, its exception describes only the last request.
  */
 public final class AcceptedWrites {
   private static final ThreadLocal<AcceptedWrites> WATCHING = new ThreadLocal<>();

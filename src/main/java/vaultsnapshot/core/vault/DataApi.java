@@ -46,7 +46,7 @@ public record DataApi(
     this(sender, node, token, namespace, TIMEOUT);
   }
 
-  /** Returns the same calls in another namespace. */
+  /** Returns a copy for another namespace. */
   public DataApi in(String other) {
     return new DataApi(sender, node, token, other, timeout);
   }
@@ -62,7 +62,7 @@ public record DataApi(
     return sender.transport().parallelism();
   }
 
-  /** Returns the same calls with another time limit for each. */
+  /** Returns a copy with another timeout for each call. */
   public DataApi within(Duration limit) {
     return new DataApi(sender, node, token, namespace, limit);
   }
@@ -73,11 +73,11 @@ public record DataApi(
   }
 
   /**
-   * Returns whether the server is OpenBao. It begins with version 2, and has no Enterprise edition.
+   * Returns whether the server is OpenBao. OpenBao's versions start at 2, and its health response has no {@code enterprise} field.
    */
   public boolean isOpenBao() throws VaultException, InterruptedException {
     VaultRequest request = VaultRequest.of(VaultOperation.PRODUCT);
-    // The status describes the node, such as 474 for a standby that has missed a heartbeat.
+    // Ignore the HTTP status, which only reports the node's state, such as 474 for a standby that has missed a heartbeat.
     JsonObject health =
         send(request)
             .json()
@@ -101,7 +101,7 @@ public record DataApi(
     return TokenStatus.read(readIfAllowed("auth/token/lookup-self"));
   }
 
-  /** Returns the names at a path that can be listed. */
+  /** Returns the keys of a LIST request, or an empty list if the path has none. */
   public List<String> list(String path) throws VaultException, InterruptedException {
     return read(request(VaultOperation.READ_SECRET, path, "?list=true"))
         .map(data -> Json.texts(data, "keys"))
@@ -120,12 +120,12 @@ public record DataApi(
     return true;
   }
 
-  /** Like {@link #read}, for a caller that judges the status itself. */
+  /** Like {@link #read}, but returns the raw response, whatever its status. */
   public VaultResponse answerTo(String path) throws VaultException, InterruptedException {
     return send(request(VaultOperation.READ_SECRET, path, ""));
   }
 
-  /** Fails unless the engine or login method at this path returns its help. */
+  /** Fails unless the secrets engine or auth method at this path returns its help. */
   public void requireHelp(String mount) throws VaultException, InterruptedException {
     VaultResponse response = send(request(VaultOperation.READ_SECRET, mount, "?help=1"));
     if (response.status() != 200) {
@@ -133,7 +133,7 @@ public record DataApi(
     }
   }
 
-  /** Like {@link #read}, for one version of what the path names. */
+  /** Like {@link #read}, for a specific version of the secret or other item. */
   public Optional<JsonObject> read(String path, String version)
       throws VaultException, InterruptedException {
     return read(
@@ -150,7 +150,7 @@ public record DataApi(
           .map(data -> Json.texts(data, "keys"))
           .orElse(List.of());
     } catch (VaultException refused) {
-      // Many administrators' policies are older than the capability "scan".
+      // Fall back to LIST, because many admin policies predate the "scan" capability.
       return listNamespaces("");
     }
   }

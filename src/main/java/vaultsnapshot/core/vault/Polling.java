@@ -9,7 +9,7 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.http.VaultException;
 
 /**
- * Waits until a server is ready. Tests replace the clock and the pause, so that they don't wait.
+ * Waits until a server is ready. Tests replace the clock and the sleeper, so that they don't wait.
  */
 public record Polling(InstantSource clock, Sleeper sleeper) {
   public static final Polling REAL_TIME = new Polling(InstantSource.system(), Thread::sleep);
@@ -29,7 +29,7 @@ public record Polling(InstantSource clock, Sleeper sleeper) {
           return true;
         }
       } catch (VaultException notReady) {
-        // The next attempt asks again.
+        // Not ready yet, so keep polling.
       }
       sleeper.sleep(INTERVAL);
     }

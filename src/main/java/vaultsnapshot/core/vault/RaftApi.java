@@ -16,15 +16,14 @@ import vaultsnapshot.core.vault.http.VaultResponse;
 import vaultsnapshot.core.vault.login.VaultToken;
 
 /**
- * Shows and changes the Raft cluster of a session.
+ * Vault's Raft API: lists and removes peers, and restores snapshots.
  *
  * <p>Requests that change the cluster are sent only once. If Vault doesn't respond, check the
  * cluster before you send them again.
  */
 public record RaftApi(RequestSender sender, URI node, VaultToken token) {
   /**
-   * The end of an archive, which has its checksums. Without it, a server restores nothing. OpenBao
-   * does restore an archive that only lacks its last bytes.
+   * The size of an archive's tail, which contains its checksums. A server restores nothing without them, but OpenBao does restore an archive that lacks only its last few bytes.
    */
   public static final int END_BYTES = 8_192;
 

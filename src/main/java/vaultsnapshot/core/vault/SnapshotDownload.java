@@ -46,7 +46,7 @@ public final class SnapshotDownload extends BulkReadInputStream {
     return response.address();
   }
 
-  /** Ends a blocked read. Any thread may call this, also repeatedly. */
+  /** Unblocks a pending read. This method is thread-safe and idempotent. */
   public void abort() {
     response.abort();
   }

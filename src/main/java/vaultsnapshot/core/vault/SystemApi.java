@@ -21,7 +21,7 @@ import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.core.vault.http.VaultRequest;
 import vaultsnapshot.core.vault.http.VaultResponse;
 
-/** Shows and changes a single server. These calls need no token. */
+/** Vault's API for a single node, such as seal status, init, unseal and Raft join. These calls need no token. */
 public record SystemApi(RequestSender sender) {
 
   /** Reads whether a node is initialized and sealed. The node can be outside the cluster. */
@@ -34,10 +34,10 @@ public record SystemApi(RequestSender sender) {
     return new NodeStatusReader(sender).clusterSeal(address);
   }
 
-  /** Returns whether a node is sealed, also if its data has another type of seal than itself. */
+  /** Returns whether a node is sealed, even if its configured seal type differs from the one in its storage. */
   public boolean isSealed(URI node) throws VaultException, InterruptedException {
     VaultResponse response = sender.send(node, VaultRequest.of(VaultOperation.SEAL_STATUS));
-    // Only the server's words tell this error from others.
+    // Only the error message identifies a seal type mismatch.
     return (response.hasErrors() && response.body().contains("barrier seal type"))
         || response
             .requireSuccess()
@@ -54,7 +54,7 @@ public record SystemApi(RequestSender sender) {
   public void ping(URI node, int bytes) throws VaultException, InterruptedException {
     VaultRequest request = VaultRequest.of(VaultOperation.SEAL_STATUS);
     if (bytes > 0) {
-      // A VPN could compress a pattern, but not a snapshot.
+      // Use random bytes, because a VPN could compress a repeating pattern, but can't compress a snapshot.
       byte[] random = new byte[bytes * 3 / 4];
       ThreadLocalRandom.current().nextBytes(random);
       request = request.withBody(Json.of("padding", Base64.getEncoder().encodeToString(random)));
@@ -75,7 +75,7 @@ public record SystemApi(RequestSender sender) {
         new Secret(keys.get("root_token").getAsString()));
   }
 
-  /** Returns the address that the leader has in its own configuration, if the node shows it. */
+  /** Returns the leader's {@code api_addr}, if the node reports it. */
   public Optional<String> leaderAddress(URI node) throws VaultException, InterruptedException {
     return new NodeStatusReader(sender).leaderAddress(node);
   }

@@ -3,8 +3,7 @@ package vaultsnapshot.core.vault;
 import java.util.regex.Pattern;
 
 /**
- * Entities, groups and role IDs get their names in a request's body, so not every name works in a
- * URL. Keycloak's groups begin with a slash.
+ * Checks whether a Vault path can be used in a URL. Names of entities, groups and role IDs are set in a request body, so not all of them can. Keycloak's group names, for example, begin with a slash.
  */
 public final class UrlPaths {
   /** Servers reject or redirect empty and relative segments, and reject unprintable characters. */
@@ -16,7 +15,7 @@ public final class UrlPaths {
     return !UNUSABLE.matcher(path).find();
   }
 
-  /** The {@code vault} CLI also trims a path's end, and would then act on another item. */
+  /** Returns whether a path also works with the {@code vault} CLI, which trims trailing slashes and spaces, and would then act on another item. */
   public static boolean worksInCommand(String path) {
     return worksInRequest(path) && !path.endsWith("/") && !path.endsWith(" ");
   }

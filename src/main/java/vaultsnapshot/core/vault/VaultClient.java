@@ -31,14 +31,14 @@ import vaultsnapshot.core.vault.login.VaultToken;
 /**
  * Calls the HTTP API of Vault and OpenBao.
  *
- * <p>Every call repeats its request only if no node has processed it, and ends at the client's
+ * <p>Every call retries its request only if no node has processed it, and ends at the client's
  * deadline. Only the calls of {@link #data} have their own time limits.
  *
  * <p>Use one client for each run, on one thread. Only {@link SnapshotDownload#abort} may be called
  * from other threads, and {@link #data} returns calls for several threads.
  */
 public final class VaultClient implements AutoCloseable {
-  /** A load balancer that chooses among three nodes at random is noticed in 99.9 %. */
+  /** Enough probes to detect a load balancer that picks one of three nodes at random, with 99.9% probability. */
   private static final int PROBES_OF_BALANCER = 7;
 
   private final RequestSender sender;
@@ -88,7 +88,7 @@ public final class VaultClient implements AutoCloseable {
     return new VaultClient(sender.until(deadline), awsSigner);
   }
 
-  /** Returns the same client with another wait for rate limit quotas. A new one doesn't wait. */
+  /** Returns the same client with another wait for rate limit quotas. By default, a client doesn't wait. */
   public VaultClient with(RateLimitWait wait) {
     return new VaultClient(sender.with(wait), awsSigner);
   }
@@ -123,7 +123,7 @@ public final class VaultClient implements AutoCloseable {
     return findActiveNode(List.of());
   }
 
-  /** Finds the active node also among {@code others}, except those with untrusted hosts. */
+  /** Finds the active node among the configured addresses and the trusted hosts in {@code others}. */
   public ActiveNode findActiveNode(List<URI> others) throws VaultException, InterruptedException {
     sender.transport().closeIdleConnections();
     Set<URI> addresses = new LinkedHashSet<>(addresses());
@@ -161,7 +161,7 @@ public final class VaultClient implements AutoCloseable {
       }
       return false;
     } catch (VaultException.CannotServe otherNode) {
-      // Asking again would hide a balancer that routes each request, and a pause could lose writes.
+      // Don't retry: that would hide a load balancer that routes each request separately, and a pause could then lose writes.
       return true;
     }
   }
@@ -171,24 +171,24 @@ public final class VaultClient implements AutoCloseable {
     return sender.trustedHosts().contains(node);
   }
 
-  /** Returns an address that a node reports, with the configured path if it is a gateway's. */
+  /** Returns the address at which to reach a node, adding the configured path prefix if the node reports a gateway's address. */
   public URI locate(URI reported) {
     return sender.trustedHosts().locate(reported).getFirst();
   }
 
-  /** Returns whether the server's program includes the web page at {@code /ui}. */
+  /** Returns whether the server's binary includes the web UI at {@code /ui}. */
   public boolean hasWebPage(URI node) throws VaultException, InterruptedException {
     VaultResponse response = sender.send(node, VaultRequest.of(VaultOperation.WEB_PAGE, "/ui/"));
     // A server built without the UI also responds with 200, and a page that explains how to get it.
     return response.status() == 200 && !response.body().contains("is not available in this binary");
   }
 
-  /** Sends a request to the first address, and returns the answer, whatever its status. */
+  /** Sends a request to the first address, and returns the response, whatever its status. */
   public VaultResponse send(VaultRequest request) throws VaultException, InterruptedException {
     return sender.send(addresses().getFirst(), request);
   }
 
-  /** Returns the calls that show and change a single server. */
+  /** Returns the API for a single node, such as seal status, init and unseal. */
   public SystemApi system() {
     return new SystemApi(sender);
   }

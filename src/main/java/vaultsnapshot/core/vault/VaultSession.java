@@ -34,7 +34,7 @@ import vaultsnapshot.core.vault.login.RevocationResult;
 import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.core.vault.login.VaultToken;
 
-/** The calls of one token to the active node. They end at the deadline of the client. */
+/** Sends requests with one token to the active node. They time out at the client's deadline. */
 public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token) {
 
   /** Returns the same session with another deadline. */
@@ -42,7 +42,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     return new VaultSession(vault.until(deadline), node, token);
   }
 
-  /** Returns the same session with a deadline after this time. */
+  /** Returns the same session with a deadline that is this long from now. */
   public VaultSession within(Duration limit) {
     return until(Instant.now().plus(limit));
   }
@@ -87,7 +87,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     }
   }
 
-  /** Returns the calls that show and change the Raft cluster. */
+  /** Returns the API for Raft peers and restores. */
   public RaftApi raft() {
     return new RaftApi(vault.sender(), node.address(), token);
   }
@@ -97,7 +97,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     return new DataApi(vault.sender(), node.address(), token, namespace);
   }
 
-  /** Reads {@code data}. Returns nothing if Vault has none, or doesn't show it to this token. */
+  /** Returns the response's {@code data}, or empty if the path doesn't exist or Vault denies the request. */
   public Optional<JsonObject> read(VaultOperation operation)
       throws VaultException, InterruptedException {
     VaultResponse response = send(operation);
@@ -105,7 +105,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
   }
 
   /**
-   * Returns the method and path of each request that the node is working on, by its ID. Returns
+   * Returns the method and path of each in-flight request on the node, by its ID. Returns
    * nothing before Vault 1.10, or if the token may not see them.
    */
   public Optional<Map<String, String>> runningRequests()
@@ -221,8 +221,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
   }
 
   /**
-   * Revokes a token that comes from a login. Renews a given one, so that it doesn't expire before
-   * the next backup. Does so too if this thread was interrupted.
+   * Revokes a token that comes from a login. Renews a token that the user supplied, so that it doesn't expire before the next backup. Works even if this thread was interrupted.
    */
   public RevocationResult end() throws InterruptedException {
     boolean wasInterrupted = Thread.interrupted();
@@ -260,7 +259,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     }
   }
 
-  /** Tries again at the node that is active now, because the leader may have changed. */
+  /** Revokes the token. After a failure, retries at the current active node, because the leader may have changed. */
   private RevocationResult revoke() throws InterruptedException {
     Instant now = Instant.now();
     Duration half = Duration.between(now, vault.sender().deadline()).dividedBy(2);

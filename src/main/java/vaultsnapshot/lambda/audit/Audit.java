@@ -30,8 +30,7 @@ import vaultsnapshot.lambda.check.BucketCheck;
 import vaultsnapshot.lambda.check.SetupReport;
 
 /**
- * Checks that all snapshots exist that should, that they are good, and that the bucket protects
- * them. It changes nothing, but stores a record for the next audit.
+ * Checks that no snapshot is missing or damaged, and that the bucket's settings protect the snapshots. It changes nothing, but stores a record for the next audit.
  */
 public final class Audit {
   /** S3 can take two extra days to apply a lifecycle rule of one day. */
@@ -92,8 +91,7 @@ public final class Audit {
   }
 
   /**
-   * Like {@link #run()}, but stores nothing. The record of a trial would mark problems as known, so
-   * the next real audit would send no mail.
+   * Like {@link #run()}, but stores nothing. A local test run's record would mark problems as known, so the next real audit would send no alert.
    */
   public AuditReport runWithoutRecord() throws IOException, InterruptedException {
     return run(false);
@@ -226,21 +224,20 @@ public final class Audit {
     if (replica.isEmpty()) {
       return;
     }
-    // S3 doesn't say when replication was turned on, so the first audit that knows the replica
-    // counts.
+    // S3 doesn't say when replication was turned on, so use the time of the first audit that saw this replica.
     Instant since =
         previous
             .flatMap(AuditRecord::copy)
             .filter(known -> known.replica().equals(replica.get()))
             .map(ReplicaCopy::expectedSince)
             .orElse(now());
-    // If S3 doesn't answer, the next audit must still get this time.
+    // Record this time first, so that the next audit gets it even if the S3 request fails.
     copy = Optional.of(new ReplicaCopy(replica.get(), since, ReplicaCopy.State.WAITING));
     copy = Optional.of(ReplicaCopy.check(catalog, folder, replica.get(), since, now()));
     copy.get().problem().ifPresent(problem -> problems.add(COPY, problem));
   }
 
-  /** Adds what the last audit knew about each snapshot. */
+  /** Pairs each snapshot with its entry in the previous audit's record. */
   static List<Candidate> candidates(
       List<ListedSnapshot> snapshots, Optional<AuditRecord> previous) {
     Map<String, AuditedSnapshot> known = new HashMap<>();
@@ -254,7 +251,7 @@ public final class Audit {
         .toList();
   }
 
-  /** A defect stays reported until the snapshot is gone, or another reading finds it good. */
+  /** A defect stays reported until the snapshot is gone, or a later verification passes. */
   private void reportDefect(AuditedSnapshot snapshot) {
     if (snapshot.defect().orElse("").startsWith(ReadBack.TOO_LARGE)) {
       problems.add(catalog.keyPrefix(), ReadBack.TOO_SLOW);
@@ -263,7 +260,7 @@ public final class Audit {
     }
   }
 
-  /** The subject is no snapshot, or the problem would be new each day. */
+  /** Reports unrecognized content under the cluster's prefix. Under the snapshot's key, it would count as a new problem every day. */
   private void reportUnknown(List<String> content) {
     if (!content.isEmpty()) {
       problems.add(

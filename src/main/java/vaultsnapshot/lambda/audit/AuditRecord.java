@@ -16,17 +16,17 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 
 /**
- * What an audit leaves for the next one. It is stored as JSON, because a listing shows what exists,
+ * The state that one backup audit saves for the next. It is stored as JSON, because a listing shows what exists,
  * but not what should exist. Commands read a part of it as {@link LastAudit}.
  *
  * @param snapshots all snapshots that existed
  * @param losses deletions that can still be undone
  * @param problems the reported problems
- * @param spareKeys all spare keys that existed or are missed
- * @param seal that of the newest snapshot that an audit could read
- * @param unknownContent what this program doesn't know of that snapshot
- * @param copy absent if the stack has no replica
- * @param toolVersion the function's version; absent in the records of the first one
+ * @param spareKeys all spare keys that existed or are reported missing
+ * @param seal the seal entries of the newest snapshot that an audit could read
+ * @param unknownContent the unrecognized content of that snapshot
+ * @param copy the replication status; absent if the stack has no replica
+ * @param toolVersion the function's version; absent in records that the earliest version wrote
  */
 record AuditRecord(
     Instant finishedAt,
@@ -46,7 +46,7 @@ record AuditRecord(
    * @param verifiedAt when an audit last read the snapshot; absent if none has
    * @param tag the snapshot's retention tag, or the one that it was about to get; absent if its
    *     retention period hadn't expired
-   * @param defect what the last reading found; absent if the snapshot was good
+   * @param defect what the last verification found; absent if the snapshot was good
    */
   record AuditedSnapshot(
       String key,
@@ -73,13 +73,13 @@ record AuditRecord(
                   Optional.empty()));
     }
 
-    /** Returns a snapshot that only its receipt still shows. */
+    /** Returns the entry for a missing snapshot whose receipt still exists. */
     static AuditedSnapshot ofReceipt(SnapshotName name) {
       return new AuditedSnapshot(
           name.key(), name.scheduledAt(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** Returns what {@link Retention} needs of the listing. */
+    /** Returns a listing entry with only the fields that {@link Retention} needs. */
     ListedSnapshot listed(SnapshotName name) {
       return new ListedSnapshot(name, storedAt, 0, "", true);
     }
@@ -116,7 +116,7 @@ record AuditRecord(
   static AuditRecord fromJson(String key, String text) throws InvalidInputException {
     try {
       return RecordJson.read(Json.object(text).orElseThrow(), AuditRecord.class);
-    } catch (RuntimeException unreadable) { // Each type has its own exception.
+    } catch (RuntimeException unreadable) { // The exception depends on the field's type.
       throw new InvalidInputException(
           key,
           "the result file is damaged (%s). If this repeats and you don't want to wait, delete the file"

@@ -15,11 +15,11 @@ import vaultsnapshot.core.errors.ExplainedException;
  * overwriting. Backups tag older records, so that they expire.
  */
 record AuditRecords(SnapshotCatalog catalog, SnapshotListing folder) {
-  /** By then, S3 may have erased the deleted snapshots that the history could reveal. */
+  /** How long to keep retrying an unreadable record before starting a new history. By then, S3 may have permanently erased the deleted snapshots that the record could reveal. */
   private static final Duration MAX_WAIT = Duration.ofDays(7);
 
   /**
-   * What earlier audits have left.
+   * The state that earlier audits saved.
    *
    * @param previous the newest record; empty if there is none, or if it can't be read
    * @param deleted whether something deleted all records, together with the whole prefix
@@ -56,14 +56,13 @@ record AuditRecords(SnapshotCatalog catalog, SnapshotListing folder) {
   }
 
   /**
-   * Returns whether something deleted the whole folder. Then the records are lost too, but S3 still
-   * knows that the mark existed.
+   * Returns whether the whole prefix was deleted. The records are then gone too, but S3 still has a delete marker for the marker object.
    */
   private boolean wereDeleted() throws IOException, InterruptedException {
     return keys().isEmpty() && catalog.bucket().isDeleted(mark());
   }
 
-  /** If all records were deleted, the last one was older than every snapshot that exists now. */
+  /** Returns whether the newest record is older than the limit. If all records were deleted, it was older than every snapshot that exists now. */
   private boolean isOlderThan(Instant limit) {
     return keys().isEmpty()
         ? folder.snapshots().stream().anyMatch(listed -> !listed.storedAt().isAfter(limit))
@@ -86,7 +85,7 @@ record AuditRecords(SnapshotCatalog catalog, SnapshotListing folder) {
     return folder.auditRecords();
   }
 
-  /** An object that never expires. */
+  /** Returns the key of a marker object that never expires, so its deletion reveals that the records were deleted. */
   private String mark() {
     return catalog.auditRecordKey(Instant.EPOCH);
   }

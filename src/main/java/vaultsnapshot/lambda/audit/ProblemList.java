@@ -24,7 +24,7 @@ final class ProblemList {
     this.log = log;
   }
 
-  /** Tells which {@link #ids} the last audit reported. */
+  /** Marks the {@link #ids} that the last audit reported as not new. */
   void markAsKnown(List<String> ids) {
     known.addAll(ids);
   }
@@ -35,7 +35,7 @@ final class ProblemList {
    * @param message must stay the same as long as the problem does
    */
   void add(String subject, String message) {
-    // S3's messages contain the id of the request, which is always another one.
+    // Ignore the request ID in S3's messages, which would make the problem new every time.
     String id = subject + ": " + message.replaceAll(AwsAnswer.REQUEST_ID_PATTERN, "");
     if (problems.put(id, new Problem(subject, message)) == null) {
       log.warn(
@@ -65,7 +65,7 @@ final class ProblemList {
     return List.copyOf(problems.values());
   }
 
-  /** Returns texts that identify the problems. */
+  /** Returns a stable identifier for each problem. */
   List<String> ids() {
     return List.copyOf(problems.keySet());
   }

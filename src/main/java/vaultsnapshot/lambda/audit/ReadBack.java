@@ -26,11 +26,10 @@ import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
 
 /**
- * Reads stored snapshots and verifies them, beginning with the one that wasn't read for the longest
- * time. So if an audit runs out of time, the next one continues.
+ * Reads stored snapshots and verifies them, least recently verified first. So if an audit runs out of time, the next one continues.
  */
 final class ReadBack {
-  /** Begins the defect of a snapshot that a whole audit can't read, also in older records. */
+  /** The prefix of the defect message for a snapshot that is too large to read within one audit. Older records use the same prefix. */
   static final String TOO_LARGE = "The backup audit can't verify snapshots of this size";
 
   static final String TOO_SLOW =
@@ -39,7 +38,7 @@ final class ReadBack {
 
   private static final Duration INTERVAL = Duration.ofDays(30);
 
-  /** With the default settings, an audit a day reads all snapshots of this age within a week. */
+  /** The maximum number of due snapshots that one audit reads. With the default settings, daily audits get through all snapshots older than the interval within a week. */
   private static final int MAX_COUNT = 3;
 
   private final Log log;
@@ -78,17 +77,17 @@ final class ReadBack {
     return keys;
   }
 
-  /** Returns what a snapshot shows of its seal, if it was read and is intact. */
+  /** Returns a snapshot's seal entries, if it was read and is intact. */
   Optional<SealEntries> seal(SnapshotName name) {
     return Optional.ofNullable(seals.get(name));
   }
 
-  /** Returns what this program doesn't know of a snapshot, if it was read and is intact. */
+  /** Returns a snapshot's unrecognized content, if it was read and is intact. */
   Optional<List<String>> unknownContent(SnapshotName name) {
     return Optional.ofNullable(unknownContent.get(name));
   }
 
-  /** Returns how many snapshots were left to the next audit, because the time was over. */
+  /** Returns how many snapshots were left to the next audit, because time ran out. */
   int postponed() {
     return postponed;
   }
@@ -123,7 +122,7 @@ final class ReadBack {
     return clock.instant().plusMillis(expectedMillis).isBefore(catalog.bucket().deadline());
   }
 
-  /** Returns nothing if the time wasn't enough, but may be enough in the next audit. */
+  /** Verifies one snapshot. Returns empty if time ran out, but the next audit may have enough. */
   private Optional<AuditedSnapshot> read(Candidate candidate) throws InterruptedException {
     Instant start = clock.instant();
     Optional<String> defect;
@@ -160,8 +159,7 @@ final class ReadBack {
     SnapshotName name = candidate.listed().name();
     Optional<BucketObject> version = catalog.find(name);
     if (version.isEmpty()) {
-      // The snapshot expired during the audit, or a gateway has responded. Known damage stays
-      // known.
+      // The snapshot expired during the audit, or the 404 came from a gateway. Keep any damage that was found earlier.
       return candidate.audited().defect().filter(known -> known.startsWith(LastAudit.DAMAGED));
     }
     SealEntries.Collector seal = new SealEntries.Collector();

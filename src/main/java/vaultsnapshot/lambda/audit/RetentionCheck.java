@@ -26,9 +26,9 @@ import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
 import vaultsnapshot.lambda.audit.AuditRecord.Loss;
 
 /**
- * Checks that each snapshot stays as long as it should, and no longer.
+ * Checks that each snapshot is retained as long as it should, and no longer.
  *
- * @param days today's settings. Backups keep snapshots at least so long
+ * @param days the current retention settings. Backups keep snapshots at least this long
  * @param previous what the last audit found
  */
 record RetentionCheck(
@@ -38,10 +38,10 @@ record RetentionCheck(
     Optional<AuditRecord> previous,
     Instant now,
     ProblemList problems) {
-  /** S3 keeps deleted snapshots for seven days. Afterwards, they are lost. */
+  /** How long a deletion is reported. S3 keeps deleted snapshots for seven days, and then erases them permanently. */
   private static final Duration REPORTED = Duration.ofDays(7);
 
-  /** Each needs up to five requests. */
+  /** Checking one expiring snapshot costs up to five S3 requests. */
   private static final int MAX_DUE = 100;
 
   private static final int MAX_NAMED = 5;
@@ -91,11 +91,11 @@ record RetentionCheck(
             BRING_BACK);
   }
 
-  /** Finds missing snapshots whose days aren't over. */
+  /** Finds missing snapshots whose retention period hasn't expired. */
   private List<String> findDeleted(Set<String> existing) {
     Map<SnapshotName, AuditedSnapshot> missing = new HashMap<>();
     for (SnapshotName name : folder.withoutSnapshot()) {
-      // The last audit's record contains all older ones.
+      // Older snapshots are already covered by the last audit's record.
       if (previous.isEmpty()
           || name.scheduledAt().plus(EventReader.MAX_DELAY).isAfter(previous.get().finishedAt())) {
         missing.put(name, AuditedSnapshot.ofReceipt(name));
@@ -163,7 +163,7 @@ record RetentionCheck(
       String key = each.name().key();
       tags.put(key, each.expiryTag());
       if (tags.size() <= MAX_DUE) {
-        // If the tag can't be read, a kept snapshot must stay known as kept.
+        // If the tag can't be read, keep the previously recorded one, so that a kept snapshot isn't recorded as expiring.
         knownTag(key).ifPresent(tag -> tags.put(key, tag));
         problems.check(key, () -> tags.put(key, checkTag(due, each)));
       }
@@ -187,11 +187,11 @@ record RetentionCheck(
     }
     Optional<Instant> known = due.knownEnd(stay, tag);
     if (known.isEmpty()) {
-      // S3 may have just expired the snapshot or a neighbor, which doesn't make this one kept.
+      // S3 may have just expired the snapshot or a neighbor, so don't record this snapshot as kept.
       return tag.or(() -> knownTag(stay.name().key())).orElse(stay.expiryTag());
     }
     Instant end = known.get();
-    // Backups need some days after a pause or a change of the settings.
+    // Allow backups a few days to catch up on tagging after an outage or a change of the retention settings.
     Instant limit = folder.newestTimeUpTo(folder.newestTime().minus(DueSnapshots.MAX_DELAY));
     if (end.isBefore(limit)
         && DueSnapshots.days(catalog, folder, limit).orElse(days).equals(days)) {

@@ -23,14 +23,14 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditedSpareKey;
 
 /**
- * Checks that the spare keys are as they were stored, and that one fits the newest snapshot. It
+ * Checks that the spare keys are unmodified, and that one of them matches the newest snapshot. It
  * compares hashes, and decrypts nothing.
  *
  * <p>The audit can't authenticate a spare key, so it remembers each one's hash. Neither function
  * can write or tag objects under that prefix.
  */
 final class SpareKeyCheck {
-  /** People also delete a spare key on purpose, so the report must end some day. */
+  /** How long a missing spare key is reported. The warning must stop eventually, because users also delete spare keys on purpose. */
   private static final Duration REPORT_LOSS = Duration.ofDays(30);
 
   private static final String PURPOSE =
@@ -49,7 +49,7 @@ final class SpareKeyCheck {
     before.forEach(spare -> known.put(spare.key(), spare));
   }
 
-  /** Returns what the next audit must know. */
+  /** Returns the spare keys to record for the next audit. */
   List<AuditedSpareKey> known() {
     return List.copyOf(known.values());
   }
@@ -123,9 +123,9 @@ final class SpareKeyCheck {
     return Printable.shellWord(folder.bucket().settings().fullKey(key));
   }
 
-  /** Reports if no spare key was made for the keys that the newest snapshot has. */
+  /** Reports a problem if no spare key matches the newest snapshot's KMS key, root key and recovery keys. */
   void checkFit(SealEntries newest) {
-    // A cluster that has left KMS needs none.
+    // A cluster that no longer uses the AWS KMS seal needs no spare key.
     if (intact.isEmpty() || newest.kmsKeyArn().isEmpty()) {
       return;
     }

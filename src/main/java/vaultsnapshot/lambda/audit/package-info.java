@@ -1,5 +1,5 @@
 /**
- * Checks that all snapshots exist that should, and that they are good. Start reading at {@code
+ * The backup audit, which checks that no snapshot is missing or damaged. Start reading at {@code
  * Audit}.
  */
 @NullMarked

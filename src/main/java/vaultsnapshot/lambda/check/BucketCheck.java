@@ -31,7 +31,7 @@ public record BucketCheck(Bucket bucket) {
   /** The condition key of statements that exempt administrators. */
   private static final String ADMINISTRATORS = "aws:PrincipalArn";
 
-  /** For so long, you can bring back a deleted or expired snapshot. */
+  /** The minimum number of days in which a deleted or expired snapshot can be undeleted. */
   private static final int NONCURRENT_DAYS = 7;
 
   private record Assessment(SetupReport.Result result, String text) {}
@@ -110,7 +110,7 @@ public record BucketCheck(Bucket bucket) {
       Optional<Integer> found = shortest(own, LifecycleRule::expirationDays);
       Optional<Integer> expected = days.map(tier::days).or(() -> found);
       if (found.isEmpty()) {
-        // Only earlier versions used the other tags.
+        // Only these two rules are required, because only earlier versions set the other tiers' tags.
         if (tier == Tier.HOURLY || tier == Tier.MANUAL) {
           differences.add("no rule expires " + tier.tagValue() + " snapshots");
         }
@@ -152,7 +152,7 @@ public record BucketCheck(Bucket bucket) {
     return rules.stream().flatMap(rule -> days.apply(rule).stream()).min(Integer::compareTo);
   }
 
-  /** Returns whether a rule has this action for the cluster's whole folder. */
+  /** Returns whether a rule has this action for the cluster's whole prefix. */
   private boolean coverAll(
       List<LifecycleRule> rules, Function<LifecycleRule, Optional<Integer>> days) {
     return rules.stream()

@@ -39,7 +39,7 @@ import vaultsnapshot.core.vault.login.VaultToken;
 
 /** Checks everything that a backup needs, and says what to change. Leaves nothing in the bucket. */
 public final class SetupCheck {
-  /** Short, because you wait for the result. */
+  /** Short, because a user is waiting for the result. */
   private static final Duration TIME_LIMIT = Duration.ofSeconds(45);
 
   private static final String SNAPSHOT_PATH = "sys/storage/raft/snapshot";
@@ -63,12 +63,12 @@ public final class SetupCheck {
       throws InterruptedException {
     add("settings", PASSED, "The event and the environment variables are valid.");
     checkCluster(startRun(request, deadline, cleanUpDeadline));
-    // The bucket has its own time limit, so that a cluster that doesn't answer can't use it up.
+    // The bucket has its own time limit, so that a cluster that doesn't respond can't use it up.
     Run run = startRun(request, deadline, cleanUpDeadline);
     Optional<List<ListedSnapshot>> listing =
         check("bucket: list", run.catalog()::list, _ -> "s3:ListBucket is granted.");
     Optional<ListedSnapshot> newest = listing.flatMap(snapshots -> snapshots.stream().findFirst());
-    // S3 answers a lookup with 404 if the object or the bucket is missing. Listing shows which.
+    // HeadObject returns 404 if the object or the bucket is missing. Listing shows which.
     if (listing.isPresent()) {
       checkBucket(run.catalog(), newest);
     }
@@ -195,7 +195,7 @@ public final class SetupCheck {
   }
 
   /**
-   * Sends the newest receipt again, unchanged, because the function couldn't delete a test object.
+   * Tests that the bucket rejects overwrites by uploading the newest receipt again, unchanged. The function couldn't delete a separate test object.
    */
   private void checkOverwriting(Bucket bucket, Optional<ListedSnapshot> newest)
       throws InterruptedException {
@@ -221,7 +221,7 @@ public final class SetupCheck {
     }
   }
 
-  /** CloudFormation can't change the encryption of an existing bucket. */
+  /** Warns if S3 doesn't use the stack's KMS key. CloudFormation can't change the encryption of a bucket that the stack didn't create. */
   private void checkEncryption(Optional<String> keyArn) {
     Optional<String> expected = dependencies.settings().storage().kmsKeyArn();
     if (expected.isPresent() && !expected.equals(keyArn)) {

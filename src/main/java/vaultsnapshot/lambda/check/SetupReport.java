@@ -11,7 +11,7 @@ import vaultsnapshot.core.text.RecordJson;
  * @param toolVersion the function's version
  */
 public record SetupReport(String cluster, String toolVersion, List<Check> checks) {
-  /** The finding of a check that isn't tried although nothing is wrong. */
+  /** The finding of a check that is skipped because there is no backup yet. */
   static final String AWAITS_BACKUP =
       "This check needs a stored snapshot. Take a backup, then check again.";
 

@@ -8,11 +8,11 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.foreign.Format.Kind;
 
 /**
- * What a file, or a part of it, has turned out to be.
+ * The detected format of a file or an archive member, and how to extract its content.
  *
  * @param layers describes each layer, the outermost first
- * @param kind that of the innermost layer
- * @param filters the programs of a pipeline that gets the content out; empty if there is none
+ * @param kind the kind of the innermost layer
+ * @param filters the commands of a shell pipeline that extracts the content; empty if there is no such pipeline
  * @param advice what to do if there is no pipeline
  */
 record Diagnosis(List<String> layers, Kind kind, Optional<List<String>> filters, String advice) {
@@ -20,7 +20,7 @@ record Diagnosis(List<String> layers, Kind kind, Optional<List<String>> filters,
       new Diagnosis(
           List.of(Format.SNAPSHOT.description), Kind.SNAPSHOT, Optional.of(List.of()), "");
 
-  /** Describes a format whose content stays unseen. */
+  /** Describes a format whose content isn't inspected. */
   static Diagnosis of(Format format) {
     return new Diagnosis(
         List.of(format.description),
@@ -38,12 +38,12 @@ record Diagnosis(List<String> layers, Kind kind, Optional<List<String>> filters,
     return new Diagnosis(join(List.of(layer.description), layers), kind, filters, advice);
   }
 
-  /** Puts programs in front of its pipeline. */
+  /** Prepends commands to the extraction pipeline. */
   Diagnosis after(String... programs) {
     return new Diagnosis(layers, kind, filters.map(rest -> join(List.of(programs), rest)), advice);
   }
 
-  /** Takes the pipeline away, because an archive's program might not get the content out. */
+  /** Replaces the pipeline with advice to unpack manually, for archives in which tar or unzip might not extract the right content. */
   Diagnosis byHand() {
     return filters.isEmpty()
         ? this

@@ -20,7 +20,7 @@ public final class ForeignFile {
   private final String awsOptions;
   private final Path folder;
 
-  /** The name of the new file, without its ending. */
+  /** The name of the new file, without its extension. */
   private final String stem;
 
   private ForeignFile(String location, String awsOptions, Path folder) {
@@ -35,7 +35,7 @@ public final class ForeignFile {
    * reading only the beginning, so that snapshot can still be damaged.
    *
    * @param location the file's path, or its address in S3
-   * @param awsOptions the options that a download needs, each after a space
+   * @param awsOptions the AWS CLI options for downloading the file, each with a leading space
    * @param folder where the user will run the printed command, which overwrites nothing there
    */
   public static Optional<ExplainedException> refusal(

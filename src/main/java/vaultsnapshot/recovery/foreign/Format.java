@@ -11,8 +11,7 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
 /**
- * What people take for a snapshot, by its first bytes. The first row that matches counts. In the
- * patterns, each character is a byte.
+ * The file formats that users mistake for a snapshot, identified by their first bytes. The first matching constant wins. In the patterns, each character is one byte.
  */
 enum Format {
   TERMINAL(
@@ -57,14 +56,14 @@ enum Format {
       Kind.UNUSABLE,
       "Vault can't restore it. If you have the node's whole data directory, follow"
           + " docs/outage/quorum-lost.md."),
-  // Without the loopback, gpg can't ask for a passphrase while it reads from standard input.
+  // Without --pinentry-mode loopback, gpg can't ask for a passphrase while it reads from standard input.
   GPG(
       "-----BEGIN PGP MESSAGE|(\\x84.|\\x85..|\\xc1..?)[\\x03\\x06]|[\\x8c\\xc3].[\\x04-\\x06]",
       "data encrypted with gpg",
       Kind.ENCRYPTED,
       "",
       "gpg --pinentry-mode loopback --decrypt"),
-  // The file has neither the cipher nor the way from the password to the key.
+  // No command can be suggested, because the file records neither the cipher nor the key derivation function.
   OPENSSL(
       "Salted__",
       "data encrypted with 'openssl enc'",
@@ -80,7 +79,7 @@ enum Format {
       "data encrypted with age",
       Kind.ENCRYPTED,
       "Decrypt it with 'age --decrypt', and your identity file or passphrase."),
-  // The second byte of a gzip file isn't ASCII, so each encoding changes it.
+  // The second byte of a gzip file isn't ASCII, so any text re-encoding changes it.
   RECODED(
       "(\\xef\\xbb\\xbf)?\\x1f(\\?|[\\xc2-\\xef][\\x80-\\xbf]{1,2})\\x08|(\\xff\\xfe)?\\x1f\\x00..\\x08\\x00",
       "a gzip file that was saved as text, for example by PowerShell's '>'",
@@ -113,7 +112,7 @@ enum Format {
       "If your backup script encrypted or compressed it, decrypt or decompress it first."
           + " Otherwise, it is damaged or isn't a snapshot.");
 
-  /** Has a snapshot's {@code meta.json}, which is shorter than 8 KiB, and what follows it. */
+  /** How many bytes to inspect: enough for a snapshot's {@code meta.json}, which is under 8 KiB, and the start of the next member. */
   static final int START_BYTES = 16 << 10;
 
   static final String FOUR_FILES =
@@ -130,7 +129,7 @@ enum Format {
   private static final Pattern REPACKED_IN_GZIP =
       Pattern.compile("\\x1f\\x8b|(?!meta\\.json\\x00).{257}ustar", Pattern.DOTALL);
 
-  /** In an archive, the file of the latest kind counts. */
+  /** Categories in ascending priority. In an archive, the member with the highest one is reported. */
   enum Kind {
     /** The file couldn't be unpacked. */
     BROKEN,
@@ -139,7 +138,7 @@ enum Format {
     /** Is a backup or a part of one, but no snapshot can be made of it. */
     UNUSABLE,
     ENCRYPTED,
-    /** Was packed or changed on its way, and that can be undone. */
+    /** Was compressed, archived or altered in a reversible way. */
     PACKED,
 
     SNAPSHOT
@@ -150,7 +149,7 @@ enum Format {
   final Kind kind;
   final String advice;
 
-  /** Reads such a file and writes its content. Only for formats that this code can't open. */
+  /** The shell command that decodes this format from stdin to stdout. Only for formats that this code can't open. */
   final String filter;
 
   Format(String signature, String description, Kind kind) {
@@ -178,8 +177,7 @@ enum Format {
   }
 
   /**
-   * Returns whether a file has one of the usual ways to pack a snapshot again as its outer layer.
-   * Scripts rely on another exit code for these, whatever is inside.
+   * Returns whether a file's outer layer is a common way to repackage a snapshot. Scripts rely on a different exit code for these formats, whatever is inside.
    */
   static boolean isRepacked(byte[] start) {
     return switch (of(start)) {
@@ -205,7 +203,7 @@ enum Format {
     return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 
-  /** Returns as much as can be unpacked, which is nothing if it isn't a gzip file. */
+  /** Decompresses as much of a file's start as possible, which is nothing if it isn't a gzip file. */
   private static byte[] gunzip(byte[] start) {
     ByteArrayOutputStream content = new ByteArrayOutputStream();
     try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(start))) {

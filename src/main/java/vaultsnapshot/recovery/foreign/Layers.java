@@ -20,13 +20,12 @@ import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.recovery.foreign.Format.Kind;
 
 /**
- * Opens the layers of a file, as the printed command would, and verifies the snapshot inside. So a
- * command is printed only if all that can be seen of the file is intact. It stores nothing.
+ * Unpacks a file's nested formats as the suggested command would, and verifies the snapshot inside. A command is therefore suggested only if everything readable in the file is intact. Nothing is written to disk.
  *
- * @param newFolder a name that the command may use for a folder
+ * @param newFolder an unused directory name for the suggested command
  */
 record Layers(String newFolder) {
-  /** An archive can contain itself. */
+  /** Limits the recursion, because an archive can contain itself. */
   private static final int MAX_DEPTH = 8;
 
   /**
@@ -91,7 +90,7 @@ record Layers(String newFolder) {
     }
   }
 
-  /** Returns whether a failure says nothing about the file. */
+  /** Returns whether a failure comes from an interruption or the file's source, such as S3, instead of its content. */
   private static boolean isOutage(IOException failure) {
     return failure instanceof InterruptedIOException
         || failure instanceof ClosedChannelException
@@ -112,7 +111,7 @@ record Layers(String newFolder) {
 
   private Diagnosis unwrap(Format layer, InputStream content, int depth) throws IOException {
     Diagnosis found = examine(content, depth + 1);
-    // The layer's checksum is at its end.
+    // Read to the end, so that the layer's trailing checksum is verified.
     content.transferTo(OutputStream.nullOutputStream());
     return found.inside(layer);
   }
@@ -143,12 +142,12 @@ record Layers(String newFolder) {
     return members.choose("unzip -p /dev/stdin", "unzip -q /dev/stdin -d", newFolder);
   }
 
-  /** Leaves out the padding, so that text after it counts as data, as it does for the command. */
+  /** Drops "=" padding, so that text after it is still decoded, as the suggested command does. */
   private static boolean isBase64(int one, int next) {
     return one == '+' || one == '/' || (one < 128 && Character.isLetterOrDigit(one));
   }
 
-  /** Closing the result leaves the outer layer open. */
+  /** Buffers a stream. Closing the result doesn't close the underlying stream. */
   static InputStream buffer(InputStream in) {
     return new BufferedInputStream(in, Format.START_BYTES) {
       @Override

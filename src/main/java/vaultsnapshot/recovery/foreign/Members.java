@@ -17,14 +17,14 @@ import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.foreign.Format.Kind;
 
-/** Finds the snapshot among the files of an archive. It can also lie there as its four files. */
+/** Finds the snapshot among the files of an archive. The archive can also contain an unpacked snapshot's four files. */
 final class Members {
   private static final List<String> FOUR_FILES =
       List.of("meta.json", "state.bin", "SHA256SUMS", "SHA256SUMS.sealed");
 
   private static final int MAX_SUMS_BYTES = 8 << 10;
 
-  /** In other names, tar and unzip see options, wildcards, escapes or a way out of a folder. */
+  /** Matches names that are safe to pass to tar and unzip: without a leading dash, wildcards, escapes or path traversal. */
   private static final Pattern PLAIN_NAME = Pattern.compile("(?!-|.*\\.\\./)[ -~&&[^*?\\[\\\\]]+");
 
   private final Examiner examiner;
@@ -89,15 +89,15 @@ final class Members {
   }
 
   /**
-   * Returns what the archive has.
+   * Returns the diagnosis of the archive's most likely backup.
    *
    * @param printOne the command that writes one file of the archive, without that file's name
-   * @param unpackAll the command that unpacks the archive, without the folder's name
+   * @param unpackAll the command that unpacks the archive, without the directory's name
    */
   Diagnosis choose(String printOne, String unpackAll, String newFolder) {
     if (hasFourFiles()) {
       Diagnosis files = Diagnosis.SNAPSHOT.named("as its four files");
-      // Without the variable, the tar of macOS adds files, which Vault refuses.
+      // Without COPYFILE_DISABLE, tar on macOS adds metadata files, which Vault rejects.
       return PLAIN_NAME.matcher(folder + "x").matches()
           ? files.after(
               "(mkdir %1$s && %2$s %1$s && COPYFILE_DISABLE=1 tar -cf - -C %3$s %4$s)"

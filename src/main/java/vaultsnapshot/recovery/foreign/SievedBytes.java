@@ -3,7 +3,7 @@ package vaultsnapshot.recovery.foreign;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Leaves out some bytes of a stream. */
+/** Filters the bytes of a stream with a predicate. */
 final class SievedBytes extends InputStream {
   private final InputStream in;
   private final Sieve sieve;
@@ -14,7 +14,7 @@ final class SievedBytes extends InputStream {
   @FunctionalInterface
   interface Sieve {
     /**
-     * Returns whether a byte stays.
+     * Returns whether to keep a byte.
      *
      * @param next the following byte, or -1 at the end
      */
@@ -37,7 +37,7 @@ final class SievedBytes extends InputStream {
     return -1;
   }
 
-  /** The inherited method would hide a failure. */
+  /** Overridden because the inherited method swallows an IOException after the first byte. */
   @Override
   public int read(byte[] target, int offset, int length) throws IOException {
     int count = 0;

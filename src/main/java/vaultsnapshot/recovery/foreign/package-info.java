@@ -1,5 +1,5 @@
 /**
- * Says what a file is that isn't a plain snapshot, and how to get the snapshot out of it. Start
+ * Identifies a file that isn't a plain snapshot, and suggests how to extract the snapshot from it. Start
  * reading at {@code ForeignFile}.
  */
 @NullMarked

@@ -22,14 +22,14 @@ import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.StackCheck.Finding;
 import vaultsnapshot.stack.status.Problem.Severity;
 
-/** Finds the alarms of a stack that are on, or that can't alert anybody. */
+/** Finds the alarms of a stack that are firing, or that can't alert anybody. */
 record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
   /** The alarm that only shows a state. NewAuditProblemsAlarm sends the email. */
   private static final String WITHOUT_MAIL = "AuditProblemsAlarm";
 
   Health read() throws ExplainedException {
     Map<String, String> names = new LinkedHashMap<>();
-    // The mails and the pages use the shorter name.
+    // The alerts and the docs use the shorter name.
     stack
         .resources("AWS::CloudWatch::Alarm")
         .forEach((id, name) -> names.put(id.replace("ClusterTooOldAlarm", "TooOldAlarm"), name));
@@ -86,7 +86,7 @@ record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
     return new Health(state, Optional.empty(), problems, findings);
   }
 
-  /** Follows the way from an alarm to a person. */
+  /** Checks that alerts are delivered: mute rules, the last attempt to publish, and the SNS subscription. */
   private List<Finding> checkDelivery(Map<String, String> names) {
     List<Finding> findings = new ArrayList<>(new MuteRules(stack.account()).check(names));
     findings.addAll(new AlarmHistory(stack).check());
@@ -124,7 +124,7 @@ record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
           case "FailedEventsAlarm" -> true;
           // The first audit of a new stack can come before its first backup.
           case "NewAuditProblemsAlarm" -> !stack.isNew(now);
-          // The bucket knows better, because the alarm is up to an hour late.
+          // Rely on this alarm only if the bucket's state is unknown, because the alarm lags by up to an hour.
           case "TooOldAlarm" ->
               lastBackup.state().equals(Health.UNKNOWN) && stack.hasSchedule() && !stack.isNew(now);
           default -> false;

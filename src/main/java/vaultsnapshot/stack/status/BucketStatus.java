@@ -26,14 +26,14 @@ import vaultsnapshot.stack.status.ClusterMetrics.Point;
 import vaultsnapshot.stack.status.Problem.Severity;
 
 /**
- * Reads the columns that come from the bucket. The listing and the audit's record are enough, so
+ * Reads the status columns that come from the bucket. The listing and the audit's record are enough, so
  * the caller needs no permission to read snapshots.
  */
 final class BucketStatus {
-  /** The state of the last backup before the first one. */
+  /** The state shown until the first backup or audit has run. */
   static final String NONE_YET = "none yet";
 
-  /** As in AuditMissingAlarm. */
+  /** The same threshold as AuditMissingAlarm's. */
   private static final Duration MAX_AUDIT_AGE = Duration.ofHours(26);
 
   private final BackupStack stack;
@@ -48,7 +48,7 @@ final class BucketStatus {
     this.now = now;
   }
 
-  /** As for TooOldAlarm, backups by hand count only until there is a scheduled one. */
+  /** As for TooOldAlarm, manual backups count only until there is a scheduled one. */
   Health lastBackup() throws IOException, InterruptedException {
     List<ListedSnapshot> snapshots = usable(folder().scheduled());
     boolean scheduleHadTime =
@@ -59,7 +59,7 @@ final class BucketStatus {
           : Health.bad(
               NONE_YET, Severity.WARNING, "There is no backup yet. Run: " + backupCommand());
     }
-    // The name counts, because an old snapshot that was copied into the bucket is a new object.
+    // Use the time in the name, because an old snapshot that was copied into the bucket has a recent modification time.
     SnapshotName newest = snapshots.getFirst().name();
     Instant time = newest.scheduledAt();
     if (newest.manual() && scheduleHadTime) {
@@ -80,7 +80,7 @@ final class BucketStatus {
         .at(time);
   }
 
-  /** A snapshot that is known to be damaged is no backup. */
+  /** Filters out snapshots that are empty, or that the backup audit found damaged or unreadable. */
   private List<ListedSnapshot> usable(List<ListedSnapshot> snapshots)
       throws IOException, InterruptedException {
     // If the record can't be read, the audit's column says so.
@@ -101,7 +101,7 @@ final class BucketStatus {
         + stack.account().aws().typedOptions();
   }
 
-  /** An audit from before the last deployment can be that of another version. */
+  /** Returns the stack's version. Ignores an audit from before the last deployment, which may have run another version. */
   StackVersion version() throws InterruptedException {
     Optional<String> reported;
     try {
@@ -168,7 +168,7 @@ final class BucketStatus {
     String advice =
         "Problems that the daily backup audit found stay listed until it runs again, even if you have fixed them. To start an audit now, ";
     try {
-      // Without the two settings, the AWS CLI starts a second audit after a minute.
+      // Without AWS_MAX_ATTEMPTS and --cli-read-timeout, the AWS CLI retries after a minute, which starts a second audit.
       return advice
           + "run: AWS_MAX_ATTEMPTS=1 aws lambda invoke %s --cli-read-timeout 0 --function-name %s audit.json"
               .formatted(stack.account().cliOptions(), Printable.shellWord(stack.auditFunction()));

@@ -63,7 +63,7 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
   }
 
   /**
-   * Returns the newest point. It searches the week first, then the day, the hour and the minute.
+   * Returns the newest point. It finds the last week with data, then narrows that down to the day, hour and minute.
    */
   Optional<Point> last(String metric, Instant now) throws ExplainedException {
     Instant end = now.truncatedTo(ChronoUnit.DAYS).plus(DAY);
@@ -113,7 +113,7 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
             cloudWatch -> cloudWatch.getMetricDataPaginator(request).stream().toList()));
   }
 
-  /** CloudWatch answers 200 also if it couldn't or may not read the metric. */
+  /** Collects the data points. CloudWatch returns 200 even if reading the metric failed or was denied, so each result's status is checked. */
   static List<Point> points(String name, List<GetMetricDataResponse> pages)
       throws ExplainedException {
     List<Point> points = new ArrayList<>();

@@ -19,7 +19,7 @@ public record ClusterStatus(
     Health restoreTest,
     Health alarms) {
 
-  /** Returns the status of a cluster whose stack shows nothing about its backups. */
+  /** Returns the status of a cluster whose stack is missing or can't be inspected. */
   public static ClusterStatus unknown(
       String cluster, String stack, String region, IOException reason) {
     Health unknown = Health.unknown(reason);
@@ -51,7 +51,7 @@ public record ClusterStatus(
         alarms);
   }
 
-  /** Leaves out what {@code check} finds by itself. */
+  /** Omits the findings that the {@code check} command reports itself. */
   public ClusterStatus withoutStackChecks() {
     return new ClusterStatus(
         cluster,

@@ -8,11 +8,11 @@ import java.util.Comparator;
 import java.util.List;
 import vaultsnapshot.stack.status.ClusterMetrics.Point;
 
-/** A time without backups, or without proof of them. Its ends are exact to about an hour. */
+/** A period without backups, or without metrics that prove them. Its start and end are accurate to about an hour. */
 public record Gap(Kind kind, Instant from, Instant to) {
   private static final Duration HOUR = ClusterMetrics.HOUR;
 
-  /** The hourly check can run just before and just after a full hour, and so skip one. */
+  /** One missing hour is tolerated, because the hourly age check can run just before one hour starts and just after it ends. */
   private static final Duration MAX_SILENCE = Duration.ofHours(1);
 
   /** The age check reports ten years if the bucket has no snapshot. */
@@ -74,7 +74,7 @@ public record Gap(Kind kind, Instant from, Instant to) {
       }
       silentSince = point.time().plus(HOUR);
     }
-    // The check of the present hour may be still to come.
+    // The current hour's age check may not have run yet.
     if (silentSince.plus(MAX_SILENCE).isBefore(now.truncatedTo(ChronoUnit.HOURS))) {
       gaps.add(new Gap(Kind.NO_DATA, silentSince, now));
     }

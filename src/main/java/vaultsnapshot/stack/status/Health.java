@@ -41,7 +41,7 @@ public record Health(
     return bad(UNKNOWN, Severity.UNKNOWN, withoutRequestId(Failures.message(failure)));
   }
 
-  /** Several columns can fail for one reason, which people should read only once. */
+  /** Removes the request ID, so that an error that affects several columns is shown only once. */
   private static String withoutRequestId(String message) {
     return message.replaceAll(", " + AwsAnswer.REQUEST_ID_PATTERN, "");
   }
@@ -82,7 +82,7 @@ public record Health(
         .toList();
   }
 
-  /** Leaves out the findings that {@code check} makes too. */
+  /** Omits the findings that the {@code check} command reports itself. */
   Health withoutStackChecks() {
     return new Health(
         state,

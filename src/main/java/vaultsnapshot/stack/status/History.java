@@ -16,7 +16,7 @@ import vaultsnapshot.stack.status.ClusterMetrics.Point;
  * A cluster's backups, audits and restore tests on each day. It comes from the metrics, so it also
  * shows days whose snapshots have expired.
  *
- * @param maxAgeHours today's setting, with which all days are judged
+ * @param maxAgeHours the current setting, which is applied to past days too
  * @param days the oldest first, in UTC
  */
 public record History(String cluster, String maxAgeHours, List<Day> days, List<Gap> gaps) {

@@ -40,7 +40,7 @@ record MuteRules(AwsAccount account) {
     }
   }
 
-  /** A server that doesn't know the request, such as LocalStack, mutes nothing. */
+  /** Returns whether the endpoint doesn't support mute rules, as with LocalStack, and so can't have any. */
   private static boolean hasNoMuteRules(ExplainedException failure) {
     return failure.getCause() instanceof AwsServiceException error
         && UNKNOWN_REQUEST.matcher(new AwsAnswer(error).describe()).find();

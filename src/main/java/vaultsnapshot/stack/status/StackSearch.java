@@ -14,7 +14,7 @@ import vaultsnapshot.stack.SamConfig;
 import vaultsnapshot.stack.StackFinder;
 
 /**
- * The stacks whose status people want to see.
+ * The stacks that the {@code status} command reports on.
  *
  * @param missing the clusters of samconfig.toml that have no stack. Without them, a deleted stack
  *     would look like good news
@@ -25,7 +25,7 @@ public record StackSearch(
   /**
    * Searches the Regions of samconfig.toml, and otherwise that of the shell.
    *
-   * @param shellRegion is searched in any case, because a person has asked for it
+   * @param shellRegion a Region that the user specified, which is always searched
    */
   public static StackSearch run(StackFinder finder, Optional<String> shellRegion)
       throws ExplainedException {

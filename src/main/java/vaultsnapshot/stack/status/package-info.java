@@ -1,5 +1,5 @@
 /**
- * Reads whether a stack's backups are healthy, today and in the past. Knows no terminal. Start
+ * Reads whether a stack's backups are healthy, now and in the past. Does no terminal I/O. Start
  * reading at {@code StatusReader}, which returns a {@code ClusterStatus}. {@code History} has the
  * past days.
  */

@@ -31,7 +31,7 @@ public record ActiveNode(
   /** Checks that a snapshot with this index contains all that the node had applied before. */
   public void requireFresh(long index) throws VaultException {
     if (index < raftAppliedIndex) {
-      // OpenBao standbys answer 200 with old data, even after they were removed from the cluster.
+      // OpenBao standbys return 200 with stale data, even after they were removed from the cluster.
       throw VaultException.temporary(
           "The snapshot just downloaded from %s was rejected because it is stale: its Raft index is %d, but the active node had already applied index %d. A standby or a removed node may have served the request. %s"
               .formatted(address, index, raftAppliedIndex, VaultErrorHints.BALANCER));

@@ -87,7 +87,7 @@ public final class ClusterDiscovery {
   }
 
   /**
-   * Adds the others to {@code postponed}, because paused clients may be waiting for this search.
+   * Returns the targets to query now, and moves those that have never responded to {@code postponed}. Their timeouts would prolong the downtime of a pause.
    */
   private List<URI> withinReach(Collection<URI> targets, Set<URI> postponed) {
     targets.stream().filter(transport::isOutOfReach).forEach(postponed::add);
@@ -122,7 +122,7 @@ public final class ClusterDiscovery {
       boolean isSilent =
           failure != null && failure.canRetry() && !(failure instanceof VaultException.CannotServe);
       if (transport.isOutOfReach(address) || isSilent) {
-        // Nothing answered, and each attempt would take a full timeout.
+        // Nothing responded, and each attempt would take a full timeout.
         continue;
       }
       try {
@@ -136,7 +136,7 @@ public final class ClusterDiscovery {
           nodes.add(found);
         }
       } catch (VaultException unusable) {
-        // The first answer from this address is already known.
+        // The first response or error from this address is already recorded.
       }
     }
   }
@@ -186,7 +186,7 @@ public final class ClusterDiscovery {
             .findFirst()
             .map(node ->
                 node.isStandbyBehindTunnel() ? VaultErrorHints.TUNNEL : VaultErrorHints.BALANCER);
-    // A node that rejects the question can be the active one, and the cluster healthy.
+    // A rate-limited node may be the active node of a healthy cluster.
     boolean isLimited =
         failures.values().stream().anyMatch(VaultException.RateLimited.class::isInstance);
     String message =

@@ -46,7 +46,7 @@ public record NodeStatusReader(RequestSender sender) {
     return askServingNode(() -> unsealedStatus(address));
   }
 
-  /** Returns the address that the leader has in its own configuration, if the nodes show it. */
+  /** Returns the leader's {@code api_addr}, if the nodes report it. */
   public Optional<String> leaderAddress(URI address) throws VaultException, InterruptedException {
     return askServingNode(() -> leadership(address)).leaderAddress();
   }
@@ -56,7 +56,7 @@ public record NodeStatusReader(RequestSender sender) {
     T ask() throws VaultException, InterruptedException;
   }
 
-  /** Lets a load balancer choose again while it chooses nodes that can't serve. */
+  /** Retries on new connections while a load balancer routes to sealed, uninitialized or removed nodes. */
   private <T> T askServingNode(Question<T> question) throws VaultException, InterruptedException {
     for (int i = 1; i < HttpTransport.TRIES_THROUGH_BALANCER && sender.pin().isEmpty(); i++) {
       Instant start = Instant.now();
@@ -112,7 +112,7 @@ public record NodeStatusReader(RequestSender sender) {
    */
   public LeaderStatus findLeader(URI address) throws VaultException, InterruptedException {
     if (sender.pin().isPresent()) {
-      // Another leader won't do, and the search would close the proven connections.
+      // A pinned session must not switch leaders, and a search would close its verified connections.
       return leadership(address);
     }
     Instant limit = Instant.now().plus(MAX_SEARCH_TIME);

@@ -14,12 +14,12 @@ import vaultsnapshot.core.text.Json;
  * <p>Behind a load balancer, each connection can lead to another node, and an OpenBao standby
  * responds with its own in-flight requests, metrics and data. So a pinned request is only sent on a
  * connection whose node has reported itself as active in {@code sys/leader}. That proves nothing if
- * the balancer routes each request anew, which the caller must rule out first.
+ * the balancer routes each request separately, which the caller must rule out first.
  */
 public final class ActiveNodePin {
   private final Set<HttpClientConnection> proven = ConcurrentHashMap.newKeySet();
 
-  /** Which node is active, and since when. The first proof sets it. */
+  /** The pinned node's cluster address and {@code active_time}, from the first response of an active node. */
   private Optional<String> leadership = Optional.empty();
 
   private int closedInARow;
@@ -39,8 +39,7 @@ public final class ActiveNodePin {
   }
 
   /**
-   * A proxy without keep-alive has no connection that could be proven. It routes each request anew,
-   * so the caller's check for that covers it.
+   * Returns whether a connection must first be verified with {@code sys/leader}. That is impossible behind a proxy without keep-alive, but such a proxy routes each request separately, which the caller checks for.
    */
   synchronized boolean needsProof(HttpClientConnection connection) {
     boolean hasKeepAlive = closedInARow < 3;

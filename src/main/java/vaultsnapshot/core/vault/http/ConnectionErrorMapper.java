@@ -119,7 +119,7 @@ public final class ConnectionErrorMapper {
   }
 
   /**
-   * Replaces exceptions that quote received data, because it can contain a secret or a part of a
+   * Replaces exceptions that quote received data, which can contain a secret or a part of a
    * snapshot.
    */
   public static IOException withoutContent(IOException failure) {

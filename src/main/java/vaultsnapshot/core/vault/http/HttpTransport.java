@@ -47,21 +47,20 @@ import vaultsnapshot.core.config.VaultSettings;
 /**
  * Sends single HTTP/1.1 requests, without redirects, retries, cookies or decompression.
  *
- * <p>Requests to one address reuse one connection. More are for revoking the token while a failed
+ * <p>Requests to one address reuse one connection. Additional connections are for revoking the token while a failed
  * download still occupies the first, and for recovering many secrets.
  */
 public final class HttpTransport implements Closeable {
   public static final int MAX_PARALLELISM = 64;
 
   /**
-   * The pool only opens the connections that it needs. A rejected request can ask for the reason on
-   * a second connection.
+   * The pool only opens the connections that it needs. The limit is doubled, because a rejected request can need a second connection to look up the reason.
    */
   private static final int CONNECTIONS_PER_ADDRESS = 2 * MAX_PARALLELISM;
 
   private static final int CONNECTIONS = 2 * CONNECTIONS_PER_ADDRESS;
 
-  /** Through a load balancer that chooses at random, this finds one of three nodes in 99.9 %. */
+  /** Enough tries to reach a given one of three nodes through a random load balancer, with 99.9% probability. */
   public static final int TRIES_THROUGH_BALANCER = 20;
 
   private static final Duration MAX_JITTER = Duration.ofMillis(500);
@@ -71,7 +70,7 @@ public final class HttpTransport implements Closeable {
   private final CloseableHttpClient client;
   private final Timeout connectTimeout;
 
-  /** Where new connections begin in a DNS name's list of addresses. */
+  /** The index of the IP address that new connections try first, if a DNS name has several. */
   private final AtomicInteger firstIpAddress = new AtomicInteger();
 
   private final int parallelism;
@@ -228,7 +227,7 @@ public final class HttpTransport implements Closeable {
     return RequestConfig.custom()
         .setResponseTimeout(timeout(request.operation().timeout(settings)))
         .setConnectionRequestTimeout(connectTimeout)
-        // Only a proxy may ask for a password.
+        // Enable HTTP authentication only if the proxy has credentials.
         .setAuthenticationEnabled(settings.proxy().credentials().isPresent())
         .build();
   }

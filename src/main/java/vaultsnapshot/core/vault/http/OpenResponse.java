@@ -45,7 +45,7 @@ public record OpenResponse(
   /**
    * Reads the body and closes the response.
    *
-   * @throws VaultException if a gateway has answered in Vault's place
+   * @throws VaultException if a gateway responded instead of Vault
    */
   public VaultResponse read() throws IOException {
     try {
@@ -71,7 +71,7 @@ public record OpenResponse(
   /**
    * Returns the exception for a response of a gateway or another server.
    *
-   * @param answer what it was, such as "a web page"
+   * @param answer a description of the response, such as "a web page"
    */
   public VaultException notFromVault(String answer) {
     return request.operation().notFromVault(address, answer, vaultAddresses.contains(address));
@@ -109,7 +109,7 @@ public record OpenResponse(
     return !request.path().equals(VaultOperation.HEALTH.path()) || rejection.hasErrors();
   }
 
-  /** Closes the connection and ends a blocked read. Any thread may call this, also repeatedly. */
+  /** Closes the connection and unblocks a pending read. This method is thread-safe and idempotent. */
   public void abort() {
     exchange.abort();
   }

@@ -6,14 +6,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * How long requests wait for a rate limit quota. Vault hasn't processed a request that it answers
- * with 429, so each can be repeated.
+ * How long requests wait for a rate limit quota. Vault doesn't process a request that it rejects with 429, so retrying is always safe.
  */
 public final class RateLimitWait {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
 
-  /** The last try needs time for its answer. */
+  /** The time reserved before the deadline for the last attempt's response. */
   private static final Duration LAST_TRY = Duration.ofSeconds(1);
 
   private final Duration limit;
@@ -21,7 +20,7 @@ public final class RateLimitWait {
   private final Runnable onFirstWait;
   private final AtomicBoolean hasWaited = new AtomicBoolean();
 
-  /** After one request has waited in vain, thousands of others needn't. */
+  /** Set once a request has reached the wait limit, so that thousands of others fail without waiting. */
   private volatile boolean wasInVain;
 
   /**
@@ -48,7 +47,7 @@ public final class RateLimitWait {
     return hasWaited.get();
   }
 
-  /** Returns whether to repeat a request that has just got the answer 429. */
+  /** Returns whether to retry a request that has just received a 429. */
   boolean repeats(Instant firstTry, Instant deadline) {
     Instant now = Instant.now();
     if (!now.isBefore(firstTry.plus(limit))) {
@@ -66,7 +65,7 @@ public final class RateLimitWait {
     Thread.sleep(nextPause(firstTry));
   }
 
-  /** The server logs each refused request, so the pauses grow. */
+  /** Backs off, because the server logs every rejected request. */
   private static Duration nextPause(Instant firstTry) {
     long waited = Duration.between(firstTry, Instant.now()).toMillis();
     return Duration.ofMillis(

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.text.Json;
 
-/** Exchanges one request on an open connection. Only here is it known which connection that is. */
+/** Sends one request on an open connection. This is the only layer that knows which connection a request uses, so it verifies the connections of pinned requests. */
 final class RequestExecutor extends HttpRequestExecutor {
   /** The context's attribute for a {@link Pinned}. */
   static final String PINNED = "vaultsnapshot.pinned";
@@ -30,7 +30,7 @@ final class RequestExecutor extends HttpRequestExecutor {
   private final VaultSettings settings;
 
   /**
-   * Marks a request that needs a proven connection.
+   * Marks a request that may only use a connection verified to reach the pinned node.
    *
    * @param path the request's path without a gateway's prefix
    */
@@ -80,7 +80,7 @@ final class RequestExecutor extends HttpRequestExecutor {
     return response;
   }
 
-  /** Keeps the prefix and headers that a gateway or proxy needs. */
+  /** Builds the {@code sys/leader} request, with the path prefix and headers that a gateway or proxy needs. */
   private static ClassicHttpRequest leaderRequest(ClassicHttpRequest request, String path) {
     String prefix = request.getPath().substring(0, request.getPath().length() - path.length());
     BasicClassicHttpRequest leader =
@@ -104,7 +104,7 @@ final class RequestExecutor extends HttpRequestExecutor {
     return Json.object(new String(body, StandardCharsets.UTF_8)).orElse(Json.of());
   }
 
-  /** Returns false if the HTTP client will repeat the request with the proxy's password. */
+  /** Returns whether the proxy refused the tunnel. A 407 doesn't count if the HTTP client will retry with the proxy's password. */
   private boolean isRefusal(ClassicHttpRequest request, ClassicHttpResponse response) {
     boolean willLogIn =
         response.getCode() == 407

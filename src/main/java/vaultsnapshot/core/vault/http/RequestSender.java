@@ -22,7 +22,7 @@ import vaultsnapshot.core.tasks.BoundedCall;
 /**
  * Sends requests and follows redirects, but only to trusted hosts.
  *
- * <p>A Vault standby answers 307 with the leader's address if it can't serve a request.
+ * <p>A Vault standby returns 307 with the leader's address if it can't serve a request.
  *
  * @param deadline when all requests end
  * @param pin the only node that may get the requests
@@ -35,7 +35,7 @@ public record RequestSender(
     Optional<ActiveNodePin> pin) {
   private static final int MAX_ADDRESSES = 4;
 
-  /** If api_addr is a load balancer's, its standbys redirect to it, and it chooses again. */
+  /** Limits redirects to the same address. If api_addr is a load balancer, standbys redirect back to it, and it picks a node again. */
   private static final int MAX_REQUESTS_TO_BALANCER = 10;
 
   public VaultSettings settings() {
@@ -133,10 +133,7 @@ public record RequestSender(
   }
 
   /**
-   * Behind a load balancer, a standby's redirect often leads to an address that is unusable from
-   * here, and a node that is sealed, uninitialized or removed says nothing about the cluster.
-   * Neither has processed the request, so the balancer gets to choose again. A gateway's own error
-   * doesn't prove that, so it never repeats a request.
+   * Retries on new connections until a load balancer picks a usable node. A standby's redirect often leads to an unreachable address, and a sealed, uninitialized or removed node says nothing about the cluster. Neither has processed the request, so a retry is safe. A gateway's own error gives no such guarantee, so it is never retried.
    */
   private <T> T reachActiveNode(URI first, VaultRequest request, Reader<T> reader)
       throws VaultException, InterruptedException {
@@ -186,7 +183,7 @@ public record RequestSender(
     }
   }
 
-  /** A handshake fails if the certificate lacks a pod's IP address, for example. */
+  /** Returns whether the request failed before it was sent. That includes a failed TLS handshake, for example if the certificate lacks a pod's IP address. */
   private static boolean wasNeverSent(VaultException failure) {
     return failure.getCause() instanceof SSLHandshakeException
         || (failure.canRetry() && !failure.unanswered() && failure.getCause() != null);
@@ -217,8 +214,7 @@ public record RequestSender(
     http.setEntity(body);
     http.setConfig(RequestConfig.copy(http.getConfig()).setExpectContinueEnabled(true).build());
     if (rateLimitWait.hasWaited()) {
-      // To keep a connection open, Vault reads from the body before it responds with 429. Without a
-      // quota, keep it: behind a load balancer, only this connection leads to the same node.
+      // On a keep-alive connection, Vault consumes part of the body before it responds with 429, which prevents a retry. Close the connection only if a quota was hit, because behind a load balancer, only this connection leads to the same node.
       http.setHeader(HttpHeaders.CONNECTION, "close");
     }
     return exchange(address, request, http, reader)

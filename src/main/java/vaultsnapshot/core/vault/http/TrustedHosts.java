@@ -20,8 +20,7 @@ import vaultsnapshot.core.config.VaultSettings;
  * allowed_hosts. If ca_cert contains a private root CA, every host is trusted, because the
  * connection succeeds only if this CA certified the host.
  *
- * <p>A gateway serves other programs at its other paths. So an address with a path is trusted only
- * if it is configured, and the root of its host and port isn't.
+ * <p>A gateway can serve other applications at its other paths. So an address with a path is trusted only if it is configured, and the same host and port without that path isn't trusted.
  */
 public record TrustedHosts(VaultSettings settings) {
 
@@ -38,7 +37,7 @@ public record TrustedHosts(VaultSettings settings) {
     try {
       leader = VaultAddressParser.parse(address);
     } catch (VaultAddressParser.UnusableAddressException unusable) {
-      // An @ can follow a password.
+      // Don't quote an address with an @, because it can contain a password.
       throw new VaultException(
           "%sthe leader's address %s%s. Correct api_addr in the leader's configuration"
               .formatted(
@@ -59,9 +58,7 @@ public record TrustedHosts(VaultSettings settings) {
   }
 
   /**
-   * Returns where to reach a node that reports this address. Vault's redirects drop the path of its
-   * api_addr, and many clusters have none there. So the root of a configured gateway stands for the
-   * gateway's configured addresses. Any other address stands for itself.
+   * Returns where to reach a node that reports this address. Vault's redirects drop the path of api_addr, and many clusters don't set one. So a configured gateway's address without a path maps to that gateway's configured addresses. Any other address is returned unchanged.
    */
   public List<URI> locate(URI reported) {
     URI address = normalized(reported);

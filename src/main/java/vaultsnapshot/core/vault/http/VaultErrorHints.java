@@ -12,7 +12,7 @@ public final class VaultErrorHints {
   public static final String TUNNEL =
       "VAULT_ADDR is a local port that forwards to a standby. Forward it to the active node instead. On Kubernetes, run: kubectl port-forward service/vault-active 8200";
 
-  /** What to change if another server answers in Vault's place. */
+  /** What to change if another server responds instead of Vault. */
   static final String ADDRESS =
       "Check the host, port and path in VAULT_ADDR, and that any gateway in front of Vault forwards this request. If the gateway requires authentication, set its headers in VAULT_HEADERS (for the Lambda function, 'headers' in the Secrets Manager secret)";
 
@@ -30,7 +30,7 @@ public final class VaultErrorHints {
   private static final String UNKNOWN_TOKEN =
       "The token has expired, was revoked, or belongs to another cluster";
 
-  /** What to change if Vault doesn't know the token. OpenBao doesn't say so. */
+  /** What to change if the token is invalid. OpenBao's error doesn't state this cause. */
   public static final String INVALID_TOKEN =
       UNKNOWN_TOKEN
           + ". On the command line, run 'vault login' again, and update or unset VAULT_TOKEN if it is set";
@@ -81,7 +81,7 @@ public final class VaultErrorHints {
 
   private VaultErrorHints() {}
 
-  /** Returns the hint, or an empty text if Vault's message is clear enough. */
+  /** Returns the hint, or an empty string if Vault's message is clear enough. */
   public static String of(VaultOperation operation, int status, String errors) {
     if (operation.path().contains("/raft/") && isUnsupported(errors)) {
       return NOT_RAFT;
@@ -97,7 +97,7 @@ public final class VaultErrorHints {
     if (status == 504 && operation.transfersSnapshot()) {
       return "A load balancer or proxy in front of Vault timed out. Vault can take minutes to respond when it takes or restores a snapshot. Increase the timeout of the load balancer or proxy, for example to 10 minutes, or connect to the nodes directly";
     }
-    // Each server answers this request without a token.
+    // sys/health exists on every server and needs no token, so the path must be wrong.
     if (operation == VaultOperation.HEALTH && (status == 403 || status == 404)) {
       return "Vault received the request at the wrong path. Check that the path in VAULT_ADDR doesn't end with /v1. If a gateway serves Vault under a path prefix, such as /vault, the gateway must strip that prefix";
     }

@@ -33,7 +33,7 @@ public sealed class VaultException extends ExplainedException {
     this.retryAfter = retryAfter;
   }
 
-  /** Returns a failure that can pass, for example because a node is busy or in an election. */
+  /** Returns a transient failure, for example because a node is busy or in an election. */
   public static VaultException temporary(String message) {
     return temporary(message, Duration.ZERO);
   }
@@ -56,7 +56,7 @@ public sealed class VaultException extends ExplainedException {
     return unanswered;
   }
 
-  /** Returns the pause that the node requested (Retry-After), or zero. */
+  /** Returns the delay that the node requested (Retry-After), or zero. */
   public Duration retryAfter() {
     return retryAfter;
   }

@@ -67,7 +67,7 @@ public enum VaultOperation {
     return this == SNAPSHOT || this == RESTORE || this == FORCE_RESTORE;
   }
 
-  /** Returns whether the request concerns the node that receives it, so no other may stand in. */
+  /** Returns whether the request concerns the node that receives it, so it must not be retried on another node. */
   boolean isForOneNode() {
     return switch (this) {
       case HEALTH, SEAL_STATUS, LEADER, RUNNING_REQUESTS, METRICS -> true;
@@ -76,7 +76,7 @@ public enum VaultOperation {
     };
   }
 
-  /** Returns whether a recovery can send thousands of these. */
+  /** Returns whether this is a data read, write or delete, of which a recovery can send thousands. */
   boolean transfersData() {
     return this == READ_SECRET || this == WRITE_SECRET || this == DELETE;
   }
@@ -84,7 +84,7 @@ public enum VaultOperation {
   /** Returns the maximum wait for the response headers. */
   Duration timeout(VaultSettings settings) {
     return switch (this) {
-      // The search for the active node waits for each node.
+      // Keep this short, because the search for the active node waits for every node.
       case HEALTH, SEAL_STATUS, LEADER -> Duration.ofSeconds(10);
       // A joining node waits for the leader's challenge before it responds.
       case JOIN, BOOTSTRAP -> Duration.ofMinutes(2);

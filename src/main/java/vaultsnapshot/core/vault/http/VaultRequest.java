@@ -62,15 +62,14 @@ public record VaultRequest(
 
   /**
    * Removes the secrets of this request from {@code text}. Proxies can repeat the request in JSON,
-   * where some characters are escaped. Then no part of the text is safe.
+   * where some characters are escaped. If an escaped secret is found, the whole text is redacted.
    */
   String redact(String text) {
     List<String> values =
         Stream.concat(token.stream(), secrets.stream())
             .map(Secret::value)
             .filter(value -> !value.isEmpty())
-            // A value such as "e" is also in its replacement, so each repetition would double the
-            // text.
+            // Remove duplicates: a value such as "e" also occurs in "(redacted)", so each repeated replacement would double the text.
             .distinct()
             .toList();
     String redacted = text;
@@ -85,7 +84,7 @@ public record VaultRequest(
         : redacted;
   }
 
-  /** Returns the same text for a value and its JSON form, even if it was escaped several times. */
+  /** Strips escapes and whitespace, so that a value matches its JSON form, even if that was escaped several times. */
   private static String withoutEscapes(String text) {
     String decoded =
         UNICODE_ESCAPE

@@ -11,8 +11,8 @@ import vaultsnapshot.core.text.Json;
 /**
  * A complete response. Its body can contain a token, so {@link #toString} omits it.
  *
- * @param address the node that answered, after redirects
- * @param retryAfter the pause that the node requested; zero if it requested none
+ * @param address the node that responded, after redirects
+ * @param retryAfter the delay that the node requested; zero if it requested none
  */
 public record VaultResponse(
     VaultRequest request, URI address, int status, Duration retryAfter, String body) {
@@ -23,7 +23,7 @@ public record VaultResponse(
   private static final Set<Integer> REFUSALS = Set.of(401, 403, 404, 405, 407);
 
   /**
-   * Throws if a gateway has answered in Vault's place. Otherwise, its login page could look like a
+   * Throws if a gateway responded instead of Vault. Otherwise, its login page could look like a
    * successful write, and its refusal like a missing policy. The message leaves out the body, which
    * can repeat the request's headers.
    *
@@ -58,13 +58,13 @@ public record VaultResponse(
     return this;
   }
 
-  /** We never ask for wrapping. The text search avoids parsing every response twice. */
+  /** Detects a wrapped response, which means a control group, because this client never requests wrapping. The text search avoids parsing every response twice. */
   private boolean isWrapped() {
     return body.contains("\"wrap_info\":{")
         && json().flatMap(json -> Json.object(json, "wrap_info")).isPresent();
   }
 
-  /** A load balancer can respond with its own error while the node is still working. */
+  /** Like {@code requireSuccess}, but treats a load balancer's own 5xx as an unknown outcome, because the node may still be working. */
   public void requireAccepted() throws VaultException {
     if (status >= 500 && !hasErrors()) {
       throw VaultException.broken(failure().getMessage(), true, failure());
@@ -74,7 +74,7 @@ public record VaultResponse(
 
   /** Returns an exception with Vault's message and a hint. */
   public VaultException failure() {
-    // A short secret, such as "of", can blot out the words by which a hint is found.
+    // Also search the unredacted errors: redacting a short secret, such as "of", can remove the words that select a hint.
     String unredacted = String.join("; ", Json.texts(json().orElseGet(JsonObject::new), "errors"));
     String hint = VaultErrorHints.of(request.operation(), status, errors() + unredacted);
     return failure(status == 403 ? VaultErrorHints.forOrigin(hint, request.tokenOrigin()) : hint);
@@ -169,10 +169,10 @@ public record VaultResponse(
                 : errors);
   }
 
-  /** Vault writes lists in several lines. Control characters could manipulate a terminal. */
+  /** Joins Vault's multi-line error lists, and removes control characters, which could manipulate a terminal. */
   private static String inOneLine(String error) {
     return error
-        // A secret such as "1" is redacted in this count too.
+        // The error count itself may have been redacted, if a secret is a digit such as "1".
         .replaceFirst("^(\\d|\\(redacted\\))+ errors? occurred:", "")
         .replaceAll("\\*|[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", " ")
         .replaceAll(" {2,}", ", ")

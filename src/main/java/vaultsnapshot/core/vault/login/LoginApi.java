@@ -91,8 +91,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   }
 
   /**
-   * Checks that the token doesn't wrap another one. This request doesn't use it up, but any other
-   * would.
+   * Rejects a response-wrapping token. This lookup doesn't consume the token, but any other request would.
    *
    * @throws VaultException if it is a wrapping token
    */
@@ -107,7 +106,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   }
 
   /**
-   * A login method's request.
+   * An auth method's login request.
    *
    * @param check what to check if Vault refuses it
    */

@@ -7,7 +7,7 @@ public sealed interface RevocationResult {
   /** The token is a batch token, or it comes from the secret. */
   record NotNeeded(String reason) implements RevocationResult {}
 
-  /** A token from the secret will expire. The reason says what to change. */
+  /** Renewing the stored token failed, so it will expire. The reason says what to change. */
   record NotRenewed(String reason) implements RevocationResult {}
 
   /** The token stays valid until it expires. The reason says what to change. */

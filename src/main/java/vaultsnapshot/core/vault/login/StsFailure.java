@@ -23,7 +23,7 @@ final class StsFailure {
   private StsFailure() {}
 
   /**
-   * Returns nothing if Vault has refused the login itself.
+   * Explains the STS failure, or returns empty if Vault itself rejected the login.
    *
    * @param regionAdvice how to make the function and Vault use the same STS Region
    */

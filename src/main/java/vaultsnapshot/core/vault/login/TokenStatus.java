@@ -13,7 +13,7 @@ import vaultsnapshot.core.vault.http.VaultErrorHints;
 /**
  * What {@code auth/token/lookup-self} says about a token.
  *
- * @param uses how often the token still works; 0 is unlimited
+ * @param uses the number of remaining uses; 0 is unlimited
  * @param ttl zero only for root tokens
  * @param periodic whether renewals can keep the token valid forever
  * @param namespace without a trailing slash
@@ -35,7 +35,7 @@ public record TokenStatus(
     String entityId,
     List<String> policies,
     List<String> identityPolicies) {
-  /** Stands for a token that may not look itself up. */
+  /** The placeholder for a token that isn't allowed to look itself up. */
   public static final TokenStatus UNKNOWN = read(Json.of());
 
   private static final String ADVICE =
@@ -77,7 +77,7 @@ public record TokenStatus(
     return Json.wholeNumber(data, name).orElse(0L);
   }
 
-  /** Returns whether each request brings the token closer to its end. */
+  /** Returns whether the token has a use limit ({@code num_uses}). */
   public boolean isLimited() {
     return uses != 0;
   }

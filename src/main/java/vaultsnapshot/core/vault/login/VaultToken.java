@@ -9,7 +9,7 @@ public record VaultToken(Secret value, Kind kind) {
   public enum Kind {
     /** From a login. The function revokes it. */
     SERVICE,
-    /** From a login. It works only for some requests, and Vault revokes it after the last one. */
+    /** From a login. It has a use limit, and Vault revokes it after the last use. */
     LIMITED,
     /** From a login. It expires, and Vault refuses to revoke it (400). */
     BATCH,

@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.snapshot.items.FieldChange;
  *     locked namespace
  * @param secretIds how many secret IDs an added or deleted AppRole has, or how many of a changed
  *     one were destroyed
- * @param createdAgain whether an item or engine was deleted, and another one has its name now
+ * @param createdAgain whether an item or engine was deleted, and then created again under the same name
  * @param at when it changed, if the snapshot says so
  */
 public record Change(
@@ -26,7 +26,7 @@ public record Change(
     Optional<Long> secretIds,
     boolean createdAgain,
     Optional<Instant> at) {
-  /** Returns a change of which nothing more is known. */
+  /** Returns a change without counts or a time. */
   static Change of(Kind kind, String path, Subject subject, FieldChange... fields) {
     return new Change(
         kind,
@@ -59,15 +59,15 @@ public record Change(
     DELETED
   }
 
-  /** What the path names. */
+  /** The kind of object at the path. */
   public enum Subject {
     ITEM,
-    /** A KV secret whose time of deletion lies between the snapshots. Nobody has written it. */
+    /** A KV secret whose deletion time passed between the snapshots, without any write. */
     EXPIRED_SECRET,
     /** A whole secrets engine. */
     ENGINE,
     LOGIN_METHOD,
-    /** A record that the table doesn't know. The path ends with its name in the storage. */
+    /** A storage record that {@code ItemTable} doesn't recognize. The path ends with its name in storage. */
     RECORD,
     /** A namespace with its own unseal keys. */
     LOCKED_NAMESPACE

@@ -5,12 +5,12 @@ import java.util.Set;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 
 /**
- * A change, with what a program needs to follow its item through other snapshots.
+ * A change, with the identifiers needed to find its item in other snapshots.
  *
  * @param source the item's main record, in the first snapshot if it is there
  * @param ids what identifies the item. One that was created again can have two
  * @param paths the item's complete paths in both snapshots, and that of the mount that it tunes
- * @param policy both texts, if the item is a policy
+ * @param policy the old and new policy text, if the item is a policy
  */
 public record ChangedItem(
     Change change,

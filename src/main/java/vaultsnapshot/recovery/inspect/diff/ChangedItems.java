@@ -28,17 +28,17 @@ import vaultsnapshot.recovery.snapshot.items.OidcClients;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 
-/** Collects the parts that differ, and makes one change of those that belong to the same item. */
+/** Collects the item parts that differ between two snapshots, and combines them into one change per item. */
 final class ChangedItems {
   static final String REWRITES = "rewrites";
 
   /** The fields whose members are the IDs of entities or groups. */
   private static final Set<String> REFERENCES = Set.of("members", "parent_groups");
 
-  /** The salts by their keys. */
+  /** The mounts' salts, by storage key. */
   final Map<String, String> salts = new HashMap<>();
 
-  /** The sizes of added and deleted mounts by their folders. */
+  /** The entry counts of added and deleted mounts, by storage prefix. */
   final Map<String, Long> mountEntries = new HashMap<>();
 
   private final Side before;
@@ -47,7 +47,7 @@ final class ChangedItems {
   private final Map<String, Item> items = new LinkedHashMap<>();
   private final Map<String, Version> versions = new HashMap<>();
 
-  /** The numbers of secret IDs that came and went with their roles, by their folders. */
+  /** The number of secret IDs that were added or deleted along with their role, by storage prefix. */
   private final Map<String, Long> secretIds = new HashMap<>();
 
   private final Map<String, Long> destroyedSecretIds = new HashMap<>();
@@ -116,7 +116,7 @@ final class ChangedItems {
     this.noise = noise;
   }
 
-  /** Adds what a record contained and contains. */
+  /** Compares a record's item parts in the two snapshots, and keeps those that differ. */
   void add(List<ItemPart> old, List<ItemPart> now) {
     Map<String, ItemPart> unmatched = new LinkedHashMap<>();
     now.forEach(part -> unmatched.put(part.id(), part));
@@ -155,7 +155,7 @@ final class ChangedItems {
   }
 
   /**
-   * Adds a secret ID that only one snapshot has. A role is stored before its secret IDs.
+   * Adds a secret ID that only one snapshot has. A role's record sorts before its secret IDs, so a changed role is already known.
    *
    * @return false if the secret ID was issued, expired or could be used up, which is noise
    */
@@ -179,7 +179,7 @@ final class ChangedItems {
     return false;
   }
 
-  /** Passes on the changes in the scope, and returns the number of the others. */
+  /** Passes the changes within the scope to the receiver, and returns the number outside it. */
   long describe(Scope scope, Consumer<ChangedItem> receiver) throws IOException {
     pairNamesakes();
     findMountsEnabledAgain();
@@ -264,8 +264,7 @@ final class ChangedItems {
   }
 
   /**
-   * Finds the names of members, and the roles of destroyed secret IDs. Their own records were
-   * equal, and to remember all of those would take as much memory as the snapshot.
+   * Rereads the first snapshot for the names of group members, and the roles of destroyed secret IDs. Those records didn't change, and caching all unchanged records would take as much memory as the snapshot.
    */
   private void findUnchangedItems() throws IOException {
     Set<String> wanted = new HashSet<>();
@@ -319,7 +318,7 @@ final class ChangedItems {
     Form form = part.type().form();
     String path = scope.shorten(part.path());
     if (!part.isMain()) {
-      // A companion changed alone, such as the older versions of a transit key.
+      // Only a secondary record of the item changed, such as the older versions of a transit key.
       FieldChange data = FieldChange.of(part.source().name().replaceFirst("(?s)/.*", ""), true);
       return Optional.of(Change.of(Kind.CHANGED, path, Subject.ITEM, data));
     }
@@ -334,7 +333,7 @@ final class ChangedItems {
       noise.accept(isMount ? ItemTable.BOOKKEEPING : "logins");
       return Optional.empty();
     }
-    // A certificate is noise, so the path of one always means its revocation.
+    // Issued certificates are ignored as noise, so a certificate's path always refers to its revocation.
     boolean isRevocation = part.type().isOnlyByName();
     boolean wasTidied = isRevocation && kind == Kind.DELETED && part.isExpiredAt(after.takenAt);
     if (wasTidied) {

@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
-/** Reads two snapshots side by side, and decides what each differing record is. */
+/** Reads two snapshots side by side, and classifies each record that differs. */
 final class Comparison {
   static final String SECRET_IDS = "secret IDs";
   private static final String QUOTAS = "sys/quotas/";
@@ -69,7 +69,7 @@ final class Comparison {
     }
   }
 
-  /** The salt tells to which KV secret the data of a version belongs. */
+  /** Saves a mount's salt, which is needed to match KV version data to its secret. */
   private void rememberSalt(Side side) throws IOException {
     String key = side.reader.key();
     if (key.endsWith("/salt") && side.name().type().form() == Form.ENGINE_KEY) {
@@ -90,7 +90,7 @@ final class Comparison {
       newTokens += name.isToken() ? 1 : 0;
       newSecretIds += form == Form.SECRET_ID ? 1 : 0;
     }
-    // The settings stand before the quotas themselves.
+    // sys/quotas/config sorts before the quotas, so a pause is detected before they are compared.
     if (name.key().equals(QUOTAS + "config")) {
       paused = isPaused(side) || (inBoth && isPaused(other));
     }
@@ -155,7 +155,7 @@ final class Comparison {
     }
   }
 
-  /** The cluster keeps a copy of its root key, which begins with the number of its newest key. */
+  /** Returns the keyring's newest term. It is in the first four bytes of the cluster's encrypted copy of its root key. */
   private static int newestTerm(Side side) {
     Map<String, byte[]> core = side.snapshot.entries();
     byte[] copy = core.getOrDefault("core/root-key", core.get("core/master"));
@@ -213,7 +213,7 @@ final class Comparison {
         unreadable.all().stream().filter(item -> scope.touches(item.path())).toList());
   }
 
-  /** A damaged record is hidden in its snapshot, which makes its item look added or deleted. */
+  /** Drops the changes of items with damaged records. Those records are hidden from the comparison, so their items would look added or deleted. */
   private void removeUnreadable(List<ChangedItem> changes, UnreadableItems unreadable)
       throws IOException {
     KnownDamage earlier = KnownDamage.behind(before.snapshot);

@@ -28,10 +28,9 @@ final class KvUpgrades {
   }
 
   /**
-   * Returns the hashes of the current values by the secrets' IDs, as {@link ItemPart#DATA} has them
-   * for KV v1.
+   * Returns the hash of each KV v2 secret's current value by secret ID, in the form that {@link ItemPart#DATA} uses for KV v1.
    *
-   * @param salts by their keys
+   * @param salts the mounts' salts, by storage key
    */
   static Map<String, String> hashValues(
       OpenSnapshot snapshot, List<ItemPart> secrets, Map<String, String> salts) throws IOException {

@@ -6,9 +6,8 @@ import java.util.List;
 /**
  * The part of a cluster to compare.
  *
- * @param namespace with a slash at its end; empty for the root namespace. Paths start below it
- * @param paths items or folders; none for everything. With a slash at its end, a path is only a
- *     folder
+ * @param namespace with a trailing slash; empty for the root namespace. The paths are relative to it
+ * @param paths items or path prefixes; empty for everything. A path with a trailing slash matches only as a prefix
  */
 public record Scope(String namespace, List<String> paths) {
   public static final Scope EVERYTHING = new Scope("", "");
@@ -59,7 +58,7 @@ public record Scope(String namespace, List<String> paths) {
     return contains(folder) || (folder.endsWith("/") && isAbove);
   }
 
-  /** Returns the path as people type it in the namespace. */
+  /** Returns the path relative to the scope's namespace. */
   String shorten(String fullPath) {
     return fullPath.startsWith(namespace) && !fullPath.equals(namespace)
         ? fullPath.substring(namespace.length())

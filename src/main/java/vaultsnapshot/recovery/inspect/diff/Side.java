@@ -40,7 +40,7 @@ final class Side implements Closeable {
     return hasRecord;
   }
 
-  /** Compares the keys in the order of the snapshots. The end comes after all keys. */
+  /** Compares both sides' current keys in snapshot order. A side with no records left sorts last. */
   int compareKey(Side other) {
     return hasRecord && other.hasRecord
         ? Arrays.compareUnsigned(reader.key().getBytes(UTF_8), other.reader.key().getBytes(UTF_8))
@@ -60,7 +60,7 @@ final class Side implements Closeable {
     return RecordReader.read(name, content(), takenAt);
   }
 
-  /** Reads the items in some folders again. */
+  /** Rereads the items under the given storage prefixes. */
   void search(Collection<String> folders, Consumer<ItemPart> receiver) throws IOException {
     snapshot.scan(
         folders,

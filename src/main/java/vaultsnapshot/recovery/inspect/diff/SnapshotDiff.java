@@ -14,10 +14,10 @@ import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
  * @param from when the first snapshot was taken
  * @param items sorted by their paths
  * @param outside the number of changes that aren't in the scope
- * @param noise the numbers of differing records that people wouldn't miss, by their kinds
+ * @param noise the number of routine record changes that aren't listed as items, by kind
  * @param rekeyed whether the unseal keys, the recovery keys or the seal changed
- * @param rotated whether the cluster got a new key for its data
- * @param paused whether one was taken in the pause of {@code recover}, which changes the quotas
+ * @param rotated whether the barrier's encryption key was rotated
+ * @param paused whether either snapshot was taken during a pause of {@code recover}, which changes the quotas
  * @param coreRecords other differing records that describe the cluster itself
  * @param unreadable the damaged items in the scope, which {@code items} leaves out
  */
@@ -36,7 +36,7 @@ public record SnapshotDiff(
     List<String> coreRecords,
     List<UnreadableItems.Unreadable> unreadable) {
 
-  /** Compares what was written. Memory grows with the differences, not with the snapshots' size. */
+  /** Compares the records of two snapshots, without looking for expired KV secrets. Memory grows with the differences, not with the snapshots' size. */
   public static SnapshotDiff between(OpenSnapshot from, OpenSnapshot to, Scope scope)
       throws IOException {
     try (Side before = new Side(from);

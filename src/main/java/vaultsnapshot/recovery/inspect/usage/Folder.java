@@ -3,8 +3,7 @@ package vaultsnapshot.recovery.inspect.usage;
 import java.util.Optional;
 
 /**
- * A folder in the first or second level of a KV engine. Deeper ones count to it, so that there are
- * few.
+ * A path one or two levels deep in a KV engine. Deeper paths are counted under it, to limit the number of rows.
  *
  * @param engine the engine's path
  * @param name with a slash at its end

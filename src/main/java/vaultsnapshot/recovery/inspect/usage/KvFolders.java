@@ -19,12 +19,12 @@ import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvVersions;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
-/** Finds the folders to which the entries of KV engines belong. It needs them in their order. */
+/** Maps the storage entries of KV engines to their secrets' parent paths. Entries must arrive in key order. */
 final class KvFolders {
-  /** The KV engines by the folders of their entries. */
+  /** The KV engines, by storage prefix. */
   private final Map<String, Engine> engines = new HashMap<>();
 
-  /** The folders of KV v2 engines. A version has the position of its folder in this list. */
+  /** The current KV v2 engine's paths. Each secret version refers to its path by an index into this list. */
   private final List<Folder> folders = new ArrayList<>();
 
   private final KvVersionFolders versions;
@@ -37,13 +37,13 @@ final class KvFolders {
   /**
    * A KV engine.
    *
-   * @param names the prefix of the keys that contain names
-   * @param data the prefix of the keys of versions
+   * @param names the storage prefix of the entries that contain secret names
+   * @param data the storage prefix of the version data
    */
   private record Engine(
       Namespace namespace, KvMount mount, String path, String names, String data, String salt) {}
 
-  /** Uses the empty file, which the caller closes. */
+  /** Takes an empty scratch file, which the caller closes. */
   KvFolders(StagedFile scratch) {
     versions = new KvVersionFolders(scratch);
   }
@@ -75,7 +75,7 @@ final class KvFolders {
   }
 
   /**
-   * Returns the entry's folder, if it is a secret in one.
+   * Returns the parent path of the entry's KV secret, or empty for other entries and top-level secrets.
    *
    * @param mountFolder the beginning of {@code key} that names its engine
    */
@@ -105,7 +105,7 @@ final class KvFolders {
   private Optional<Folder> addSecret(Engine engine, KvMetadata secret) throws IOException {
     Optional<Folder> folder = Folder.ofSecret(engine.path(), secret.name());
     if (folder.isPresent()) {
-      // The secrets of a folder follow each other.
+      // Secrets with the same parent path are adjacent in key order.
       if (folders.isEmpty() || !folders.getLast().equals(folder.get())) {
         folders.add(folder.get());
       }
@@ -117,7 +117,7 @@ final class KvFolders {
     return folder;
   }
 
-  /** Looks up the first 64 bits of the hash. A slash stands after its first three digits. */
+  /** Finds a version's path by the first 64 bits of the hash in its key. The key has a slash after the hash's first three hex digits. */
   private Optional<Folder> folderOfVersion(String key, int start) throws IOException {
     long hash;
     try {

@@ -13,8 +13,7 @@ import java.util.Queue;
 import vaultsnapshot.core.stream.StagedFile;
 
 /**
- * Remembers the folder of each version of a KV v2 engine, until the version's own entry comes. That
- * entry has only a hash in its key, and follows the metadata of all secrets.
+ * Remembers the parent path of each KV v2 secret version until the version's data entry is read. That entry's key contains only a hash, and sorts after the metadata of all secrets.
  *
  * <p>There can be many millions. So they are sorted in batches and written to a temporary file,
  * which gets no names, only hashes and numbers. The entries are sorted by their hashes too, so each
@@ -34,7 +33,7 @@ final class KvVersionFolders {
 
   private record Version(long hash, int folder) {}
 
-  /** Uses the empty file, which the caller closes. */
+  /** Takes an empty scratch file, which the caller closes. */
   KvVersionFolders(StagedFile file) {
     this.file = file;
   }
@@ -54,7 +53,7 @@ final class KvVersionFolders {
   }
 
   /**
-   * Returns the folder of a version. Add all versions first, and ask in the order of the hashes.
+   * Returns the index of a version's parent path. Add all versions first, then query in ascending hash order.
    */
   Optional<Integer> find(long hash) throws IOException {
     if (!unsorted.isEmpty()) {

@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
-/** Counts what fills a snapshot, and so the cluster's storage. */
+/** Breaks down the size of a snapshot, and so of the cluster's storage. */
 public final class StorageUsage {
   private static final String NAMESPACES = "namespaces/";
   private static final String LEASES = "sys/expire/id/";
@@ -22,16 +22,16 @@ public final class StorageUsage {
   private final Map<Folder, Sum> folders = new HashMap<>();
   private final Map<String, Sum> leases = new HashMap<>();
 
-  /** The folder of the last mount, because its entries follow each other. */
+  /** The storage prefix of the previous entry's mount, cached because a mount's entries are adjacent. */
   private String mountFolder = "";
 
   private Sum mount = new Sum();
 
-  /** The names of namespaces, engines and auth methods by their folders and UUIDs. */
+  /** The display names of namespaces by storage prefix, and of mounts by UUID. */
   private final Map<String, String> names = new HashMap<>();
 
   /**
-   * Some entries.
+   * The count and total size of a group of storage entries.
    *
    * @param name what they are
    * @param bytes their size in the cluster's storage
@@ -55,7 +55,7 @@ public final class StorageUsage {
 
   private StorageUsage() {}
 
-  /** Counts without unseal keys. Then engines have only UUIDs, and KV v2 has no folders. */
+  /** Counts without unseal keys. Mounts then appear only by UUID, and KV engines aren't broken down by path. */
   public static StorageUsage of(SealedSnapshot snapshot, StagedFile scratch) throws IOException {
     return new StorageUsage().count(snapshot.archive(), new KvFolders(scratch));
   }
@@ -92,7 +92,7 @@ public final class StorageUsage {
     return this;
   }
 
-  /** Uses no patterns, which would take most of the time. */
+  /** Adds an entry to its group. Avoids regular expressions, which would dominate the run time. */
   private void add(String key, long bytes) {
     if (!mountFolder.isEmpty() && key.startsWith(mountFolder)) {
       mount.add(bytes);
@@ -121,7 +121,7 @@ public final class StorageUsage {
 
   private static String describe(String key) {
     if (key.startsWith("sys/expire/")) {
-      return "leases"; // Each has an entry that names its token.
+      return "leases"; // The index of leases by token.
     }
     if (key.startsWith("sys/token/")) {
       return "tokens";
@@ -138,14 +138,14 @@ public final class StorageUsage {
     return sorted(parts);
   }
 
-  /** Returns the folders of KV engines, each with all that is below it, the largest first. */
+  /** Returns the sizes of the paths in KV engines, each including its subpaths, the largest first. */
   public List<Size> folders() {
     Map<String, Sum> totals = new HashMap<>();
     folders.forEach((folder, own) -> {
       sum(totals, folder.path()).add(own);
       folder.parent().ifPresent(parent -> sum(totals, parent.path()).add(own));
     });
-    // A parent with nothing but one folder would repeat its row.
+    // Omit a parent that contains only one subpath, because it would duplicate that row.
     folders.forEach((folder, own) ->
         folder
             .parent()
@@ -155,7 +155,7 @@ public final class StorageUsage {
     return sorted(totals);
   }
 
-  /** Returns the largest groups of leases, by the paths that created them. */
+  /** Returns the sizes of leases, grouped by the path that created them, the largest first. */
   public List<Size> leases() {
     return sorted(leases);
   }

@@ -1,5 +1,5 @@
 /**
- * Counts what fills a snapshot. Start reading at {@link
+ * Breaks down a snapshot's size by mount and path. Start reading at {@link
  * vaultsnapshot.recovery.inspect.usage.StorageUsage}.
  */
 @NullMarked
