@@ -162,18 +162,18 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
     return ExitCode.USAGE;
   }
 
-  /** Returns a parser with only the commands that the arguments need. Without any, it has all. */
+  /** Returns a parser with only the commands that the arguments need. Without arguments, it has all commands. */
   CommandLine commandLine(String... typed) {
     CommandLine root = new CommandLine(this);
     AwsOptions aws = new AwsOptions();
-    // Picocli reads each command by reflection. For all of them, that delays the start noticeably.
+    // Picocli reads each command by reflection. Loading all of them would slow startup noticeably.
     if (typed.length == 1 && HELP_OPTIONS.contains(typed[0])) {
       allCommands().forEach(command -> root.addSubcommand(Overview.headerOf(command)));
     } else {
       findStandalone(typed).ifPresentOrElse(root::addSubcommand, () -> addAllCommands(root));
       addAwsOptions(root, aws);
     }
-    // As with the AWS CLI, these options can also stand before the command.
+    // As with the AWS CLI, these options can also come before the command.
     AwsOptions leading = new AwsOptions();
     root.addMixin("aws", leading);
     Overview.addTo(root, context.layouts().out());
@@ -228,10 +228,10 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
   }
 
   private void addAllCommands(CommandLine root) {
-    // An early version had this command. "verify" does the same.
+    // 'inspect' is a hidden legacy alias of 'verify'.
     CommandLine inspect = new CommandLine(new VerifyCommand(context));
     inspect.getCommandSpec().usageMessage().hidden(true);
-    // An early version had this name too.
+    // 'generate-completion' is a hidden legacy alias of 'completion'.
     CommandLine completion = new CommandLine(new CompletionCommand(context));
     completion.getCommandSpec().name("generate-completion").usageMessage().hidden(true);
     allCommands().forEach(root::addSubcommand);

@@ -15,15 +15,12 @@ import vaultsnapshot.cli.terminal.SecretsInArguments;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 
-/** Holds back the document of {@code --json}, so that a failure can add its {@code error} to it. */
+/** Buffers the output of {@code --json}, so that a failure can add an {@code error} field to it. */
 final class JsonOutput {
   private final ByteArrayOutputStream document = new ByteArrayOutputStream();
   private Optional<String> failure = Optional.empty();
 
-  /**
-   * Returns whether the arguments ask a command for a document. It reads the words itself, because
-   * a usage error leaves no parsed options.
-   */
+  /** Returns whether the arguments request JSON output. It scans the raw arguments, because a usage error leaves no parsed options. */
   static boolean isRequested(List<String> arguments, Supplier<CommandLine> root) {
     if (arguments.stream()
         .takeWhile(word -> !word.equals("--"))
@@ -34,7 +31,7 @@ final class JsonOutput {
     for (String word : arguments) {
       command = command.getSubcommands().getOrDefault(word, command);
     }
-    // A script must never take an error of kv for a secret, or for a complete list.
+    // kv is excluded, so that a script never mistakes an error document for a secret or a complete list.
     return command.getCommandSpec().findOption("--json") != null
         && !command.getParent().getCommandName().equals("kv");
   }

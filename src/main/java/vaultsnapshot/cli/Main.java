@@ -18,7 +18,7 @@ import vaultsnapshot.cli.terminal.RedirectedOutput;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.core.config.NativeCrypto;
 
-/** Starts the command line. */
+/** The CLI's entry point. */
 public final class Main {
   private static final Set<String> HELP_COMMANDS = Set.of("help", "version", "completion");
 
@@ -52,10 +52,7 @@ public final class Main {
     System.exit(exitCode);
   }
 
-  /**
-   * Each client gets its profile from an {@code AwsSession}. Parts of the SDK would still read the
-   * shell's profile themselves, and crash on files that the AWS CLI accepts.
-   */
+  /** Hides the AWS config files from the SDK. Each client gets its profile from an {@code AwsSession}, but parts of the SDK would still read the shell's profile, and crash on files that the AWS CLI accepts. */
   private static void hideProfilesFromSdk() {
     System.setProperty("aws.configFile", "/dev/null");
     System.setProperty("aws.sharedCredentialsFile", "/dev/null");

@@ -81,7 +81,7 @@ public final class SpareKeyCommand implements Callable<Integer> {
     return ExitCode.SUCCESS;
   }
 
-  /** Fails before the holders of the keys have typed them. */
+  /** Validates the destination early, before the key holders enter their recovery keys. */
   private void requireDestination() throws InvalidInputException {
     if (file.isEmpty()) {
       if (SnapshotFile.find(chosen.value()).isPresent()

@@ -199,7 +199,7 @@ public final class VerifyCommand implements Callable<Integer> {
     return listed.stream().map(ListedSnapshot::name).toList();
   }
 
-  /** Finds the snapshots that would have been selected too, or instead, if they still existed. */
+  /** Finds deleted snapshots that the arguments would have selected if they still existed. */
   private List<SnapshotName> findDeleted(CatalogConnection store, List<SnapshotName> selected)
       throws IOException, InterruptedException {
     boolean several = all || since.isPresent();

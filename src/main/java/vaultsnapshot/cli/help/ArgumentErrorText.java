@@ -24,7 +24,7 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
   private static final String NEVER =
       "Never pass a secret as an argument: other users can see it in the process list, and your shell saves it.";
 
-  /** What other programs call our commands and options. */
+  /** Maps other tools' command and option names to ours, for "Did you mean" suggestions. */
   private static final Map<String, String> OTHER_NAMES =
       Map.of(
           "ls", "list",
@@ -76,7 +76,7 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
     String word = name.replaceFirst("^--?", "");
     // Vault's own options have only one dash.
     String suggestion = hintFor(word).orElseGet(() -> suggest("--" + word, optionNames()));
-    // After a single letter, a value can follow without a blank, as in -pSECRET.
+    // After a single letter, a value can follow without a space, as in -pSECRET.
     boolean mayHaveValue = !name.startsWith("--") && word.length() > 1 && suggestion.isEmpty();
     if (mayHaveValue || !SHORT_WORD.matcher(word).matches()) {
       return "%s is an unknown option. It isn't shown, because it may contain a secret. %s"
@@ -108,7 +108,7 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
         : " To skip the confirmation, use %s.".formatted(String.join(" and ", options));
   }
 
-  /** Of equal arguments, the last one is the surplus one. */
+  /** If an argument is repeated, its last occurrence is the extra one. */
   private String position(String argument) {
     int index = arguments.lastIndexOf(argument);
     return index < 0 ? "An argument" : "Argument " + (index + 1);
@@ -167,7 +167,7 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
     return errors[typed.length()][name.length()];
   }
 
-  /** Returns the message without the argument that isn't a number, a date or another known form. */
+  /** Returns the error message with the invalid value removed, because the value could be a secret. */
   private String withoutValues() {
     String message =
         Optional.ofNullable(failure.getMessage())

@@ -40,7 +40,7 @@ public final class CompletionCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     context.printData(AutoComplete.bash("vault-snapshot", specification.root().commandLine()));
-    // In a clone, people type the path.
+    // In a clone of the repository, users run the CLI as ./vault-snapshot.
     context.printData("complete -F _complete_vault-snapshot -o default ./vault-snapshot");
     return ExitCode.SUCCESS;
   }

@@ -14,7 +14,7 @@ import vaultsnapshot.core.config.Version;
 public final class Overview {
   private static final int WIDTH = 80;
 
-  /** Picocli accepts no less. */
+  /** The smallest help width that picocli accepts. */
   private static final int MIN_WIDTH = 55;
 
   private record Group(String purpose, List<String> commands) {}
@@ -31,7 +31,7 @@ public final class Overview {
 
   private Overview() {}
 
-  /** Gives all commands their help. */
+  /** Sets the help's layout for all commands, and the grouped command list for the root command. */
   public static void addTo(CommandLine root, Layout layout) {
     root.setUsageHelpWidth(layout.isPlain() ? WIDTH : Math.clamp(layout.width(), MIN_WIDTH, WIDTH));
     style(root);

@@ -153,7 +153,7 @@ public final class DiffCommand implements Callable<Integer> {
 
   private Interval betweenSnapshots(String first, String second, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
-    // A wrong argument must show before the first download.
+    // Resolve both arguments first, so that a wrong one fails before any download.
     try (SelectedSnapshot one = SnapshotSelector.select(context, first);
         SelectedSnapshot other = SnapshotSelector.select(context, second)) {
       context.note("From: " + one.location());
@@ -221,7 +221,7 @@ public final class DiffCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     String namespace = scope().namespace();
     if (!namespace.isEmpty() && !before.namespaces().contains(namespace)) {
-      after.namespace(context.namespace()); // Explains that it doesn't exist.
+      after.namespace(context.namespace()); // Throws if the later snapshot lacks the namespace too.
     }
     return SnapshotDiff.withExpiries(before, after, scope());
   }
@@ -278,7 +278,7 @@ public final class DiffCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns the snapshots since a time, and the one before them, in which the changes start.
+   * Returns the snapshots since a time, plus the preceding one as the baseline.
    *
    * @param leftOut gets those that can't be read
    */
@@ -291,7 +291,7 @@ public final class DiffCommand implements Callable<Integer> {
     }
     List<ListedSnapshot> chosen = new ArrayList<>();
     for (ListedSnapshot listed : all) {
-      // A time never selects the backups that restore takes.
+      // Selecting by time skips pre-restore backups.
       if (listed.name().beforeRestore()) {
         continue;
       }

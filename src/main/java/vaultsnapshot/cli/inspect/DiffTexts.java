@@ -46,7 +46,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
 
-/** Prints the results of {@code diff}: the changes to standard output, all else as notes. */
+/** Prints the results of {@code diff}: the changes to standard output, and everything else to standard error. */
 record DiffTexts(
     CommandContext context, Scope scope, boolean json, boolean patch, Optional<Path> spareKey) {
   /** One long path mustn't push the details of all lines to the right. */
@@ -54,7 +54,7 @@ record DiffTexts(
 
   private static final int MAX_LISTED = 20;
 
-  /** With more changes, a command names their folder. */
+  /** The most paths that a suggested 'recover' lists. With more changes, 'undo' is suggested instead. */
   private static final int MAX_TYPED = 3;
 
   /**
@@ -238,12 +238,12 @@ record DiffTexts(
       return Optional.empty();
     }
     if (reverted.stream().anyMatch(item -> item.change().hasCredentials())) {
-      // Whether the old credentials are wanted, and what they would destroy, only shows in a plan.
+      // Suggest no command: only a plan shows whether the old credentials are wanted, and what they would overwrite.
       return Optional.of(
           "The last edit changed passwords or keys, in the interval ending %s. 'recover' and 'undo' only revert those with --old-credentials. The snapshot before it is %s"
               .formatted(interval.until(), SafeText.word(interval.from())));
     }
-    // For a folder or a mount, --overwrite would also revert later work.
+    // For a prefix or a mount, --overwrite would also revert later work.
     boolean areFewItems =
         paths.size() <= MAX_TYPED && paths.stream().noneMatch(path -> path.endsWith("/"));
     SuggestedCommand command =
@@ -287,7 +287,7 @@ record DiffTexts(
     return lines;
   }
 
-  /** A mistyped path or a forgotten variable mustn't look as if nothing had happened. */
+  /** Prints notes about the namespace and about paths without changes, so that a mistyped path or a forgotten VAULT_NAMESPACE isn't mistaken for "no changes". */
   private void explainScope(List<Interval> intervals) {
     if (!scope.namespace().isEmpty()) {
       context.note(

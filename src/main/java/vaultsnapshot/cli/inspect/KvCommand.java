@@ -179,7 +179,7 @@ public record KvCommand(CommandContext context) {
     return ExitCode.SUCCESS;
   }
 
-  /** Blanks at the end of a path count only if the snapshot has such a name. */
+  /** Reads the path as typed, and retries without surrounding whitespace if the snapshot has no such secret. */
   private static KvSecret read(KvSecrets secrets, String path, Optional<Long> version)
       throws IOException, InterruptedException {
     try {
@@ -205,7 +205,7 @@ public record KvCommand(CommandContext context) {
                   secret.path(), name, Printable.line(String.join(", ", secret.data().keySet()))));
     }
     String value = text(secret.data().get(name)) + "\n";
-    // Programs need the exact value, but a terminal would obey its control characters.
+    // Programs need the exact value, but a terminal would interpret its control characters.
     String shown = SafeOutput.isTerminal() ? Printable.lines(value) : value;
     context.out().writeBytes(shown.getBytes(StandardCharsets.UTF_8));
   }

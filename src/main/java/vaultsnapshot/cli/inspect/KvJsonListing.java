@@ -11,7 +11,7 @@ final class KvJsonListing {
   private final String prefix;
   private boolean isEmpty = true;
 
-  /** Prints the path of a namespace, as the user has typed it, before each secret. */
+  /** Creates a listing that puts the namespace prefix, as the user typed it, before each secret's path. */
   KvJsonListing(CommandContext context, String prefix) {
     this.context = context;
     this.prefix = prefix;
@@ -28,7 +28,7 @@ final class KvJsonListing {
     isEmpty = false;
   }
 
-  /** After a failure, the list stays open, so that no program takes it for complete. */
+  /** Closes the JSON list. It isn't called after a failure, so that no program mistakes a partial list for a complete one. */
   void finish() {
     if (!isEmpty) {
       context.printData("\n]}");

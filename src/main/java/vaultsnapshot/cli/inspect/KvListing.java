@@ -24,10 +24,10 @@ final class KvListing {
   private long deleted;
   private boolean isEmpty = true;
 
-  /** A batch of whole secrets would outlive the young generation, and memory would grow. */
+  /** Holds only two strings, because a batch of whole secrets would outlive the young GC generation, and grow the heap. */
   private record Row(String path, String text) {}
 
-  /** Prints the path of a namespace, as the user has typed it, before each secret. */
+  /** Creates a listing that puts the namespace prefix, as the user typed it, before each secret's path. */
   KvListing(CommandContext context, String prefix) {
     this.context = context;
     this.prefix = prefix;
@@ -53,7 +53,7 @@ final class KvListing {
     }
   }
 
-  /** A format string would be parsed again for each of the secrets. */
+  /** Uses concatenation, because a format string would be parsed again for every secret. */
   private static String line(String version, String time, String path) {
     return version + blanks(VERSION_WIDTH, version) + time + blanks(TIME_WIDTH, time) + path + "\n";
   }
@@ -70,7 +70,7 @@ final class KvListing {
     batch.clear();
   }
 
-  /** Prints the last rows. The deleted secrets are named apart, because scripts read the rows. */
+  /** Prints the last rows. Deleted secrets are listed in a separate note, because scripts parse the rows. */
   void finish() {
     printBatch();
     if (deleted > 0) {

@@ -51,7 +51,7 @@ import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
     customSynopsis = "vault-snapshot open [--record] SNAPSHOT [-- COMMAND...]")
 public final class OpenCommand implements Callable<Integer> {
 
-  /** The time that the command has to end after Ctrl-C. */
+  /** How long the child process gets to exit after Ctrl-C, before it is killed. */
   private static final int COMMAND_TIMEOUT_SECONDS = 5;
 
   private final CommandContext context;
@@ -117,7 +117,7 @@ public final class OpenCommand implements Callable<Integer> {
     }
   }
 
-  /** Picocli drops the separator, so its place shows only in the original arguments. */
+  /** Splits the positional arguments into the snapshot and the command. Picocli drops the {@code --}, so its position comes from the original arguments. */
   private void splitWords() throws InvalidInputException {
     List<String> typed = specification.commandLine().getParseResult().expandedArgs();
     int separator = typed.indexOf("--");
@@ -168,7 +168,7 @@ public final class OpenCommand implements Callable<Integer> {
       test.ifPresent(running -> running.noteServer(program));
       try (TemporarySnapshot file = TemporarySnapshot.copy(context, watched);
           OpenSnapshot source = spareKey.unseal(context, file.read())) {
-        // The server gets no leases and reads few records, so a successful start proves little.
+        // Decrypt every record: the server gets no leases and reads few records, so a successful start proves little.
         RecordCheck records = RecordCheck.of(source);
         if (record) {
           records.requireIntact();

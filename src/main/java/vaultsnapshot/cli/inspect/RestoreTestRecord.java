@@ -81,7 +81,7 @@ final class RestoreTestRecord {
     }
   }
 
-  /** Notes the snapshot, and returns one that also notes its hash when the test reads it. */
+  /** Records the snapshot's location, and returns a wrapper that also records its SHA-256 when the test reads it. */
   SelectedSnapshot watch(SelectedSnapshot selected) {
     location = selected.location();
     return new HashedSnapshot(selected, hash -> sha256 = hash);
@@ -127,7 +127,7 @@ final class RestoreTestRecord {
             passed ? "passed" : "failed");
   }
 
-  /** Returns whether CloudWatch has the result. */
+  /** Sends the result to CloudWatch, and returns whether that succeeded. */
   private boolean put(boolean passed) {
     String result =
         "The restore test of %s %s".formatted(metrics.cluster(), passed ? "passed" : "failed");

@@ -21,7 +21,7 @@ public final class AwsOptions {
     return both;
   }
 
-  /** Lets all requests to AWS use them. */
+  /** Makes all AWS requests use this profile and Region. */
   public void applyTo(AwsProfileChoice aws) throws InvalidInputException {
     if (region.isPresent() && !region.get().matches("[a-z0-9][a-z0-9-]{0,39}")) {
       throw new InvalidInputException("--region must be a Region name, such as eu-central-1");

@@ -29,7 +29,7 @@ public final class ClusterLogin {
     return connectWithRetries(context, ParallelCalls.DEFAULT_THREADS);
   }
 
-  /** The client sends at most {@code parallelism} reads and writes of data at once. */
+  /** Creates a retrying client that sends at most {@code parallelism} data requests at once. */
   public static VaultClient connectWithRetries(CommandContext context, int parallelism)
       throws InvalidInputException {
     VaultClient vault = new VaultClient(settings(context), parallelism, Deadlines.transfer());
@@ -42,7 +42,7 @@ public final class ClusterLogin {
     return vault.with(new RateLimitWait(QUOTA_WAIT, () -> isPaused(withoutRetries), note));
   }
 
-  /** A pause looks like any other quota, except that it leaves the quotas readable. */
+  /** Checks whether a pause caused the rate limiting. A pause looks like any other quota, except that it leaves the quotas readable. */
   private static boolean isPaused(DataApi api) {
     try {
       return ClientPause.find(api).isPresent();

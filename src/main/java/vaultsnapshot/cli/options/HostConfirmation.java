@@ -17,7 +17,7 @@ public final class HostConfirmation {
    *
    * @param confirmed the value of {@code --confirm}
    * @param purpose completes "To ..., type its host name"
-   * @param otherName one more right answer
+   * @param otherName an accepted alternative to the host name
    */
   public static void require(
       CommandContext context,

@@ -7,11 +7,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 import vaultsnapshot.core.errors.InvalidInputException;
 
-/**
- * Reads a secret's path in each form that {@code vault kv get} accepts. A slash at its end stays,
- * because {@code recover} then recovers a whole folder. So do blanks, because names can end with
- * them.
- */
+/** Parses a secret's path in any form that {@code vault kv get} accepts. A trailing slash is kept, because {@code recover} then recovers the whole prefix. Trailing spaces are kept, because names can end with them. */
 public final class SecretPath implements ITypeConverter<String> {
   /**
    * The name of an entity or group can have slashes anywhere: /admins and admins are two groups.
@@ -23,7 +19,7 @@ public final class SecretPath implements ITypeConverter<String> {
     return IDENTITY.matcher(path).find();
   }
 
-  /** Removes blanks and slashes at both ends, and repeated slashes. */
+  /** Removes whitespace and slashes at both ends, and repeated slashes. */
   public static String strip(String path) {
     return path.strip().replaceAll("^/+|/+$", "").replaceAll("/+", "/");
   }

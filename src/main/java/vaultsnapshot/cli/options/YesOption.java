@@ -5,14 +5,14 @@ import picocli.CommandLine.Option;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.InputEndedException;
 
-/** The option {@code --yes}, which answers the final question whether to write, and no other. */
+/** The option {@code --yes}, which answers only the final confirmation, and no other prompt. */
 public final class YesOption {
   @Option(
       names = {"-y", "--yes"},
       description = "Skip the final confirmation. Other prompts still appear.")
   private boolean yes;
 
-  /** For commands whose final question is the host name, which only {@code --confirm} answers. */
+  /** A hidden {@code --yes} that has no effect, for commands that are confirmed with the host name, which only {@code --confirm} can supply. */
   public static final class WithoutEffect {
     @Option(
         names = {"-y", "--yes"},
@@ -25,7 +25,7 @@ public final class YesOption {
     return yes;
   }
 
-  /** Asks a question that the option never agrees to. With the option, missing input means no. */
+  /** Asks a question that {@code --yes} doesn't answer. With {@code --yes}, the end of standard input counts as no. */
   public boolean confirmsOptional(CommandContext context, String question)
       throws IOException, InterruptedException {
     try {

@@ -6,7 +6,7 @@ import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.pause.Activity;
 
-/** The texts for what a cluster has done during a pause. */
+/** The messages about writes and requests that the cluster processed during a pause. */
 final class ActivityTexts {
   private ActivityTexts() {}
 
@@ -15,7 +15,7 @@ final class ActivityTexts {
     return "Vault may have changed data although clients were blocked:" + list(activity);
   }
 
-  /** Says what the restore has taken back. */
+  /** Returns warnings about the concurrent writes and lease revocations that the pause's restore may have reverted. */
   static List<String> takenBack(Activity activity) {
     List<String> lines = new ArrayList<>();
     if (!activity.isQuiet()) {

@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PauseEnd;
 import vaultsnapshot.recovery.cluster.PauseState;
 
-/** Ends a pause that no command ends any more. */
+/** Ends a pause that a killed {@code recover} or {@code undo} left behind. */
 @Command(
     name = "end-pause",
     mixinStandardHelpOptions = true,

@@ -27,7 +27,7 @@ public final class PauseProgress implements PauseListener {
   /** Returns the line for a step. */
   public static String text(Stage stage) {
     return switch (stage) {
-      // "Restoring" would sound as if all data went back.
+      // "Restoring" would suggest that all data is being reverted.
       case SENDING -> "Writing the recovered data. Don't interrupt this.";
       case APPLYING -> "The node accepted the data. Waiting for the node to apply it.";
       case REPEATING ->

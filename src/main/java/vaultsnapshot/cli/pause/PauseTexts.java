@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.pause.MergedItem;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.pause.PauseResult;
 
-/** The texts for what {@code recover} brings back while the clients are paused. */
+/** The messages about a pause, during which {@code recover} or {@code undo} writes data while clients are blocked. */
 public final class PauseTexts {
 
   private PauseTexts() {}
@@ -61,7 +61,7 @@ public final class PauseTexts {
     return "%s It lasted %s.".formatted(state, PlanRenderer.duration(result.length()));
   }
 
-  /** Names the nodes that go on using the settings from before the restore. */
+  /** Returns a notice about the standbys that keep stale cached items until they are restarted. */
   static Optional<String> restarts(PausePlan plan) {
     return Optional.of(plan.cachedItems())
         .filter(items -> !items.isEmpty())
@@ -89,7 +89,7 @@ public final class PauseTexts {
     return lines;
   }
 
-  /** Names the first of the items that couldn't be read back. */
+  /** Returns a warning about the items that couldn't be read back, naming the first one. */
   static Optional<String> unread(List<String> paths) {
     return paths.stream()
         .findFirst()
@@ -103,7 +103,7 @@ public final class PauseTexts {
                         paths.size() == 1 ? "the item" : "the items")));
   }
 
-  /** Says what to do on a node. */
+  /** Returns advice for a standby that is unreachable or doesn't serve the recovered data. */
   static String standby(TargetCluster target, Standbys.Problem problem) {
     if (problem.answers()) {
       return "The node %s still rejects client requests or doesn't serve the recovered data. Restart and unseal it."

@@ -26,10 +26,7 @@ import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 
-/**
- * The JSON document of a run, however it ends. {@code --json} prints it. A pause also saves it next
- * to its backup, because Vault's audit log doesn't show what a pause writes.
- */
+/** The JSON record of a run's plan and result, whether or not it succeeds. {@code --json} prints it. A pause also saves it next to its backup, because Vault's audit log doesn't show what a pause writes. */
 public final class RunRecord implements AutoCloseable {
   private static final Pattern UNCHANGED =
       Pattern.compile(
@@ -89,14 +86,12 @@ public final class RunRecord implements AutoCloseable {
     runners.add(runner);
   }
 
-  /** Decides whether the command may say that nothing was changed. It can apply several plans. */
+  /** Returns whether any plan of this command has sent a write. If so, the command must not say that nothing was changed. */
   public boolean hasSentWrites() {
     return runners.stream().anyMatch(PlanRunner::hasSentWrites);
   }
 
-  /**
-   * A check that refuses a plan can't know that an earlier plan of the command has been written.
-   */
+  /** Corrects an error's claim that nothing was changed, if an earlier plan of this command has already written. The check that threw the error can't know that. */
   public ExplainedException corrected(ExplainedException refusal) {
     Matcher claim = UNCHANGED.matcher(refusal.getMessage());
     if (!hasSentWrites() || !claim.find()) {
@@ -106,7 +101,7 @@ public final class RunRecord implements AutoCloseable {
         claim.replaceAll(found ->
             (Character.isUpperCase(found.group().charAt(0)) ? "Only" : "only")
                 + " the writes reported above were made");
-    // The type decides the exit code.
+    // Keep the exception type, which decides the exit code.
     return refusal instanceof InvalidInputException
         ? new InvalidInputException(message)
         : new ExplainedException(message, refusal);

@@ -6,7 +6,7 @@ import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.recovery.restore.Consequences;
 import vaultsnapshot.recovery.snapshot.Lease;
 
-/** What the clients need after a restore. */
+/** The next steps for Vault's clients after a restore. */
 final class ClientTexts {
   private static final String RESTART =
       "Restart Vault's clients, such as Vault Agent and your applications, so that they log in again and get new credentials.";

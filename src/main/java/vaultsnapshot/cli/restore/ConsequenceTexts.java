@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.restore.Rotations;
 import vaultsnapshot.recovery.snapshot.Lease;
 
 /**
- * The part of a restore's plan about what can't be reverted. It has only the rows that apply.
+ * The part of a restore's plan about side effects on keys, passwords, tokens and leases. It shows only the rows that apply.
  *
  * @param listAll whether to show the ID of each lease
  */
@@ -90,9 +90,9 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
         + row("", hint());
   }
 
-  /** Returns the row that stands before all other changes. */
+  /** Returns the Access row, which the plan shows before all other changes. */
   String access() {
-    // A few groups mustn't vanish among many users.
+    // Sort rare kinds of item first, so that a few groups aren't hidden among many users.
     Map<String, Long> siblings =
         consequences.access().stream()
             .collect(Collectors.groupingBy(ConsequenceTexts::parentOf, Collectors.counting()));
@@ -180,7 +180,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
         : "";
   }
 
-  /** Returns whole lines, or nothing for an empty list. */
+  /** Returns a heading followed by one indented line per member, or an empty string if there are none. */
   String list(String meaning, List<String> members) {
     return members.isEmpty()
         ? ""

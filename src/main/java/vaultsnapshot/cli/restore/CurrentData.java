@@ -40,7 +40,7 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 /**
  * Backs up the data that a restore replaces.
  *
- * @param folder the cluster's own folder; empty for a local file
+ * @param folder the cluster's own S3 prefix; empty for a local file
  */
 public record CurrentData(CommandContext context, Optional<StorageSettings> folder) {
   private static final int MAX_DOWNLOAD_ATTEMPTS = 3;
@@ -85,10 +85,7 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
         .orElse("a file in the working directory");
   }
 
-  /**
-   * Takes the backup, and returns the snapshot's address or file. Unlike a key, both work with any
-   * {@code CLUSTER_NAME}.
-   */
+  /** Takes the backup, and returns its S3 URI or file path. Unlike an S3 key, both work with any {@code CLUSTER_NAME}. */
   String backUp(VaultSession cluster) throws IOException, InterruptedException {
     if (folder.isPresent()) {
       try {
@@ -221,7 +218,7 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
     T run(VaultSession session, LongConsumer onBytes) throws IOException, InterruptedException;
   }
 
-  /** A load balancer can choose an OpenBao standby, which lags slightly while clients write. */
+  /** Retries the download if the snapshot is stale. A load balancer can choose an OpenBao standby, which lags slightly while clients write. */
   private static <T> T untilFresh(
       CommandContext context,
       VaultSession cluster,
@@ -250,7 +247,7 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
     try {
       return cluster.vault().refreshRaftIndex(cluster.node());
     } catch (VaultException noLongerActive) {
-      // A standby of Vault redirects the download, and the index of the login still applies.
+      // A Vault standby redirects the download, and the Raft index from the login is still valid.
       return cluster.node();
     }
   }

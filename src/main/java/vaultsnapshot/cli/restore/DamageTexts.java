@@ -28,7 +28,7 @@ record DamageTexts(RestoreDamage damage) {
     return row("Damaged", ofSnapshot(), ofCluster()) + toRevoke();
   }
 
-  /** Repeats the snapshot's part, because a script doesn't stop at the plan. */
+  /** Repeats the snapshot's damaged records in the result, because nobody reviews the plan in a scripted run. */
   String inResult() {
     return row("Damaged", ofSnapshot()) + toRevoke();
   }

@@ -27,10 +27,7 @@ import vaultsnapshot.recovery.snapshot.unseal.SpareKeySource;
 import vaultsnapshot.recovery.snapshot.unseal.UnsealDialog;
 import vaultsnapshot.recovery.snapshot.unseal.UnsealNotice;
 
-/**
- * Decrypts the snapshot and the current data for the plan of a plain restore, as far as keys can be
- * had. Closing it erases the keys and deletes the temporary files.
- */
+/** Decrypts the snapshot and the current data for the plan of a plain restore, if the keys are available. Closing it erases the keys and deletes the temporary files. */
 final class OptionalDecryption implements AutoCloseable {
   private final CommandContext context;
   private final Asking asking;
@@ -40,10 +37,10 @@ final class OptionalDecryption implements AutoCloseable {
   /** Closes what is open, the newest first. */
   private final Deque<Closeable> closers = new ArrayDeque<>();
 
-  /** How the command gets the keys that people enter. It uses those of a service anyway. */
+  /** Whether the command prompts for unseal keys. An auto-unseal key is used in any case. */
   enum Asking {
     NEVER,
-    /** Enter skips the question. */
+    /** The user can skip the prompt by pressing Enter. */
     OPTIONAL,
     /** The user has asked for the checks, so wrong keys end the command. */
     REQUIRED
@@ -73,7 +70,7 @@ final class OptionalDecryption implements AutoCloseable {
 
   private Optional<OpenSnapshot> openSnapshot(SelectedSnapshot selected, Seal seal)
       throws IOException, InterruptedException {
-    // Copying a large snapshot takes long, so a missing key must show first.
+    // Copying a large snapshot is slow, so check for the key first.
     Optional<String> missing = whyNoKey(seal);
     if (missing.isPresent()) {
       checks.add(missing.get());

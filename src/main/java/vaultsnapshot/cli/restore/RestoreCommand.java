@@ -180,18 +180,18 @@ public final class RestoreCommand implements Callable<Integer> {
               target, snapshot.clusterId(), snapshot.reportedVersion(), meta, origin, newCluster);
       comparison.requirePossible();
       if (confirmed.isPresent() && context.terminal() && !dryRun) {
-        // A wrong host name must show before the key holders are called.
+        // Reject a wrong host name before the key holders are asked for their keys.
         confirm(comparison);
       }
       OldCluster oldCluster = typedDecision();
       RestoreMethod method =
           RestoreMethod.choose(comparison, oldCluster, unsealer.services()::opens);
-      // A missing permission must show before the key holders are called.
+      // Report a missing permission before the key holders are asked for their keys.
       TargetCheck.requirePermission(cluster, newCluster && method == RestoreMethod.PLAIN);
       if (method == RestoreMethod.PLAIN) {
         return restorePlain(unsealer, cluster, snapshot, comparison, oldCluster);
       }
-      // The rewrite would stop by itself, but only after the questions for two sets of keys.
+      // The rewrite would fail on this too, but only after prompting for two sets of keys.
       UnknownContent.requireNone(UnknownContent.OF_SNAPSHOT, verified.unknownContent());
       UnknownContent.requireNone(
           UnknownContent.OF_CLUSTER,
@@ -217,7 +217,7 @@ public final class RestoreCommand implements Callable<Integer> {
     return move ? OldCluster.IS_GONE : OldCluster.UNKNOWN;
   }
 
-  /** Asks for keys first, as {@link #restoreRewritten} does. */
+  /** Restores a snapshot with its own seal. Prompts for keys before other questions, as {@link #restoreRewritten} does. */
   private int restorePlain(
       SnapshotUnsealer unsealer,
       VaultSession cluster,
@@ -247,7 +247,7 @@ public final class RestoreCommand implements Callable<Integer> {
               damage.applyTo(unchanged, readable),
               readable);
       if (plan.replacement().report().leftOut().isEmpty() && damage.dropped().leases().isEmpty()) {
-        // The snapshot goes unchanged, and the backup or the server may need the disk space.
+        // The snapshot is sent unchanged, so free the temporary files: the backup or the server may need the disk space.
         decryption.release();
       }
       return askAndRestore(cluster, snapshot, plan, damage, /* needsSpareKey= */ false);
@@ -302,7 +302,7 @@ public final class RestoreCommand implements Callable<Integer> {
         new RewriteReport());
   }
 
-  /** Asks for all keys before the questions whose answers appear on the screen. */
+  /** Restores a snapshot that is rewritten for the target. Prompts for all keys before the questions whose answers are echoed on the screen. */
   private int restoreRewritten(
       SnapshotUnsealer unsealer,
       VaultSession cluster,
@@ -414,7 +414,7 @@ public final class RestoreCommand implements Callable<Integer> {
     Optional<String> stored = Optional.empty();
     RestoreResult result;
     try {
-      // This comes first, because writes between the backup and the restore are lost for good.
+      // Observe autopilot before the backup, because writes between the backup and the restore are lost for good.
       TickGuard guard =
           TickGuard.observe(
               cluster,
@@ -435,7 +435,7 @@ public final class RestoreCommand implements Callable<Integer> {
       }
       throw failure;
     }
-    // The repair commands can't be shortened, so they mustn't crowd out the lists.
+    // Fit the lists without the repair commands, which can't be shortened and would crowd the lists out.
     Folding folding =
         folding(
             Folding.RESULT_LINES,

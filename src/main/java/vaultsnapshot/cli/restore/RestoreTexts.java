@@ -104,14 +104,14 @@ public final class RestoreTexts {
         + row("Required", needed(comparison), String.join("\n", plan.needs()));
   }
 
-  /** Returns whole lines that name what won't work as before. */
+  /** Returns the rows that list what won't work as it did in the source cluster. */
   public static String report(RewriteReport report, Folding folding) {
     return row("Security", report.wider(), folding)
         + row("Skipped", report.leftOut(), folding)
         + row("To do", report.tasks(), folding);
   }
 
-  /** Returns whole lines about the mounts that don't answer or couldn't be asked. */
+  /** Returns the rows about mounts that don't respond after the restore, or couldn't be checked. */
   static String mounts(MountCheck check, Folding folding) {
     List<String> silent = new ArrayList<>();
     check.silent().forEach((path, error) -> silent.add(Printable.line(path + ": " + error)));
@@ -139,7 +139,7 @@ public final class RestoreTexts {
                 .formatted(where));
   }
 
-  /** Returns whole lines about the policies that the server can't read or wasn't asked for. */
+  /** Returns the rows about policies that the server can't parse, or that couldn't be checked. */
   static String policies(PolicyCheck check, Folding folding) {
     List<String> broken = new ArrayList<>();
     check.broken().forEach((path, error) -> broken.add(Printable.line(path + ": " + error)));
@@ -197,7 +197,7 @@ public final class RestoreTexts {
             + " in the snapshot.";
   }
 
-  /** Returns what is true of each restore, for a plan that can't name the paths. */
+  /** Returns generic warnings about leases and tokens, for a plan that couldn't compare the snapshot with the current data. */
   private static String lostUnseen(TargetCluster target) {
     return (target.contents().hasNoEngines()
             ? ""
@@ -205,7 +205,7 @@ public final class RestoreTexts {
         + "Tokens and secret IDs that were revoked after the snapshot will be valid again.";
   }
 
-  /** A forced restore skips the server's check, and a rewritten snapshot has new checksums. */
+  /** Warns if neither the CLI nor the server checks for tampering. A forced restore skips the server's check, and a rewritten snapshot has new checksums. */
   private static String tampering(RestorePlan plan) {
     return !plan.impact().isAuthentic() && (plan.comparison().newCluster() || plan.isRewritten())
         ? "The snapshot wasn't checked for tampering, and the server won't check it either."
@@ -267,7 +267,7 @@ public final class RestoreTexts {
             .formatted(Printable.line(String.join(", ", plan.silentNodes())));
   }
 
-  /** The command can't choose the node that gets its unseal keys. */
+  /** Warns that the CLI can't unseal nodes that share an {@code api_addr}, because it can't choose which node gets the keys. */
   private static String sharedAddress(RestorePlan plan) {
     List<Node> shared = plan.nodes().stream().filter(Node::sharesAddress).toList();
     if (shared.isEmpty() || !plan.isRewritten() || !plan.target().seal().isShamir()) {
@@ -277,9 +277,7 @@ public final class RestoreTexts {
         + shared.stream().map(NextSteps::name).collect(Collectors.joining(", "));
   }
 
-  /**
-   * A script that says nothing gets a move, which harms the snapshot's cluster if that still runs.
-   */
+  /** Warns if neither --copy nor --move was given. The default is a move, which harms the source cluster if that is still running. */
   private static String undecided(RestorePlan plan) {
     return plan.comparison().needsDecision(plan.oldCluster())
         ? "If the snapshot's source cluster is still running, add --copy. Without it, both clusters will manage the same database and cloud users, and this one will rotate or delete credentials that are still in use.\nIf the source cluster is gone, add --move."
@@ -312,13 +310,13 @@ public final class RestoreTexts {
             clusterName.map(" and CLUSTER_NAME (%s)"::formatted).orElse(""));
   }
 
-  /** Warns of differences between the servers that the command can't name one by one. */
+  /** Warns of general risks of restoring into another product or cluster, where the CLI can't list the affected items. */
   private static String otherServer(ClusterComparison comparison, Replacement replacement) {
     if (replacement instanceof PlainRestore) {
       if (comparison.changesProduct()) {
         return "--new-cluster doesn't convert Vault's data for OpenBao, so some engines, keys and policies may not work. Use --move instead.";
       }
-      // The snapshot names its active node, which tells standbys that they aren't its members.
+      // The snapshot records the source cluster's active node. Standbys would contact it, and be told that they aren't members of that cluster.
       return comparison.source() != ClusterComparison.Source.TARGET
               && !comparison.target().openBao()
               && comparison.target().addresses().size() > 1
@@ -348,12 +346,12 @@ public final class RestoreTexts {
         .formatted(origin);
   }
 
-  /** Returns the snapshot's cluster. A file only shows its nodes. */
+  /** Returns the name of the snapshot's source cluster, or its node addresses if the snapshot has no S3 metadata. */
   static String origin(SelectedSnapshot snapshot, ClusterComparison comparison) {
     return snapshot.cluster().orElse("nodes " + String.join(", ", comparison.meta().nodes()));
   }
 
-  /** Returns what the cluster needs to take the snapshot and to start, unless it has that now. */
+  /** Returns the unseal keys or seal configuration that the cluster will need after the restore, if they differ from its current ones. */
   private static String needed(ClusterComparison comparison) {
     return comparison.newCluster() && comparison.origin().seal().isShamir()
         ? ("The unseal keys that were valid when the snapshot was taken. " + newSeal(comparison))
@@ -361,7 +359,7 @@ public final class RestoreTexts {
         : newSeal(comparison);
   }
 
-  /** Returns whole lines for the result, because a script doesn't stop at the plan. */
+  /** Repeats the plan's lasting warnings in the result, because nobody reviews the plan in a scripted run. */
   static String reminders(RestorePlan plan) {
     return row(
         "Warning",

@@ -9,7 +9,7 @@ import vaultsnapshot.recovery.restore.TargetWarning;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.TestedVersions;
 
-/** The texts for what the checks of a target have found. */
+/** The messages for the warnings of the pre-restore checks. */
 public final class WarningTexts {
   private WarningTexts() {}
 

@@ -71,7 +71,7 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
     }
   }
 
-  /** Adds that {@code snapshot} isn't a file, because people can have mistyped its name. */
+  /** Improves a configuration error by adding that {@code snapshot} isn't a local file, in case the user mistyped a file name. */
   public static InvalidInputException explain(InvalidInputException incomplete, String snapshot) {
     if (isVaultPath(snapshot)) {
       return notASnapshot(snapshot);
@@ -136,7 +136,7 @@ To see how it has changed, run:
             "CLUSTER_NAME", cluster.orElse("")));
   }
 
-  /** Returns the key in the address of a snapshot that another tool stored. */
+  /** Returns the S3 key in an S3 URI, if it names a snapshot that another tool stored. */
   public static Optional<String> foreignKey(String address) {
     Matcher path = ADDRESS.matcher(address);
     return path.matches() && clusterOf(path.group("key")).isEmpty()
@@ -165,7 +165,7 @@ To see how it has changed, run:
             "\nIf the cluster's snapshots were deleted, set CLUSTER_NAME and run 'list' to see which ones can be undeleted.";
       }
     } catch (BucketException failure) {
-      // Credentials can be limited to one folder.
+      // Credentials can be limited to one S3 prefix.
       if (failure.status() != 403) {
         throw failure;
       }
@@ -223,7 +223,7 @@ To see how it has changed, run:
         .formatted(settings.location(settings.keyPrefix()), describeBucket(true));
   }
 
-  /** Names the snapshots of other tools. Returns an empty text if there is nothing to say. */
+  /** Names the snapshots of other tools. Returns an empty string if there is nothing to say. */
   public String describeBucket(boolean withClusters) throws InterruptedException {
     try {
       return describe(BucketOverview.read(catalog().bucket()), withClusters);
@@ -252,7 +252,7 @@ To see how it has changed, run:
     return String.join("\n", lines);
   }
 
-  /** Returns the snapshot's name from its name, key or address. */
+  /** Returns the snapshot's name from its short name, S3 key or S3 URI. */
   public SnapshotName name(String text) throws InvalidInputException {
     String key = isAddress(text) ? text.replaceFirst(".*/(?=[^/]+/[^/]+$)", "") : text;
     return catalog().name(key).orElseThrow(() -> unknownSnapshot(text));

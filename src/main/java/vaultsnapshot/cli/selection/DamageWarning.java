@@ -15,7 +15,7 @@ import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 public final class DamageWarning {
   private DamageWarning() {}
 
-  /** Returns the snapshot's readable view. */
+  /** Warns about the snapshot's damaged records, and returns a view that hides them. */
   public static OpenSnapshot checkSnapshot(
       CommandContext context, String location, OpenSnapshot snapshot) throws IOException {
     return hide(context, location, snapshot, KnownDamage.inSnapshot(snapshot));
@@ -32,7 +32,7 @@ public final class DamageWarning {
     return hide(context, location, snapshot, KnownDamage.inSnapshot(snapshot, previous));
   }
 
-  /** Returns the readable views of two snapshots, which it checks at the same time. */
+  /** Checks two snapshots in parallel, and returns views that hide their damaged records. */
   public static List<OpenSnapshot> checkBoth(
       CommandContext context, OpenedSnapshot first, OpenedSnapshot second)
       throws IOException, InterruptedException {
@@ -55,7 +55,7 @@ public final class DamageWarning {
     return damage.hideIn(snapshot);
   }
 
-  /** Returns the readable view of a fresh snapshot. */
+  /** Warns about damaged records in a fresh snapshot of the cluster, and returns a view that hides them. */
   public static OpenSnapshot checkCluster(CommandContext context, OpenSnapshot fresh)
       throws IOException {
     KnownDamage damage = KnownDamage.inCluster(fresh);

@@ -11,12 +11,9 @@ import vaultsnapshot.core.config.EventReader;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
 
-/**
- * Notices an old snapshot under a newer name. Whoever writes to the bucket chooses an object's name
- * and metadata, but the sealed checksums cover the Raft index in the archive.
- */
+/** Detects an old snapshot that was copied to a newer name. Anyone who can write to the bucket can choose an object's name and metadata, but the sealed checksums cover the Raft index in the archive. */
 public final class DoubtfulTime {
-  /** Each snapshot needs one request to S3. */
+  /** Each checked snapshot costs one S3 request. */
   private static final int MAX_CHECKED = 50;
 
   private record Previous(String key, Instant takenAt, long raftIndex) {}
@@ -39,7 +36,7 @@ public final class DoubtfulTime {
     try {
       previous = findPrevious(stored.store().catalog(), time, stored.clusterId());
     } catch (BucketException failure) {
-      // Reading one snapshot requires only s3:GetObject on its key.
+      // Skip the check: the user may have only s3:GetObject on this snapshot, which is all that reading it requires.
       return;
     }
     if (previous.isPresent() && previous.get().raftIndex() > raftIndex) {
@@ -50,9 +47,9 @@ public final class DoubtfulTime {
   }
 
   /**
-   * Goes by {@code taken-at}, because a late event gives newer data an older name.
+   * Finds the cluster's previous snapshot by its {@code taken-at} metadata, because a delayed event gives newer data an older name.
    *
-   * @param clusterId a copy without metadata has none, and then belongs to any cluster
+   * @param clusterId empty for a copy without metadata, which then matches any cluster
    */
   private static Optional<Previous> findPrevious(
       SnapshotCatalog catalog, Instant time, Optional<String> clusterId)
@@ -81,7 +78,7 @@ public final class DoubtfulTime {
     return previous;
   }
 
-  /** Returns true if the listing alone shows it, which saves a request. */
+  /** Returns true if the S3 listing alone proves that the snapshot is older, which saves a request. */
   private static boolean wasTakenBefore(ListedSnapshot listed, Instant time) {
     return listed.storedAt().plus(EventReader.FUTURE_TOLERANCE).isBefore(time)
         || listed.name().scheduledAt().plus(EventReader.MAX_DELAY).isBefore(time);

@@ -8,10 +8,7 @@ import java.time.temporal.ChronoUnit;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
 
-/**
- * Notices a time that hasn't come yet. People east of Greenwich get one by typing their clock's
- * time.
- */
+/** Detects a time argument in the future. Times are UTC, so this happens when users east of UTC type their local time. */
 public final class FutureTime {
   /** Clocks differ, and people round up. */
   private static final Duration TOLERANCE = Duration.ofMinutes(5);
@@ -28,7 +25,7 @@ public final class FutureTime {
     }
   }
 
-  /** Stops on a terminal. A script gets the newest snapshot, with a warning. */
+  /** Rejects a future time on a terminal. In a script, it only warns, and the newest snapshot is used. */
   static void check(CommandContext context, String argument) throws InvalidInputException {
     if (context.terminal()) {
       refuseAsStart(context, "Invalid arguments", argument);

@@ -83,7 +83,7 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
     };
   }
 
-  /** A writer can choose an object's name and metadata, but not this time. */
+  /** Shows S3's upload time, which an attacker can't choose, unlike the object's name and metadata. */
   private static String describeStoring(SealedSnapshot.Source source) {
     if (source.storedAt().isEmpty()) {
       return "";

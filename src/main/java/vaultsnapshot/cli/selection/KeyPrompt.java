@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
  * for more after a mistake.
  */
 public record KeyPrompt(CommandContext context, KeyRequest request) {
-  /** Raw bytes can contain line breaks, so the prompt can't read them. */
+  /** A hint to convert a raw key to base64. Raw bytes can contain line breaks, so the prompt can't read them. */
   private static final String RAW_STATIC_KEY =
       " If the server has the key as 32 raw bytes or characters, convert it with 'head -c 32 KEY_FILE | base64'.";
 
@@ -72,10 +72,7 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
     }
   }
 
-  /**
-   * Reads on after wrong keys, which can be left over from an earlier prompt. Stops with the line
-   * that completes the right ones, because the next line can belong to a later prompt.
-   */
+  /** Reads keys from piped input. Continues after wrong keys, which may be left over from an earlier prompt. Stops as soon as the keys work, because the next line can belong to a later prompt. */
   private <T> Optional<T> readPiped(EnteredKeys keys, EnteredKeys.Opener<T> opener, boolean maySkip)
       throws IOException, InterruptedException {
     EnteredKeys.Problem clearest = EnteredKeys.Problem.NO_KEY;
@@ -92,7 +89,7 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
             : end.after(unreadable + tried);
       }
       boolean blank = isBlank(text);
-      // Answers can follow the keys without end, as from yes(1).
+      // Give up at the first answer after wrong keys, because answers can be endless, as from yes(1).
       if (areWrong && ((blank && maySkip) || ScriptInput.isAnswer(text))) {
         throw new ExplainedException((tried + unreadable).strip());
       }
@@ -110,7 +107,7 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
           && !blank
           && !areWrong
           && problem.get().compareTo(clearest) >= 0) {
-        // The text that 'vault operator init' prints after its keys mustn't hide their problem.
+        // Keep the most informative problem, so that the text which 'vault operator init' prints after its keys doesn't replace it.
         clearest = problem.get();
         unreadable = "The key on line %d wasn't accepted. %s\n".formatted(line, explain(clearest));
       }
@@ -182,7 +179,7 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
     return sentence.replaceFirst("[.]$", "");
   }
 
-  /** Returns whether the line is empty or has only blanks, a byte order mark or the like. */
+  /** Returns whether the line is empty or has only whitespace, a byte order mark or the like. */
   private static boolean isBlank(byte[] line) {
     return IntStream.range(0, line.length).allMatch(i -> line[i] <= ' ');
   }

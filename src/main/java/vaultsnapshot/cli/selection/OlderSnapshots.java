@@ -85,7 +85,7 @@ public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newest
   private Optional<String> whyNotReadable(ListedSnapshot snapshot)
       throws IOException, InterruptedException {
     if (!BucketObject.mayBeArchived(snapshot.storageClass())) {
-      // This saves the connection.
+      // Only an archived snapshot can be unreadable, so don't connect to S3.
       return Optional.empty();
     }
     try (CatalogConnection store = CatalogConnection.open(context)) {

@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.snapshot.unseal.EarlierKeys.OtherKey;
 import vaultsnapshot.recovery.snapshot.unseal.EarlierKeys.SameKey;
 import vaultsnapshot.recovery.snapshot.unseal.EarlierKeys.UnknownKey;
 
-/** Says what {@link EarlierKeys} finds about a snapshot from the bucket. */
+/** Warns if a snapshot in the bucket has a different seal key than earlier snapshots, as found by {@link EarlierKeys}. */
 public final class SealKeyChange {
   private SealKeyChange() {}
 
@@ -25,7 +25,7 @@ public final class SealKeyChange {
       throws IOException, InterruptedException {
     KeyHistory history = compare(context, location, seal);
     Optional<String> warning = warning(history, seal);
-    // Write access to the bucket can't take away the user's permission to list it.
+    // A 403 only gets a printed warning: a forger with write access to the bucket can't remove the user's permission to list it.
     if (history instanceof NoListing(BucketException failure) && failure.status() == 403) {
       warning.ifPresent(context::warn);
       return Optional.empty();

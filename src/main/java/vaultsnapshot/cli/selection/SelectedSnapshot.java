@@ -47,10 +47,7 @@ public interface SelectedSnapshot extends AutoCloseable {
     return Optional.empty();
   }
 
-  /**
-   * Returns the version that took it, if the object's metadata has that. After a rollback, the data
-   * still names the newer version.
-   */
+  /** Returns the version of the server that took the snapshot, if the S3 metadata has it. After a downgrade, the snapshot's data still shows the newer version. */
   default Optional<String> reportedVersion() {
     return Optional.empty();
   }

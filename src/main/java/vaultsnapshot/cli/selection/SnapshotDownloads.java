@@ -18,7 +18,7 @@ import vaultsnapshot.core.tasks.Task;
  * decrypts them, so a download never asks for keys.
  */
 public final class SnapshotDownloads implements AutoCloseable {
-  /** The caller keeps up to three unpacked snapshots, and a fourth mustn't take their space. */
+  /** Prefetch only with this multiple of the snapshot's size free: the caller keeps up to three unpacked snapshots, and a fourth must not take their disk space. */
   private static final int FREE_SPACE_FACTOR = 10;
 
   private final CommandContext context;
@@ -65,7 +65,7 @@ public final class SnapshotDownloads implements AutoCloseable {
         download.thread().close();
         throw damaged;
       } catch (IOException failure) {
-        // Alone, it may have enough disk space and bandwidth. If not, the same error follows.
+        // Retry without a parallel download, which frees disk space and bandwidth. Otherwise, the retry reports the same error.
         cancel();
       }
     }
@@ -96,7 +96,7 @@ public final class SnapshotDownloads implements AutoCloseable {
             thread, thread.submit(() -> TemporarySnapshot.copyInBackground(context, selected))));
   }
 
-  /** Stops the download that is ahead, and deletes its file. */
+  /** Cancels the prefetch, and deletes its file. */
   public void cancel() throws IOException {
     for (Download download : started.values()) {
       download.thread().shutdownNow();

@@ -39,7 +39,7 @@ public final class SnapshotSelector {
     }
   }
 
-  /** Somebody who has meant the local time sees which snapshot they got. */
+  /** Shows the selected snapshot's local time, in case the user didn't realize that the argument is UTC. */
   private static void showLocalTime(
       CommandContext context, String argument, SelectedSnapshot selected)
       throws InterruptedException {
@@ -142,7 +142,7 @@ public final class SnapshotSelector {
     return matches.getFirst();
   }
 
-  /** Returns up to when {@code argument} selects the newest data; empty if it names a snapshot. */
+  /** Returns the cutoff time if {@code argument} is 'newest', a date or a time. Returns nothing if it names a specific snapshot. */
   public static Optional<Instant> until(String argument) {
     return argument.equals(NEWEST) || argument.equals("latest")
         ? Optional.of(Instant.MAX)

@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.snapshot.unseal.SpareKeySource;
 /**
  * Finds a command's spare keys.
  *
- * @param given the one of {@code --spare-key}, which replaces those in the bucket
+ * @param given the key from {@code --spare-key}, which is used instead of those in the bucket
  */
 record SpareKeySearch(CommandContext context, Optional<SpareKey> given) implements SpareKeySource {
   private static final String ADVICE =
@@ -39,7 +39,7 @@ record SpareKeySearch(CommandContext context, Optional<SpareKey> given) implemen
     } catch (ExplainedException invalid) {
       throw new InvalidInputException("--spare-key", invalid.getMessage());
     } catch (IOException unreadable) {
-      // People can mistake the option for a place to type a key.
+      // Don't repeat the file name, because a user may have passed an actual key to this option.
       throw new InvalidInputException(
           "--spare-key",
           "the file can't be read. Specify the file that 'vault-snapshot spare-key' wrote");

@@ -33,7 +33,7 @@ public final class TemporarySnapshot implements AutoCloseable {
   private final SealedSnapshot.Source source;
   private final ProgressLine progress;
 
-  /** Whether counted entries show the progress instead of bytes. */
+  /** Whether progress is shown in entries instead of bytes. */
   private boolean counts;
 
   /** Passes can run at the same time, but only the first gets the progress line. */
@@ -85,7 +85,7 @@ public final class TemporarySnapshot implements AutoCloseable {
     return copy(context, selected, context.withoutNotes(), UnaryOperator.identity());
   }
 
-  /** Catches up on what {@link #copyAndHash} adds, by reading the original again. */
+  /** Computes the hash and checks the time, as {@link #copyAndHash} does, by reading the original again. Does nothing if the hash is known. */
   public void hash(CommandContext context) throws IOException, InterruptedException {
     if (sha256.isEmpty()) {
       MessageDigest digest = Sha256.newDigest();
@@ -99,7 +99,7 @@ public final class TemporarySnapshot implements AutoCloseable {
     }
   }
 
-  /** Runs only for a snapshot that the command uses, not for each one that a search reads. */
+  /** Warns if the snapshot's data may be older than its name. Runs only for a snapshot that the command uses, not for each one that a search reads. */
   private TemporarySnapshot checkTime(CommandContext context)
       throws IOException, InterruptedException {
     try {
@@ -167,7 +167,7 @@ public final class TemporarySnapshot implements AutoCloseable {
     }
   }
 
-  /** Returns the path or address of the original. */
+  /** Returns the path or S3 URI of the original. */
   public String location() {
     return original.location();
   }
@@ -179,14 +179,14 @@ public final class TemporarySnapshot implements AutoCloseable {
         : opened.takenAt();
   }
 
-  /** Returns the name under which the user backs up its cluster. A file doesn't show it. */
+  /** Returns the {@code CLUSTER_NAME} in the snapshot's S3 key, or nothing for a local file or another tool's snapshot. */
   public Optional<String> clusterName() {
     return original instanceof SnapshotInBucket stored
         ? stored.name().map(SnapshotName::cluster)
         : Optional.empty();
   }
 
-  /** Returns whether the snapshot certainly comes from this cluster. Files don't show it. */
+  /** Returns whether the snapshot's S3 metadata has this cluster ID. It is always false for a local file. */
   public boolean isFrom(Optional<String> cluster) {
     return cluster.isPresent() && cluster.equals(original.clusterId());
   }

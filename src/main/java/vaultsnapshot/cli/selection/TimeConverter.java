@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a date or time in UTC, or how long ago it was. A date means the beginning of the day. */
+/** Parses a UTC date or time, or an age such as {@code 2h}. A date means the beginning of the day. */
 public record TimeConverter(InstantSource clock) implements ITypeConverter<Instant> {
-  /** The forms, for the help of an option. */
+  /** The accepted formats, for option help. */
   public static final String FORMS =
       "30m, 12h, 90d, 2w, or a UTC date or time such as 09:13 (today), 2026-11-22 or 2026-11-22T02:00Z.";
 
@@ -82,7 +82,7 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
         .minus(unit.multipliedBy(Long.parseLong(ago.group(1))));
   }
 
-  /** A future time probably means yesterday or another zone, and neither can be guessed. */
+  /** Parses a time of day as today in UTC. A future time is rejected: it could mean yesterday or another time zone. */
   private Instant today(String text) {
     OffsetDateTime now = clock.instant().atOffset(ZoneOffset.UTC);
     Instant time = absolute(now.toLocalDate() + (text.charAt(1) == ':' ? "T0" : "T") + text);

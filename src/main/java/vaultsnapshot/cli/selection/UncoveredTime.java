@@ -9,8 +9,7 @@ import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotName;
 
 /**
- * The time between a snapshot and the later time by which the user has selected it. People know
- * when something happened, and not when the snapshots were taken.
+ * The gap between the time that the user asked for and the earlier snapshot that it selected. Users know when something happened, but not when snapshots were taken.
  *
  * @param snapshotTime that of the selected snapshot
  * @param next the first snapshot after the asked time, if there is one yet
@@ -48,7 +47,7 @@ public record UncoveredTime(Instant snapshotTime, Instant asked, Optional<Next> 
       throws IOException, InterruptedException {
     for (ListedSnapshot listed : catalog.list().reversed()) {
       SnapshotName name = listed.name();
-      // A time never selects the backups that restore takes.
+      // Selecting by time skips pre-restore backups.
       if (!name.beforeRestore() && !name.scheduledAt().isBefore(selected.scheduledAt())) {
         Optional<Instant> takenAt =
             catalog.find(name).map(object -> ObjectMetadata.takenAt(name, object));

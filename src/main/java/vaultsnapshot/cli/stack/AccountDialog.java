@@ -37,7 +37,7 @@ record AccountDialog(CommandContext context, DeployTarget target) {
     };
   }
 
-  /** Returns whether to continue. Scripts get no question, which would consume another's answer. */
+  /** Warns of an unexpected AWS account or profile, and returns whether to continue. Scripts aren't prompted, because that would consume the answer meant for another question. */
   boolean confirmAccount(boolean dryRun) throws IOException, InterruptedException {
     if (target.mismatch().isEmpty() && target.overriddenProfile().isEmpty()) {
       return true;

@@ -13,7 +13,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.StackBackup;
 
-/** Lets the deployed function take a backup. */
+/** Invokes the deployed backup function. */
 @Command(
     name = "backup",
     mixinStandardHelpOptions = true,
@@ -57,7 +57,7 @@ public final class BackupCommand implements Callable<Integer> {
         : stackOptions.search(context).stack();
   }
 
-  /** The exit code stays 0, or a script would repeat a backup that has succeeded. */
+  /** Runs a new stack's first backup audit. A failure doesn't change the exit code, or a script would repeat a backup that has succeeded. */
   private void audit(StackBackup backup) {
     context.note(
         "The stack is new. Checking the newest snapshot's age and running the first backup audit, which verifies the stored snapshots.");

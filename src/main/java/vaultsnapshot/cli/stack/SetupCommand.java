@@ -127,7 +127,7 @@ public final class SetupCommand implements Callable<Integer> {
         return ExitCode.FAILED;
       }
       String options = SamOptions.of(context, plan.config());
-      // The archive contains the built function.
+      // The release archive includes the built function, so it needs no 'sam build'.
       String build = Files.exists(sam.file.resolveSibling("function.zip")) ? "" : "  sam build\n";
       context.print(
           "\nNext:\n%s  sam deploy%s\n  ./vault-snapshot check%s\n  ./vault-snapshot backup%s"
@@ -136,7 +136,7 @@ public final class SetupCommand implements Callable<Integer> {
     }
   }
 
-  /** A person's token for a gateway expires, and the backups would stop with it. */
+  /** Asks before copying VAULT_HEADERS into the secret. A personal gateway token expires, and backups would then stop. */
   private SetupPlan askAboutHeaders(SetupPlan plan, GatewayHeaders headers)
       throws IOException, InterruptedException {
     if (headers.isEmpty() || plan.hasHeaders()) {

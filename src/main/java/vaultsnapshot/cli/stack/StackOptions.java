@@ -38,7 +38,7 @@ final class StackOptions {
     if (sam.hasDefaultFile()) {
       return context.cluster().finder(context);
     }
-    // A mistyped name must not lead to the stacks of the Region.
+    // Fail on a mistyped file name, instead of falling back to the Region's stacks.
     SamConfig.read(sam.file);
     return StackFinder.of(context.aws(), sam.file);
   }

@@ -134,7 +134,7 @@ public final class StatusCommand implements Callable<Integer> {
   private LocalDate firstDay(Instant start) throws InvalidInputException {
     LocalDate today = LocalDate.ofInstant(context.clock().instant(), ZoneOffset.UTC);
     LocalDate first = LocalDate.ofInstant(start, ZoneOffset.UTC);
-    // CloudWatch has already deleted a part of the day before.
+    // CloudWatch has already deleted part of the oldest day's metrics.
     int maxDays = ClusterMetrics.KEPT_DAYS - 1;
     if (first.isAfter(today) || first.isBefore(today.minusDays(maxDays))) {
       throw new InvalidInputException(

@@ -61,7 +61,7 @@ final class StatusTexts {
     return lines;
   }
 
-  /** Two stacks can have the same ClusterName. */
+  /** Adds the stack and Region if two stacks have the same ClusterName. */
   private static String title(ClusterStatus status, List<ClusterStatus> all) {
     long namesakes = all.stream().filter(other -> other.cluster().equals(status.cluster())).count();
     return namesakes == 1

@@ -40,7 +40,7 @@ public record CommandContext(
     StatusLine status) {
   public static final String DRY_RUN = "This was a dry run. Nothing was changed.";
 
-  /** Creates a context that ignores a samconfig.toml in the current folder. */
+  /** Creates a context that ignores a samconfig.toml in the current directory. */
   public CommandContext(
       Map<String, String> variables,
       InputStream in,
@@ -120,7 +120,7 @@ public record CommandContext(
   }
 
   /**
-   * Prints a question and returns the answer without blanks.
+   * Prints a question and returns the answer with all whitespace removed.
    *
    * @param expected what the user should type, for the error message
    */
@@ -231,7 +231,7 @@ public record CommandContext(
         status);
   }
 
-  /** Returns the options, each after a blank, with which another command finds the same bucket. */
+  /** Returns the options, each after a space, with which another command finds the same bucket. */
   public String sharedOptions() {
     return cluster.optionToSuggest().map(" --cluster "::concat).orElse("") + aws.typedOptions();
   }
@@ -250,7 +250,7 @@ public record CommandContext(
     return VaultVariables.withBaoVariables(cluster.forWriting(variables));
   }
 
-  /** Like {@link #environment}, but without VAULT_TOKEN, it has the token of the last login. */
+  /** Like {@link #environment}, but if VAULT_TOKEN isn't set, adds the token from the last {@code vault login}. */
   public Environment environmentWithToken() throws InvalidInputException {
     Environment environment = environment();
     if (environment.text("VAULT_TOKEN").isPresent()) {
@@ -261,9 +261,7 @@ public record CommandContext(
     return new Environment(all, environment.problems());
   }
 
-  /**
-   * Returns a typed file. No shell expands {@code ~} at a prompt or in {@code --out=~/plan.json}.
-   */
+  /** Converts a file name to a path, and expands {@code ~/}, which no shell does at a prompt or in {@code --out=~/plan.json}. */
   public Path file(String name) {
     String home = variables.getOrDefault("HOME", "");
     return name.startsWith("~/")
@@ -277,7 +275,7 @@ public record CommandContext(
     return ZoneId.getAvailableZoneIds().contains(name) ? ZoneId.of(name) : ZoneId.systemDefault();
   }
 
-  /** Returns the folder for temporary files: {@code TMPDIR}, which Java ignores, or /tmp. */
+  /** Returns the directory for temporary files: {@code TMPDIR}, which Java ignores, or /tmp. */
   public Path temporaryFolder() {
     String folder = variables.getOrDefault("TMPDIR", "");
     return Path.of(folder.isEmpty() ? System.getProperty("java.io.tmpdir") : folder);

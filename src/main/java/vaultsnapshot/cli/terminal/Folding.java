@@ -10,25 +10,23 @@ import java.util.stream.Stream;
  * @param limit the number of entries that a list may have. Each list counts what it leaves out
  */
 public record Folding(int limit) {
-  /** For pipes, and for {@code --all}. */
+  /** Shows every entry. Used for pipes, and for {@code --all}. */
   public static final Folding NONE = new Folding(Integer.MAX_VALUE);
 
-  /**
-   * A screen has 40 lines. The rest is for the question, and for the lines that name the snapshots.
-   */
+  /** The lines for a plan on a 40-line screen. The rest is for the prompt, and for the lines that name the snapshots. */
   public static final int PLAN_LINES = 36;
 
-  /** The rest is for the progress of a pause or a restore. */
+  /** The lines for a result. The rest of the screen is for the progress of a pause or a restore. */
   public static final int RESULT_LINES = 22;
 
   private static final int MOST = 20;
 
-  /** Narrower terminals scroll, because even the sentences that each plan has don't fit there. */
+  /** Narrower terminals are treated as this wide and scroll, because even a plan's fixed text doesn't fit on them. */
   private static final int MIN_WIDTH = 80;
 
   private static final int CHARACTERS_PER_ENTRY = 80;
 
-  /** Returns the folding with which a text is as complete as so many lines allow. */
+  /** Returns the folding that shows the most entries while the text still fits in the given number of lines. */
   public static Folding toFit(Layout layout, int lines, Function<Folding, String> text) {
     if (layout.isPlain()) {
       return NONE;
@@ -45,7 +43,7 @@ public record Folding(int limit) {
     return equals(NONE);
   }
 
-  /** Returns the first entries, and one that counts the others. */
+  /** Returns the first entries, followed by a line that counts the omitted ones. */
   public List<String> first(List<String> entries) {
     if (entries.size() <= Math.max(limit, 1)) {
       return entries;

@@ -23,7 +23,7 @@ public record Layout(int width, Window window) {
 
   /** The size of a terminal. */
   public record Window(int rows, int columns) {
-    /** Some terminals don't tell their size. Lines there keep their length. */
+    /** The size assumed for a terminal that doesn't report one. It is wide enough that lines aren't wrapped. */
     static final Window UNKNOWN = new Window(40, 10_000);
 
     /** Reads the output of {@code stty size}. */
@@ -96,7 +96,7 @@ public record Layout(int width, Window window) {
       }
     }
 
-    /** Asks the terminal that is both standard input and standard output. */
+    /** Detects the layouts of a process whose standard input and standard output are a terminal. */
     public static Streams ofTerminal(Map<String, String> variables) {
       boolean isPlain =
           !variables.getOrDefault("NO_COLOR", "").isEmpty() || "dumb".equals(variables.get("TERM"));
@@ -104,7 +104,7 @@ public record Layout(int width, Window window) {
           new ProcessBuilder("sh", "-c", "stty size 2>/dev/null; test -t 2")
               .redirectInput(ProcessBuilder.Redirect.INHERIT)
               .redirectError(ProcessBuilder.Redirect.INHERIT);
-      // Other programs need no tokens and AWS credentials.
+      // Don't pass tokens or AWS credentials to child processes.
       ask.environment().keySet().retainAll(Set.of("PATH"));
       try {
         Process shell = ask.start();
@@ -122,7 +122,7 @@ public record Layout(int width, Window window) {
     return width == 0;
   }
 
-  /** Prints whole lines. Without a colour of the caller, a line's label chooses one. */
+  /** Prints and wraps lines. If the caller gives no colour, a leading label such as "Warning" selects one. */
   void println(PrintStream stream, String text, Colour given) {
     if (isPlain()) {
       stream.println(text);

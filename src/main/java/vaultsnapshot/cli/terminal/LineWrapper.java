@@ -12,10 +12,7 @@ import java.util.stream.Stream;
 final class LineWrapper {
   private static final int MIN_ROOM = 24;
 
-  /**
-   * The part that stays in the first line: an indentation, a list's mark, or a table's columns. A
-   * plan's label of nine letters has only one blank behind it.
-   */
+  /** Matches the start of a line that is never wrapped, and sets the hanging indent: indentation, a list marker, or a table's columns. A nine-letter label in a plan is followed by only one space. */
   private static final Pattern LEAD =
       Pattern.compile(".*  (?:- |\\d\\. )?+|- |\\d\\d?\\. |[A-Z][a-z]{8} (?=[A-Z])|");
 
@@ -58,11 +55,11 @@ final class LineWrapper {
       }
       end = word.end();
     }
-    // A question ends with a blank.
+    // Keep trailing whitespace, because a prompt ends with a space.
     return text.append(line, end, line.length()).toString();
   }
 
-  /** Blanks inside a command or in quotes don't separate columns. */
+  /** Returns the length of the line's unwrapped start. Spaces inside a command or in quotes don't separate columns. */
   private static int leadOf(String line) {
     int limit = line.length();
     Matcher word = WORD.matcher(line);

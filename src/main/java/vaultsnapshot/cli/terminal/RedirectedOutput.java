@@ -13,7 +13,7 @@ import java.nio.file.StandardOpenOption;
  * is repeated on their terminal before each question.
  */
 public final class RedirectedOutput extends FilterOutputStream {
-  /** Only commands that ask keep their text. Others can print gigabytes, or secrets. */
+  /** Only commands that prompt buffer their output. Others can print gigabytes, or secrets. */
   private static volatile boolean isKeeping;
 
   private final ByteArrayOutputStream sinceLastQuestion = new ByteArrayOutputStream();

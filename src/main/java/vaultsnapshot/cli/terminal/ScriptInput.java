@@ -7,12 +7,9 @@ import java.io.PushbackInputStream;
 import java.nio.charset.StandardCharsets;
 import vaultsnapshot.core.tasks.Task;
 
-/**
- * Standard input that lets keys overtake an answer. Released scripts send the answer to a question
- * before the cluster's own keys, which the plan for this question needs.
- */
+/** Standard input that lets keys be read before a yes/no answer that precedes them. Existing scripts send the answer before the cluster's own keys, but the CLI needs those keys to build the plan that it asks about. */
 public final class ScriptInput extends InputStream {
-  /** Enough for "yes" in UTF-16 with blanks, and much less than a key. */
+  /** Enough for "yes" in UTF-16 with whitespace, and much less than a key. */
   private static final int MAX_ANSWER_BYTES = 16;
 
   private final PushbackInputStream in;
@@ -24,7 +21,7 @@ public final class ScriptInput extends InputStream {
     this.in = new PushbackInputStream(in, 2 * MAX_ANSWER_BYTES);
   }
 
-  /** Runs a task that may read keys. An answer that stands before them is read after them. */
+  /** Runs a task that may read keys. A yes/no answer that precedes the keys is held back until the task ends. */
   public <T> T withKeysFirst(Task<T> task) throws IOException, InterruptedException {
     expectsKeys = true;
     try {
@@ -38,7 +35,7 @@ public final class ScriptInput extends InputStream {
 
   @Override
   public int read() throws IOException {
-    // Surplus keys of the snapshot can come before the answer.
+    // Check every line, because extra keys for the snapshot can precede the answer.
     if (expectsKeys && atLineStart && heldAnswer.length == 0) {
       holdAnswer();
     }

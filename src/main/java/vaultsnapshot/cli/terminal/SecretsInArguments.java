@@ -23,7 +23,7 @@ public final class SecretsInArguments {
 
   private static final Pattern BASE64_KEY = Pattern.compile("[A-Za-z0-9+/]{43,}+=*+");
 
-  /** A long path can have only the characters of Base64, but it has fewer capitals. */
+  /** A long path can consist entirely of Base64 characters, but has fewer capitals than a key. */
   private static final int MIN_CAPITALS = 6;
 
   /** A switch between lowercase, uppercase and digits that doesn't start a capitalized word. */
@@ -31,12 +31,12 @@ public final class SecretsInArguments {
       Pattern.compile(
           "(?![A-Z][a-z]{3})((?<=[a-z])[A-Z\\d]|(?<=[A-Z])(\\d|[A-Z](?=[a-z]))|(?<=\\d)[A-Za-z])");
 
-  /** Allowed per key length, plus one per slash. A random key has about 19. */
+  /** The most irregularities that a key-length stretch of a path may have, plus one per slash. A random key has about 19. */
   private static final int MAX_IRREGULARITIES = 4;
 
   private static final int KEY_LENGTH = 43;
 
-  /** A message about a path can show just one of its folders. */
+  /** The shortest slash-separated part of a secret that is hidden too, because a message may show just one segment of a path. */
   private static final int MIN_PART = 4;
 
   private final List<Pattern> patterns = new ArrayList<>();
@@ -82,7 +82,7 @@ public final class SecretsInArguments {
     return find(IRREGULARITY, text).count() <= MAX_IRREGULARITIES + slashes;
   }
 
-  /** A snapshot's file can have its checksum as its name. */
+  /** An existing file isn't a secret, even if its name is a checksum that looks like a key. */
   private static boolean exists(String argument) {
     return new File(argument).exists();
   }

@@ -8,14 +8,11 @@ import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 
-/**
- * Where the data goes that a restore replaces. In another cluster's folder, the backup would become
- * the newest snapshot and cause an alarm.
- */
+/** Where the pre-restore backup is stored. Under another cluster's S3 prefix, it would become that cluster's newest snapshot and trigger an alarm. */
 public enum BackupPlace {
   NONE,
   LOCAL_FILE,
-  /** The folder {@code CLUSTER_NAME} in the bucket. */
+  /** The {@code CLUSTER_NAME} prefix in the bucket. */
   FOLDER;
 
   /**
@@ -38,7 +35,7 @@ public enum BackupPlace {
     return isOwnFolder.run() ? FOLDER : LOCAL_FILE;
   }
 
-  /** Returns false if the folder's newest snapshot was taken from another cluster. */
+  /** Returns false if the newest snapshot under the S3 prefix was taken from another cluster. */
   public static boolean isOwnFolder(SnapshotCatalog folder, TargetCluster cluster)
       throws IOException, InterruptedException {
     for (ListedSnapshot listed : folder.list()) {

@@ -13,10 +13,9 @@ import vaultsnapshot.recovery.snapshot.Lease;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /**
- * What a restore means for databases, ciphertexts and clients, which it doesn't revert. It contains
- * no secret.
+ * How a restore affects what it can't revert: external databases, existing ciphertexts and clients. It contains no secrets.
  *
- * @param items empty without current data. The rest then has only what the snapshot itself shows
+ * @param items empty if the snapshot wasn't compared with the current data. The other components then reflect only the snapshot
  * @param mayUnsealOthers whether the snapshot has a transit key, which can be another Vault's seal
  */
 public record Consequences(

@@ -13,11 +13,11 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.Declarations;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
 
-/** Finds the {@link Declarations} of a running cluster, also without its keys. */
+/** Finds the {@link Declarations} of a running cluster, even without its unseal keys. */
 final class DeclaredInCluster {
   private DeclaredInCluster() {}
 
-  /** Returns nothing if there is no fresh snapshot, and the token may not ask for them. */
+  /** Reads the declarations from a fresh snapshot, or else through the API. Returns nothing if the API denies the token. */
   static Optional<Declarations> read(
       DataApi api, TargetCluster target, Optional<OpenSnapshot> current)
       throws IOException, InterruptedException {
@@ -30,7 +30,7 @@ final class DeclaredInCluster {
     return Task.unlessRefused(() -> new Declarations(devices(api), plugins(api)));
   }
 
-  /** Only the configuration shows which devices are declared, and only the list their options. */
+  /** Combines two endpoints: only the sanitized configuration shows which audit devices are declared, and only {@code sys/audit} shows their options. */
   private static List<JsonObject> devices(DataApi api) throws IOException, InterruptedException {
     List<JsonObject> declared =
         Json.objects(api.read("sys/config/state/sanitized").orElse(Json.of()), "audits");

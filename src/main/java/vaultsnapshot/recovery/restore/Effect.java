@@ -6,6 +6,6 @@ public enum Effect {
   UNCLEAR,
   /** The node has accepted the snapshot, and may still be applying it. */
   ACCEPTED,
-  /** The active node answers with the snapshot's data. */
+  /** The active node serves the snapshot's data. */
   APPLIED
 }

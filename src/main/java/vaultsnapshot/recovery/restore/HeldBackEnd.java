@@ -7,7 +7,7 @@ import vaultsnapshot.core.stream.BulkReadInputStream;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.vault.RaftApi;
 
-/** Reads an archive, and runs a step before it returns the end, without which Vault ignores it. */
+/** Streams an archive, and runs a callback before it releases the last bytes. Vault doesn't restore an archive until it has them. */
 final class HeldBackEnd extends BulkReadInputStream {
   private final InputStream archive;
   private final IoRunnable beforeEnd;

@@ -31,8 +31,7 @@ public sealed interface IncomingSnapshot {
   }
 
   /**
-   * A snapshot that is made for the server: by a rewritten restore, in a pause, and by {@code
-   * open}. It has the server's own seal and nodes.
+   * A snapshot that was rewritten for the server: by {@code restore}, in a pause, or by {@code open}. It has the server's own seal and nodes.
    *
    * @param fresh a complete snapshot that the server has just sent
    */

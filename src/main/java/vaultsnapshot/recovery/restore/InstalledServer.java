@@ -77,7 +77,7 @@ public record InstalledServer(Path program, ServerVersion version) {
     return servers;
   }
 
-  /** Returns the first program with this name in the folders of {@code PATH}. */
+  /** Returns the first program with this name in the directories of {@code PATH}. */
   public static Optional<Path> findProgram(String path, String name) {
     return Stream.of(path.split(":"))
         .map(folder -> Path.of(folder).resolve(name).toAbsolutePath())
@@ -85,7 +85,7 @@ public record InstalledServer(Path program, ServerVersion version) {
         .findFirst();
   }
 
-  /** Returns nothing for another program with the same name. */
+  /** Runs the program's {@code version} command. Returns nothing if it is neither Vault nor OpenBao. */
   private static Optional<InstalledServer> identify(Path program)
       throws IOException, InterruptedException {
     ProcessBuilder builder =

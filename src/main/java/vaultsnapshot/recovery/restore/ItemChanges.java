@@ -7,14 +7,14 @@ import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 /**
  * What has happened to items since a snapshot, and what a restore therefore reverts.
  *
- * @param added a mount counts with its entries, as it does among the {@code deleted}
+ * @param added includes the entries inside added mounts, as {@code deleted} does for deleted mounts
  * @param insideMounts how many of the items are such entries, which {@code diff} doesn't count
  * @param unread the namespaces that have changed, but have their own unseal keys
  */
 public record ItemChanges(
     long added, long changed, long deleted, long insideMounts, List<String> unread) {
 
-  /** Takes the differences from the snapshot to the current data. */
+  /** Counts the changes in a diff from the snapshot to the current data. */
   static ItemChanges of(SnapshotDiff diff) {
     return new ItemChanges(
         count(diff, Change.Kind.ADDED),

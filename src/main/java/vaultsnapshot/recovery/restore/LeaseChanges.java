@@ -22,8 +22,7 @@ import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 /**
  * What a restore does to tokens and leases.
  *
- * @param expiring the tokens and leases that have expired in the snapshot, or belong to a token
- *     that has
+ * @param expiring the tokens and leases that have expired in the snapshot, or belong to an expired token
  * @param forgotten the tokens and leases that the snapshot doesn't have
  * @param revived the tokens that were revoked or used up since the snapshot
  * @param revivedRootTokens the same for root tokens without a lease, by their times of creation
@@ -34,7 +33,7 @@ public record LeaseChanges(
     List<Lease> revived,
     List<Instant> revivedRootTokens) {
 
-  /** Returns what a snapshot shows by itself. */
+  /** Returns the changes that are known from the snapshot alone, without the current data. */
   static LeaseChanges in(OpenSnapshot snapshot, Instant now) throws IOException {
     Collection<Lease> all = read(snapshot).values();
     Set<Lease> ending = endingAtOnce(snapshot, all, now);
@@ -59,7 +58,7 @@ public record LeaseChanges(
             expiring.add(old);
           }
         });
-    // The lease of a secret is restored too, but its database or cloud user isn't.
+    // Only tokens become valid again. A dynamic secret's lease is restored too, but its database or cloud user isn't.
     List<Lease> revived =
         unmatched.values().stream().filter(old -> old.isToken() && !ending.contains(old)).toList();
     return new LeaseChanges(expiring, forgotten, revived, rootTokens);
@@ -71,7 +70,7 @@ public record LeaseChanges(
     return leases;
   }
 
-  /** With a token, Vault revokes its child tokens, and all leases that these have requested. */
+  /** Returns the leases that expire right after the restore. When a token expires, Vault also revokes its child tokens and all their leases. */
   private static Set<Lease> endingAtOnce(OpenSnapshot snapshot, Collection<Lease> all, Instant now)
       throws IOException {
     Deque<String> pending = new ArrayDeque<>();
@@ -93,7 +92,7 @@ public record LeaseChanges(
     return ending;
   }
 
-  /** Returns the stored names of each token's children and leases, by its own. */
+  /** Maps each token to its child tokens and leases. All are identified by the last segment of their storage keys. */
   private static Map<String, List<String>> ownedByTokens(OpenSnapshot snapshot) throws IOException {
     List<String> indexes = new ArrayList<>();
     for (String path : snapshot.readableNamespaces()) {
@@ -105,7 +104,7 @@ public record LeaseChanges(
         indexes,
         (key, content) -> {
           String owner = storedName(key.substring(0, key.lastIndexOf('/')));
-          // The key has a lease only as a hash, and the record has its ID.
+          // In the lease index, the storage key has only a hash of the lease ID. The record's content is the ID itself.
           String member = key.contains("sys/expire/") ? new String(content.read(), UTF_8) : key;
           owned.computeIfAbsent(owner, _ -> new ArrayList<>()).add(storedName(member));
         });

@@ -11,14 +11,11 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
 
-/**
- * Checks that Vault can store the list of mounts. It accepts a snapshot with a larger one, but if
- * it must write the list again at its start, no node becomes active.
- */
+/** Checks that the mount table fits in one of Vault's storage entries. Vault accepts a snapshot with a larger table, but if it must rewrite the table at startup, no node becomes active. */
 final class MountTableCheck {
   private static final long DEFAULT_LIMIT_BYTES = 1 << 20;
 
-  /** Vault adds its own mounts and fields to the list, and compresses the list in its own way. */
+  /** Leaves a margin, because Vault adds its own mounts and fields to the table, and compresses it differently. */
   private static final double SAFE_SHARE = 0.9;
 
   private MountTableCheck() {}
@@ -49,7 +46,7 @@ final class MountTableCheck {
     return Optional.of(new TargetWarning.LargeMountTable(table.bytes(), limit));
   }
 
-  /** Returns nothing if the token may not read the configuration, or Vault doesn't show this. */
+  /** Reads Raft's {@code max_entry_size}. Returns nothing if the token can't read the configuration, or Vault doesn't show the setting. */
   private static Optional<Long> readLimit(VaultSession cluster) throws InterruptedException {
     JsonObject configuration;
     try {

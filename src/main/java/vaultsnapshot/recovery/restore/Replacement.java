@@ -4,15 +4,15 @@ import java.io.IOException;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 
-/** The data that replaces that of a cluster: a snapshot as it is, or rewritten for the cluster. */
+/** The data that a restore uploads: a snapshot, either unchanged or rewritten for the target. */
 public interface Replacement {
-  /** Names what won't work as it did in the snapshot's cluster. */
+  /** Returns the report of what won't work as it did in the source cluster. */
   RewriteReport report();
 
   /** Returns the size of the archive to upload. */
   long sizeBytes();
 
-  /** Returns what the checks of the target must know. */
+  /** Returns what the pre-restore checks need to know about the snapshot. */
   IncomingSnapshot incoming();
 
   /**

@@ -63,7 +63,7 @@ public final class Restore {
   private final Consumer<Stage> progress;
   private final Polling polling;
 
-  /** Written to Vault before the restore. When it is gone, the snapshot was applied. */
+  /** A marker that is written to the token's cubbyhole before the restore. When it is gone, the snapshot has been applied. */
   private final String mark = UUID.randomUUID().toString();
 
   /** Volatile, because the HTTP client reads the snapshot on another thread. */
@@ -71,13 +71,13 @@ public final class Restore {
 
   private boolean sealedItself;
 
-  /** Since when the active node answers only with errors. */
+  /** When the active node began to respond only with errors. */
   private Optional<Instant> refusingSince = Optional.empty();
 
-  /** The nodes that have read all restored data again since they were sealed. */
+  /** The nodes that this restore has unsealed. They have reloaded all data, and need no restart. */
   private final Set<URI> unsealed = new HashSet<>();
 
-  /** The own address of the node that gets the snapshot, unless its listener hides that. */
+  /** The API address of the node that receives the snapshot, unless its listener redacts it. */
   private Optional<String> receiver = Optional.empty();
 
   /** The node that is active, as far as it is known. */
@@ -116,8 +116,7 @@ public final class Restore {
 
   /**
    * Returns the nodes that need a restart, in the right order. Until then, OpenBao's standbys use
-   * the previous policies and mounts. The active node is the last one: the others then use the
-   * restored keys for the traffic between nodes, and can't reach a node with the previous ones.
+   * the previous policies and mounts. The active node comes last: once restarted, the others use the restored keys for cluster traffic, and can't reach a node that has the previous keys.
    */
   public List<URI> nodesToRestart() {
     return target.standbys().isEmpty()
@@ -125,7 +124,7 @@ public final class Restore {
         : target.addresses().stream().filter(node -> !isKnownAsUnsealed(node)).toList();
   }
 
-  /** A load balancer's answer doesn't show which of its nodes was unsealed. */
+  /** An address that several nodes share doesn't count, because a load balancer's response doesn't show which node was unsealed. */
   private boolean isKnownAsUnsealed(URI node) {
     return unsealed.contains(node) && Collections.frequency(target.addresses(), node) == 1;
   }
@@ -140,7 +139,7 @@ public final class Restore {
    */
   public void apply(Task<InputStream> snapshot, long sizeBytes, boolean force, IoRunnable beforeEnd)
       throws IOException, InterruptedException {
-    // Without the right keys, a Shamir node can't say whether the mark exists.
+    // A forced restore can leave a Shamir node sealed, and then the marker can't be read.
     boolean marked = !(force && target.seal().isShamir());
     prepare(marked);
     for (int attempt = 1; effect != Effect.ACCEPTED; attempt++) {
@@ -182,9 +181,7 @@ public final class Restore {
     }
   }
 
-  /**
-   * A deadlocked node looks like a busy one from outside, so only the user can tell, from its log.
-   */
+  /** Waits until the snapshot is applied. From outside, a deadlocked node looks like a busy one, so the error sends the user to the node's log. */
   private void awaitCompletion(boolean marked) throws IOException, InterruptedException {
     Instant latestStart = polling.clock().instant().plus(START_TIMEOUT);
     Task<Boolean> finished = () -> hasFinished(marked, latestStart);
@@ -250,7 +247,7 @@ public final class Restore {
     boolean late = polling.clock().instant().isAfter(latestStart);
     try {
       boolean replaced = marked && !isSealed(cluster.node().address()) && !isMarked(cluster.node());
-      // The node can seal itself while the request for the mark waits.
+      // The node can seal itself while the request for the marker is pending.
       sealedItself = isSealed(cluster.node().address());
       if (replaced && !sealedItself) {
         effect = Effect.APPLIED;
@@ -273,7 +270,7 @@ public final class Restore {
    * @throws ExplainedException if the cluster keeps its old data
    */
   private boolean activeNodeHasNewData(boolean late) throws IOException, InterruptedException {
-    // Behind a load balancer, the last answer can be that of a standby.
+    // Behind a load balancer, the previous response may have come from a standby.
     active = check().vault().findActiveNode(target.addresses());
     if (!activeNodeIsMarked()) {
       effect = Effect.APPLIED;
@@ -297,7 +294,7 @@ public final class Restore {
     return false;
   }
 
-  /** From outside, a node that was killed after a deadlock looks like one that failed by itself. */
+  /** Returns what to look for in the node's log. From outside, a node that was killed after a deadlock looks like one that failed on its own. */
   private String logAdvice(String otherCauses) {
     return target.openBao()
         ? "Find the cause in the node's log, such as %s, and fix it.".formatted(otherCauses)
@@ -305,14 +302,12 @@ public final class Restore {
             .formatted(otherCauses);
   }
 
-  /**
-   * Returns the active node's own address, which also shows through a load balancer which it is.
-   */
+  /** Returns the active node's own API address, which identifies it even behind a load balancer. */
   private Optional<String> leaderAddress() throws VaultException, InterruptedException {
     return check().vault().system().leaderAddress(active.address());
   }
 
-  /** A node whose audit device fails is active, but answers each request with an error. */
+  /** Checks the active node for the marker. Persistent errors end the wait: a node whose audit device fails is active, but rejects every request. */
   private boolean activeNodeIsMarked() throws IOException, InterruptedException {
     try {
       return isMarked(active);
@@ -335,10 +330,7 @@ public final class Restore {
     }
   }
 
-  /**
-   * An OpenBao standby that lags behind lacks the mark too. The restore ends the old pin, so this
-   * needs a new one.
-   */
+  /** Reads the marker from the active node, because a lagging OpenBao standby lacks it too. The restore invalidates the session's pin to that node, so this pins it again. */
   private boolean isMarked(ActiveNode node) throws VaultException, InterruptedException {
     VaultSession session = check().at(node);
     return (toReceiver.isPinned() ? session.pinned() : session).raft().isMarked(mark);
@@ -348,7 +340,7 @@ public final class Restore {
     return check().vault().system().isSealed(node);
   }
 
-  /** Returns the session for one check. Nodes don't answer while they apply the snapshot. */
+  /** Returns a session with a short timeout for one poll, because nodes don't respond while they apply the snapshot. */
   private VaultSession check() {
     return cluster.within(CHECK_TIMEOUT);
   }
@@ -402,7 +394,7 @@ public final class Restore {
       }
       return true;
     } catch (VaultException silent) {
-      // The others may be enough, and the result names the nodes that were never unsealed.
+      // The other nodes may be enough for a quorum, and the result lists the nodes that weren't unsealed.
       return false;
     }
   }

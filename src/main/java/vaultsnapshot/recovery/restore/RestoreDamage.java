@@ -92,7 +92,7 @@ public record RestoreDamage(
       return plain;
     }
     OpenSnapshot source = readable.snapshot().orElseThrow();
-    // New checksums would make a forged snapshot look like one of the cluster.
+    // Rewriting seals new checksums, which would make a forged snapshot look authentic.
     if (!source.isAuthentic()) {
       throw new ExplainedException(
           "The CLI won't remove leases from this snapshot, because it can't be checked for tampering. The cluster was not changed. Restore an older snapshot.");
@@ -101,7 +101,7 @@ public record RestoreDamage(
     return new PlainRestore(plain.incoming(), archive::open, archive.sizeBytes(), plain.report());
   }
 
-  /** The user has accepted the damaged policies with the plan, so they aren't a failure. */
+  /** Removes the damaged policies from the result's failures, because the user accepted them with the plan. */
   public RestoreResult acceptIn(RestoreResult result) {
     Set<String> paths =
         inSnapshot().records().stream().map(DamagedRecord::path).collect(Collectors.toSet());

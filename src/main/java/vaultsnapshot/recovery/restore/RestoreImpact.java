@@ -11,8 +11,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.Declarations;
 
 /**
- * Compares a snapshot with what has moved on since: the servers' configuration files, other systems
- * and clients. Most of this needs keys. What can't be checked never stops the restore.
+ * Compares a snapshot with what may have changed since it was taken: the servers' configuration files, external systems and clients. Most checks need the unseal keys. A check that can't run never stops the restore.
  *
  * @param replacement what the cluster gets. It fits the configuration file, if that was checked
  * @param declared empty if the command couldn't read them
@@ -86,7 +85,7 @@ public record RestoreImpact(
     if (snapshot.isEmpty() || declared.isEmpty()) {
       return Optional.empty();
     }
-    // New checksums would make a forged snapshot look like one of the cluster.
+    // Rewriting seals new checksums, which would make a forged snapshot look authentic.
     if (!snapshot.get().isAuthentic()) {
       checks.add(
           "The CLI normally removes audit devices and plugins that conflict with the server's configuration file. It won't do so here, because the snapshot can't be checked for tampering.");
@@ -100,7 +99,7 @@ public record RestoreImpact(
     return consequences.filter(Consequences::isCompared).isPresent();
   }
 
-  /** Returns whether the configuration file may keep all nodes from becoming active. */
+  /** Returns whether the snapshot may conflict with the audit devices or plugins in the configuration file, which would keep every node from becoming active. */
   public boolean mayContradictDeclarations() {
     return !fitsDeclarations && declared.filter(Declarations::isEmpty).isEmpty();
   }

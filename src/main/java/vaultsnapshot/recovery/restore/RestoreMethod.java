@@ -10,11 +10,11 @@ public enum RestoreMethod {
    * snapshot's keys and tokens.
    */
   PLAIN,
-  /** Changed for the cluster, which keeps its keys and root tokens. */
+  /** The snapshot is rewritten for the target, which keeps its own unseal keys and root tokens. */
   REWRITTEN;
 
   /**
-   * Chooses by what is known so far.
+   * Chooses the method from what is known before the user is asked anything.
    *
    * @param mayUseKey whether the user's credentials can decrypt with a seal's key
    */
@@ -26,14 +26,13 @@ public enum RestoreMethod {
     if (comparison.newCluster() || comparison.source() == ClusterComparison.Source.TARGET) {
       return PLAIN;
     }
-    // A cluster with the same KMS key would take the snapshot as it is, but lose its root tokens.
-    // That remains the way for users who may not use the key.
+    // A cluster with the same KMS key would accept the snapshot unchanged, but lose its root tokens. That is the fallback for users without permission to use the key.
     return mayUseKey.test(comparison.origin().seal()) ? REWRITTEN : PLAIN;
   }
 
   /** Chooses again after the user has said whether the snapshot's cluster still runs. */
   public RestoreMethod with(OldCluster oldCluster) {
-    // A copy must lose the leases, or it would delete the original's database users.
+    // A copy must not get the leases, or it would delete the source cluster's database users.
     return oldCluster == OldCluster.RUNS ? REWRITTEN : this;
   }
 }

@@ -29,7 +29,7 @@ import vaultsnapshot.recovery.snapshot.edit.Plugin;
  *
  * @param warnings what the checks of the target have found
  * @param needs what the restored data needs outside itself
- * @param sealable the namespaces whose children won't answer afterwards
+ * @param sealable the sealable namespaces whose children are unavailable after the restore
  * @param nodes the active one is the last
  * @param silentNodes the standbys that are down, sealed or unreachable from here
  * @param impact what the command has found out about the time after the restore
@@ -45,13 +45,10 @@ public record RestorePlan(
     RestoreImpact impact,
     Link link) {
 
-  /**
-   * The token may not exist in the restored data, and then can't read the quotas. Only time tells a
-   * restored pause from a rate limit, and the user must learn of a pause soon.
-   */
+  /** How long to retry rate-limited requests after the restore. The token may not exist in the restored data, and then can't read the quotas. Only waiting distinguishes a restored pause from an ordinary rate limit, and the user must learn of a pause soon. */
   private static final Duration QUOTA_WAIT = Duration.ofSeconds(5);
 
-  /** Asks the cluster for the rest of the plan. */
+  /** Runs the pre-restore checks against the cluster, and builds the plan. */
   public static RestorePlan of(
       VaultSession cluster,
       ClusterComparison comparison,
@@ -85,7 +82,7 @@ public record RestorePlan(
         comparison, oldCluster, warnings, needs, sealable, nodes, silent, impact, link);
   }
 
-  /** Without keys, a snapshot shows only the names of its plugins. The cluster may know more. */
+  /** Lists the plugins that each node needs. Without keys, a snapshot reveals only their names and versions, so the file names come from the cluster's catalog. */
   private static List<String> neededPlugins(VaultSession cluster, ClusterComparison comparison)
       throws IOException, InterruptedException {
     List<String> needs = new ArrayList<>();
@@ -102,7 +99,7 @@ public record RestorePlan(
     return needs.stream().distinct().toList();
   }
 
-  /** Without keys, the cluster's current devices are the best guess. */
+  /** Describes the audit devices that each node needs. Without keys, the cluster's current devices are the best guess. */
   private static Optional<String> neededDevices(VaultSession cluster, ClusterComparison comparison)
       throws IOException, InterruptedException {
     Optional<JsonObject> devices =

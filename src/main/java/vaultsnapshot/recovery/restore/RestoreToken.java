@@ -17,9 +17,9 @@ public final class RestoreToken {
   private RestoreToken() {}
 
   /**
-   * Passes a token that may not look itself up.
+   * Rejects a batch token or one with a low use limit. A token that can't look itself up passes.
    *
-   * @param newCluster a forced restore can do without the mark in the token's cubbyhole
+   * @param newCluster a forced restore doesn't need the marker in the token's cubbyhole
    */
   public static void require(VaultSession cluster, boolean newCluster)
       throws IOException, InterruptedException {
@@ -34,11 +34,7 @@ public final class RestoreToken {
     }
   }
 
-  /**
-   * Explains an upload that broke off. A control group responds before it has read the archive, so
-   * its response is lost, and its wrapping token looks like a client's write. Without an archive,
-   * the same request shows that response, and can't restore anything.
-   */
+  /** Checks whether a control group caused an aborted upload. A control group responds before the archive is read, so its response is lost, and its wrapping token looks like a client's write. Repeating the request with an empty body reveals that response, and can't restore anything. */
   static void requireNoControlGroup(VaultSession activeNode, boolean force)
       throws VaultException, InterruptedException {
     try {

@@ -21,13 +21,13 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 
-/** Turns the changes since a snapshot around, to say what its restore does to access. */
+/** Describes how a restore changes access, by inverting the changes since the snapshot. */
 final class RestoredAccess {
   private static final String REPLACED = "will be replaced by the snapshot's item of the same name";
 
   private final SnapshotMounts snapshot;
 
-  /** The snapshot's entities and groups, by the folders of their mounts. */
+  /** The snapshot's entities and groups, by the storage prefix of their identity mount. */
   private final Map<String, IdentityStore> identities = new HashMap<>();
 
   private RestoredAccess(SnapshotMounts snapshot) {
@@ -35,7 +35,7 @@ final class RestoredAccess {
   }
 
   /**
-   * Returns first what is restored, and last what is removed.
+   * Returns the access changes, starting with the items that the restore recreates and ending with those that it removes.
    *
    * @param diff from the snapshot to the current data
    */
@@ -95,7 +95,7 @@ final class RestoredAccess {
     return steps;
   }
 
-  /** A deleted entity or group has no changed fields, so only the snapshot knows its people. */
+  /** Lists the policies, members and groups of a recreated entity or group. The diff has no fields for a deleted identity, so they are read from the snapshot. */
   private List<String> linksOf(ChangedItem item) throws IOException {
     String folder = item.source().folder();
     IdentityStore store =

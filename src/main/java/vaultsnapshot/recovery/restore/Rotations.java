@@ -10,10 +10,9 @@ import vaultsnapshot.recovery.restore.SharedSecrets.Password;
 import vaultsnapshot.recovery.restore.SharedSecrets.StoredKey;
 
 /**
- * The keys and passwords that a restore sets back, while ciphertexts and other systems keep their
- * current state. Each list is sorted by path.
+ * The keys and passwords that a restore reverts, although existing ciphertexts and external systems still depend on the current ones. Each list is sorted by path.
  *
- * @param passwords the items that get another password back than they have now
+ * @param passwords the items whose password is reverted to an older one
  * @param due the static roles whose password Vault changes as soon as it has the snapshot
  */
 public record Rotations(List<LostKey> keys, List<String> passwords, List<String> due) {
@@ -44,7 +43,7 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
       List<String> missingNamespaces,
       Repair repair) {}
 
-  /** Returns what a snapshot shows by itself. */
+  /** Returns what is known from the snapshot alone: the static roles that are due for rotation. */
   static Rotations in(SharedSecrets snapshot, Instant now) {
     return new Rotations(List.of(), List.of(), due(snapshot, now));
   }
@@ -109,7 +108,7 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
     return missing;
   }
 
-  /** The versions below {@code min_decryption_version} are only in the key's archive. */
+  /** Returns whether the snapshot's key has this version. Versions below {@code min_decryption_version} are only in the key's archive, so they are assumed to match. */
   private static boolean has(StoredKey old, StoredKey key, long version) {
     String stored = old.versions().get(version);
     return stored == null
@@ -117,7 +116,7 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
         : stored.equals(key.versions().get(version));
   }
 
-  /** When a restore is undone, the snapshot has the newer password. */
+  /** Returns whether the restore reverts the password to an older one. When rolling back an earlier restore, the snapshot has the newer password instead. */
   private static boolean isReplacedBy(Password old, Password current) {
     boolean isNewer =
         old.rotatedAt().flatMap(then -> current.rotatedAt().map(then::isAfter)).orElse(false);
@@ -132,7 +131,7 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
         .toList();
   }
 
-  /** Returns whether the backup of the current data has something that is needed afterwards. */
+  /** Returns whether keys or passwords must be recovered from the pre-restore backup afterwards. */
   public boolean needsRepair() {
     return !keys.isEmpty() || !passwords.isEmpty();
   }
@@ -141,7 +140,7 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
     return keys.stream().filter(key -> key.repair() == repair).toList();
   }
 
-  /** Returns what one {@code recover} can copy from the backup, without any loss. */
+  /** Returns the paths that a single {@code recover} can copy from the pre-restore backup without losing anything. */
   public List<String> pathsToRecover() {
     return Stream.concat(keys(Repair.SAFE).stream().map(LostKey::pathToRecover), passwords.stream())
         .distinct()

@@ -25,12 +25,11 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
  * What a restore does to the secret IDs of AppRoles.
  *
  * @param revived the secret IDs that were destroyed or used up since the snapshot
- * @param needed the roles whose clients may have no secret ID for their next login: it is for few
- *     uses, or newer than the snapshot
+ * @param needed the roles whose clients may have no secret ID for their next login: it has a use limit, or is newer than the snapshot
  */
 public record SecretIds(List<SecretId> revived, NavigableSet<String> needed) {
   /**
-   * @param roles the paths of the roles, by the folders of their secret IDs
+   * @param roles the paths of the roles, by the storage prefix of their secret IDs
    * @param valid the keys of the secret IDs that haven't expired
    */
   private record Stored(Map<String, String> roles, Set<String> limitedRoles, Set<String> valid) {

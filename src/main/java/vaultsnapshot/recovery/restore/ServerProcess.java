@@ -13,16 +13,13 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import vaultsnapshot.core.errors.ExplainedException;
 
-/**
- * A server process with a new folder that only its owner can read. A shell watches this program:
- * when it closes the server or ends in any way, the shell kills the server and deletes the folder.
- */
+/** A Vault or OpenBao process with a new directory that only its owner can read. A watchdog shell kills the server and deletes the directory when the CLI closes the server or exits for any reason. */
 final class ServerProcess implements AutoCloseable {
   /**
-   * The server stores each snapshot that it receives in TMPDIR, so that is in the folder too.
+   * The watchdog script. The server writes each snapshot that it receives to TMPDIR, so TMPDIR is inside the private directory too.
    *
-   * <p>The arguments are the server's program and the folder. The first line of standard input is
-   * the configuration. Afterwards, standard input ends only together with this program.
+   * <p>The arguments are the server binary and the directory. The first line of standard input is
+   * the configuration. Afterwards, standard input stays open until the CLI closes it or exits.
    */
   private static final String WATCHER =
       """
@@ -56,7 +53,7 @@ final class ServerProcess implements AutoCloseable {
   /**
    * Starts a server.
    *
-   * @param folder doesn't exist yet
+   * @param folder the server's directory, which must not exist yet
    */
   static ServerProcess start(Path program, Path folder, JsonObject configuration)
       throws IOException {
@@ -107,7 +104,7 @@ final class ServerProcess implements AutoCloseable {
     logReader.join();
   }
 
-  /** Kills the server and deletes its folder, also if the current thread is interrupted. */
+  /** Kills the server and deletes its directory, even if the current thread is interrupted. */
   @Override
   public void close() {
     boolean interrupted = Thread.interrupted();
@@ -115,7 +112,7 @@ final class ServerProcess implements AutoCloseable {
       watcher.getOutputStream().close();
       watcher.waitFor(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (IOException alreadyClosed) {
-      // The shell has ended, so the folder is gone.
+      // The shell has ended, so the directory is gone.
     } catch (InterruptedException again) {
       interrupted = true;
     }

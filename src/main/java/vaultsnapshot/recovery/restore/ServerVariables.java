@@ -22,12 +22,12 @@ public final class ServerVariables {
             "VAULT_ADDR", address, "VAULT_TOKEN", token, "BAO_ADDR", address, "BAO_TOKEN", token);
   }
 
-  /** Returns the user's variables without those of the user's own cluster. */
+  /** Returns the user's environment, with the Vault connection variables replaced by those of the temporary server. */
   public Map<String, String> replaceIn(Map<String, String> own) {
     Map<String, String> all = new HashMap<>(own);
     all.keySet().removeIf(name -> CONNECTION.matcher(name).matches());
     all.putAll(variables);
-    // Unlike vault and bao, curl also uses a proxy for this machine.
+    // Unlike vault and bao, curl also sends requests for 127.0.0.1 through a proxy.
     String direct = own.getOrDefault("no_proxy", own.getOrDefault("NO_PROXY", ""));
     for (String name : Set.of("NO_PROXY", "no_proxy")) {
       all.put(name, direct + ",127.0.0.1");

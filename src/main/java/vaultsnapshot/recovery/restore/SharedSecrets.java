@@ -32,7 +32,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordReader;
  * <p>{@code diff} isn't enough to compare them, because it hides what Vault rotates by itself.
  *
  * @param keys by the IDs of their items, as are the {@code passwords}
- * @param mounts the folders of the mounts that were read
+ * @param mounts the storage prefixes of the mounts that were read
  * @param namespaces the paths of the namespaces that were read, without a slash at their end
  */
 record SharedSecrets(
@@ -40,7 +40,7 @@ record SharedSecrets(
     Map<String, Password> passwords,
     Set<String> mounts,
     Set<String> namespaces) {
-  /** The times among an item's credentials. They can change without the password. */
+  /** Matches the timestamps among an item's credential fields. They can change while the password stays the same. */
   private static final Pattern TIMES = Pattern.compile(".*(rotation|password_last_set)");
 
   /**
@@ -70,7 +70,7 @@ record SharedSecrets(
         }
       }
     }
-    // The other credentials of an auth method are those of its clients. PKI has many certificates.
+    // Read only config* of auth methods, whose other credentials belong to clients, and of PKI, which has many certificates.
     List<String> prefixes =
         mounts.entrySet().stream()
             .map(each ->
@@ -104,7 +104,7 @@ record SharedSecrets(
   private void add(Mount mount, RecordName name, Content<byte[]> content, Instant takenAt)
       throws IOException {
     if (name.type().isRotatedPassword()) {
-      // The engines for AWS and Active Directory store them beside their roles.
+      // The AWS and Active Directory engines store rotated credentials in a separate record from the role.
       String role = name.mountPath() + name.name().replaceFirst("creds/", "roles/");
       passwords.put(
           name.key(),
@@ -124,7 +124,7 @@ record SharedSecrets(
     if (!key.source().isTransitKey()) {
       return new TreeMap<>(Map.of(0L, hash(key)));
     }
-    // A key that was created again has the same numbers, but other times.
+    // A recreated key has the same version numbers, but different creation times.
     JsonObject stored = Json.objectOrEmpty(key.fields(), "keys");
     TreeMap<Long, String> versions = new TreeMap<>();
     for (String number : stored.keySet()) {
@@ -137,7 +137,7 @@ record SharedSecrets(
   private static Password password(ItemPart item) {
     Optional<Instant> last = time(item, "static_account.last_vault_rotation");
     long period = Json.wholeNumber(item.fields(), "static_account.rotation_period").orElse(0L);
-    // Older servers don't store the next time.
+    // Older servers don't store next_vault_rotation.
     Optional<Instant> next =
         time(item, "static_account.next_vault_rotation")
             .or(() -> last.filter(_ -> period > 0).map(time -> time.plusNanos(period)));

@@ -3,7 +3,7 @@ package vaultsnapshot.recovery.restore;
 /** The steps of a restore that take long. The command shows them, and tests wait for them. */
 public enum Stage {
   PAUSING,
-  /** The cluster has written during the pause, so it needs another snapshot. */
+  /** The cluster wrote data during the pause, so the attempt is repeated with a fresh snapshot. */
   REPEATING,
   SENDING,
   /** The node has accepted the snapshot. */
@@ -11,8 +11,8 @@ public enum Stage {
   /** The node takes unusually long. Either the snapshot is large, or the node hangs. */
   STILL_APPLYING,
   ENDING_PAUSE,
-  /** No node can end the pause now. */
+  /** No node is active, so the pause can't be ended yet. */
   WAITING_FOR_NODE,
-  /** Ctrl-C came while the clients were paused. */
+  /** The user pressed Ctrl-C during the pause, so the CLI ends the pause before it exits. */
   ENDING_PAUSE_FIRST
 }

@@ -13,14 +13,14 @@ public sealed interface TargetWarning {
    */
   record NewerSnapshot(ServerVersion snapshot, ServerVersion server) implements TargetWarning {}
 
-  /** The server is newer than all versions of the tests. */
+  /** The target runs a newer version than any that the CLI was tested with. */
   record UntestedServer(ServerVersion server) implements TargetWarning {}
 
-  /** The server is a tested one, but the one that took the snapshot is newer than all. */
+  /** The target's version is tested, but the snapshot comes from a newer version than any tested one. */
   record UntestedSnapshot(ServerVersion snapshot) implements TargetWarning {}
 
   /**
-   * The list of mounts may not fit into one of Vault's entries.
+   * The mount table may exceed Vault's {@code max_entry_size}.
    *
    * @param limitBytes empty if the token may not read it
    */
@@ -34,14 +34,14 @@ public sealed interface TargetWarning {
   record OldKeyVersion(String keyId, String reason) implements TargetWarning {}
 
   /**
-   * The node may stop reading before the upload ends.
+   * The upload may take longer than the listener's {@code http_read_timeout}.
    *
    * @param timeout empty if the token may not read it
    */
   record SlowUpload(long bytes, Duration time, Optional<Duration> timeout)
       implements TargetWarning {}
 
-  /** The time of the upload is unknown. */
+  /** The upload speed couldn't be measured. */
   record UnmeasuredUpload(long bytes) implements TargetWarning {}
 
   /** Returns whether the risk remains after a successful restore. */

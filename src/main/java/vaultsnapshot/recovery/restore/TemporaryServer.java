@@ -72,14 +72,14 @@ public final class TemporaryServer implements AutoCloseable {
   /**
    * Starts an empty server.
    *
-   * @param folder where the server gets a folder for its data
+   * @param folder the parent of the server's data directory
    */
   public static TemporaryServer start(InstalledServer server, Path folder)
       throws IOException, InterruptedException {
     List<Integer> ports = findFreePorts();
     URI address = URI.create("http://127.0.0.1:" + ports.getFirst());
     Path ownFolder = folder.toAbsolutePath().resolve("vault-snapshot-" + UUID.randomUUID());
-    // Other users can see the folder's name, but can't read the configuration.
+    // The random cluster name identifies this server. It differs from the directory's name, which other users can see, unlike the configuration.
     String name = UUID.randomUUID().toString();
     JsonObject configuration = configuration(ownFolder, ports, server.version().openBao());
     configuration.addProperty("cluster_name", name);
@@ -122,7 +122,7 @@ public final class TemporaryServer implements AutoCloseable {
     String nodes = "127.0.0.1:" + ports.getLast();
     JsonObject raft =
         Json.of("path", folder + "/data", "node_id", "temporary", "performance_multiplier", "1");
-    // Vault has one entry for all mounts, and the snapshot's cluster can have had another limit.
+    // Vault stores the whole mount table in one entry, and the source cluster may have had a higher limit.
     raft.addProperty("max_entry_size", Integer.toString(MAX_ENTRY_BYTES));
     // Vault deadlocks if autopilot runs just as a restore begins. A single node doesn't need it.
     raft.addProperty("autopilot_update_interval", "24h");
@@ -139,7 +139,7 @@ public final class TemporaryServer implements AutoCloseable {
     json.addProperty("log_level", "error");
     json.addProperty("ui", true);
     if (!openBao) {
-      // Vault needs a permission to lock memory. OpenBao never does.
+      // Vault needs a privilege for mlock. OpenBao doesn't use mlock.
       json.addProperty("disable_mlock", true);
     }
     return json;
@@ -160,7 +160,7 @@ public final class TemporaryServer implements AutoCloseable {
   }
 
   /**
-   * Loads a snapshot, without what needs other systems, and returns what that is.
+   * Loads a snapshot without the parts that could contact external systems, and returns a report of what was left out.
    *
    * @param version the server that took the snapshot
    */
@@ -179,14 +179,14 @@ public final class TemporaryServer implements AutoCloseable {
         rewritten.run(
             new Restore(cluster, target, Link.LOCAL, _ -> {}, Polling.REAL_TIME), () -> {});
         DataApi api = cluster.data("");
-        // Nobody needs the right rates here.
+        // Delete any quotas left by a pause. Their original rates don't matter on a temporary server.
         for (String limit : PauseState.afterRestore(api).stuckLimits()) {
           api.delete(limit);
         }
         return rewritten.report();
       } catch (ExplainedException failure) {
         process.requireRunning();
-        // The failure's own message says what to do with a cluster.
+        // Replace the failure's message, whose advice is meant for a real cluster.
         throw new ExplainedException(
             "The temporary server couldn't load the snapshot. Last log lines:\n"
                 + process.endOfLog(),
@@ -225,7 +225,7 @@ public final class TemporaryServer implements AutoCloseable {
     return keys.rootToken();
   }
 
-  /** Returns whether the server's program includes a web page. */
+  /** Returns whether the server binary includes the web UI. */
   public boolean hasWebPage(Instant deadline) throws IOException, InterruptedException {
     return session.vault().until(deadline).hasWebPage(address());
   }

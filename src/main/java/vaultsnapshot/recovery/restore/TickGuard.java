@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.cluster.Link;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 
 /**
- * Keeps the end of a restore's upload away from autopilot's tick.
+ * Times the last bytes of a restore's upload to avoid autopilot's periodic check (its tick).
  *
  * <p>Vault stops autopilot 0.5 s after it has accepted a snapshot. It can deadlock if that falls
  * between 0.25 s before a tick and 0.05 s after it. OpenBao doesn't.
@@ -28,7 +28,7 @@ public final class TickGuard {
   /** Allows only for the 0.1 s by which the observation can be late, and for a short transfer. */
   private static final Margins NARROW = new Margins(Duration.ofMillis(400), Duration.ofMillis(50));
 
-  /** Leaves a moment in each period to send the last bytes, however slow the link is. */
+  /** Caps the latency margin, so that each period keeps a window for the last bytes, however slow the link is. */
   private static final Duration MAX_LATENCY = Duration.ofMillis(1_200);
 
   private final Optional<Instant> tick;
@@ -47,7 +47,7 @@ public final class TickGuard {
     this.time = time;
   }
 
-  /** If Vault's tick can't be observed, warns, and returns a guard that never waits. */
+  /** Observes when autopilot ticks. If it can't, warns, and returns a guard that never waits. */
   public static TickGuard observe(
       VaultSession cluster, TargetCluster target, Link link, Runnable warn, Polling time)
       throws IOException, InterruptedException {
@@ -62,10 +62,7 @@ public final class TickGuard {
     return new TickGuard(tick, link, time);
   }
 
-  /**
-   * Waits at most 0.7 s on a fast link. Afterwards, there is time for a few requests before the
-   * last bytes.
-   */
+  /** Waits until it is safe to send the last bytes, at most 0.7 s on a fast link. This leaves time for a few requests before they are sent. */
   public void await() throws InterruptedException {
     // Observing the tick and sending the last bytes take two round trips, and a pause's checks
     // three.
@@ -86,7 +83,7 @@ public final class TickGuard {
     }
   }
 
-  /** Returns the time until the stop would be past the margins. It is negative outside them. */
+  /** Returns how long to wait until autopilot's stop would fall outside the margins around a tick. It is negative if no wait is needed. */
   private Duration delay(Margins margins) {
     if (tick.isEmpty()) {
       return Duration.ZERO;

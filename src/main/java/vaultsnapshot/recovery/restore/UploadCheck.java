@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.cluster.Link;
 public final class UploadCheck {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
-  /** The estimate comes from the link's best moment. */
+  /** Leaves a margin, because the estimate is based on the fastest measured speed. */
   private static final double SAFE_SHARE = 0.7;
 
   private UploadCheck() {}
@@ -63,7 +63,7 @@ public final class UploadCheck {
     }
     String text = setting.getAsString();
     Duration timeout = Duration.parse("PT" + text + (text.matches("\\d+") ? "s" : ""));
-    // The servers ignore 0.
+    // Vault and OpenBao use the default if the timeout is 0.
     return timeout.isPositive() ? timeout : DEFAULT_TIMEOUT;
   }
 }

@@ -2,10 +2,7 @@ package vaultsnapshot.recovery.snapshot;
 
 import java.io.IOException;
 
-/**
- * The content of an entry. It is decrypted and parsed only when it is needed, so that an entry that
- * can't be read doesn't stop the others.
- */
+/** The content of a storage entry. It is decrypted and parsed lazily, so that one unreadable entry doesn't stop the others from being read. */
 @FunctionalInterface
 public interface Content<T> {
   T read() throws IOException;

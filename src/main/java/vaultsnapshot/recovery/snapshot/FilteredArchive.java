@@ -9,7 +9,7 @@ import vaultsnapshot.core.archive.ArchiveContent;
 import vaultsnapshot.core.stream.BulkReadInputStream;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
-/** An archive whose readers don't see the records with some keys. */
+/** A view of an archive that skips the records whose storage keys match {@code isLeftOut}. */
 public record FilteredArchive(SealedSnapshot.Archive whole, Predicate<String> isLeftOut)
     implements SealedSnapshot.Archive {
   @Override

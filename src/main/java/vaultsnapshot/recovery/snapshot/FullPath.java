@@ -2,13 +2,10 @@ package vaultsnapshot.recovery.snapshot;
 
 import java.util.List;
 
-/**
- * The path of an item, a folder or a mount with its namespace in front. Folders and mounts end with
- * a slash.
- */
+/** The Vault path of an item, a prefix or a mount, including its namespace. Prefixes and mounts end with a slash. */
 public record FullPath(String text) implements Comparable<FullPath> {
   /**
-   * Returns the path that people mean in a namespace.
+   * Returns the full path for a path that is relative to a namespace.
    *
    * @param namespace without a slash at its end; empty for the root namespace
    */
@@ -16,7 +13,7 @@ public record FullPath(String text) implements Comparable<FullPath> {
     return new FullPath(namespace.isEmpty() ? path : namespace + "/" + path);
   }
 
-  /** Returns what the paths in a namespace begin with. */
+  /** Returns the namespace with a trailing slash, or an empty string for the root namespace. */
   public static String prefixOf(String namespace) {
     return of(namespace, "").text();
   }
@@ -38,22 +35,22 @@ public record FullPath(String text) implements Comparable<FullPath> {
     return isFolder() ? this : resolve("/");
   }
 
-  /** Returns a path in this folder. */
+  /** Returns this path with {@code name} appended. */
   public FullPath resolve(String name) {
     return new FullPath(text + name);
   }
 
-  /** Returns whether this is the other path, or a folder above it. */
+  /** Returns whether this path equals the other one, or is one of its parent prefixes. */
   public boolean contains(FullPath other) {
     return isFolder() ? other.text.startsWith(text) : equals(other);
   }
 
-  /** Returns whether one contains the other. Vault can't have two such mounts. */
+  /** Returns whether either path contains the other. Vault doesn't allow two mounts to overlap. */
   public boolean overlaps(FullPath other) {
     return contains(other) || other.contains(this);
   }
 
-  /** Returns this path, and then each folder above it. */
+  /** Returns this path, and then each of its parent prefixes. */
   public List<FullPath> withFolders() {
     return Folders.upFrom(text).stream().map(FullPath::new).toList();
   }

@@ -4,8 +4,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A lease of a secret, or a token, whose lifetime Vault keeps as a lease too. It has no secret, but
- * users have chosen its texts.
+ * The lease of a dynamic secret or of a token. It contains no secret, but its strings are user-supplied.
  *
  * @param namespace with a slash at its end; empty for the root namespace
  * @param id what {@code vault lease lookup} and {@code revoke} accept in that namespace. A token's
@@ -30,7 +29,7 @@ public record Lease(
     return namespace + id.substring(0, Math.max(0, id.lastIndexOf('/')));
   }
 
-  /** Returns a name to count by, such as {@code auth/approle/login (role web)}. */
+  /** Returns the label by which leases are grouped, such as {@code auth/approle/login (role web)}. */
   public String role() {
     return path() + loginRole.map(name -> " (role " + name + ")").orElse("");
   }

@@ -19,10 +19,7 @@ public final class Leases {
 
   private Leases() {}
 
-  /**
-   * Passes on the leases of all namespaces that the cluster's keys open, in the order of the
-   * archive. Batch tokens aren't stored, and the first root token has no lease.
-   */
+  /** Passes each lease to the receiver, in archive order, skipping namespaces that have their own unseal keys. Batch tokens aren't stored, and the initial root token has no lease. */
   public static void forEach(OpenSnapshot snapshot, Consumer<Lease> receiver) throws IOException {
     Map<String, String> namespaces = new HashMap<>(Map.of(FOLDER, ""));
     Namespace.folders(snapshot)
@@ -54,7 +51,7 @@ public final class Leases {
     } catch (DateTimeParseException quotesContent) {
       throw StoredJson.unknownForm(name);
     }
-    // Vault keeps a lease whose revocation has failed for good, but never renews it.
+    // Vault keeps an irrevocable lease, but never renews it.
     boolean isIrrevocable = !Json.text(stored, "revokeErr").orElse("").isEmpty();
     return new Lease(
         login.isPresent(),
@@ -68,7 +65,7 @@ public final class Leases {
   /** Vault can leave {@code login_role} empty. Most auth methods add the role as metadata. */
   private static Optional<String> loginRole(JsonObject stored, JsonObject auth) {
     JsonObject metadata = Json.objectOrEmpty(auth, "metadata");
-    // Users choose the metadata of the tokens that they create, whose paths name their roles.
+    // Tokens from auth/token/ have user-supplied metadata, and their path already names the role.
     boolean isAuthMethod = !Json.text(stored, "path").orElse("").startsWith("auth/token/");
     return Stream.of(
             Json.text(stored, "login_role"),

@@ -15,8 +15,8 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 /**
  * A secrets engine or auth method of a snapshot.
  *
- * @param table the table that lists it, such as {@code core/mounts}
- * @param description the server's description, with all settings
+ * @param table the mount table that lists it, such as {@code core/mounts}
+ * @param description its entry in that table, with all settings
  */
 public record Mount(String table, JsonObject description) {
   public static final String KV_V1 = "KV v1";
@@ -26,11 +26,11 @@ public record Mount(String table, JsonObject description) {
 
   private static final Set<String> UNSET = Set.of("null", "0", "false", "\"\"", "[]", "{}");
 
-  /** The types that both products have, although their plugin catalogs don't list them. */
+  /** The mount types that Vault and OpenBao both have, although their plugin catalogs don't list them. */
   private static final Set<String> BUILT_IN =
       Set.of("system", "cubbyhole", "identity", "token", "generic", "database");
 
-  /** The types that never connect to other systems. {@code cert} downloads revocation lists. */
+  /** The mount types that never connect to external systems. {@code cert} isn't one, because it downloads CRLs. */
   private static final Set<String> SELF_CONTAINED =
       Set.of(
           "kv",
@@ -47,8 +47,7 @@ public record Mount(String table, JsonObject description) {
           "approle");
 
   /**
-   * Reads a mount of the entry {@code key}. The description stays whole, because it is written to
-   * other snapshots.
+   * Reads a mount from the mount table stored at {@code key}. Its JSON is kept whole, because it is written to other snapshots.
    *
    * @throws ExplainedException if it lacks a field that the methods here need
    */
@@ -66,7 +65,7 @@ public record Mount(String table, JsonObject description) {
     return Json.text(description, field).orElse("");
   }
 
-  /** Returns the folder that KV v2 has inside {@link #folder}. */
+  /** Returns the UUID of the subprefix in which KV v2 stores its data, inside {@link #folder}. */
   public String backendUuid() {
     return text("backend_aware_uuid");
   }
@@ -83,7 +82,7 @@ public record Mount(String table, JsonObject description) {
     return new Mount(table, moved);
   }
 
-  /** Returns whether each namespace has it from the start. */
+  /** Returns whether the server creates this mount in every namespace, as it does {@code sys/} and {@code auth/token/}. */
   public boolean isPermanent() {
     return !hasUserData() || rootType().equals("token");
   }
@@ -134,28 +133,28 @@ public record Mount(String table, JsonObject description) {
     return table.endsWith("auth");
   }
 
-  /** Returns whether every server has this type, also without a plugin. */
+  /** Returns whether every server supports this mount type, even if its plugin catalog doesn't list it. */
   public boolean isBuiltIn() {
     return BUILT_IN.contains(rootType());
   }
 
-  /** In namespaces, the names of some types have a prefix. */
+  /** Returns the type without the {@code ns_} prefix, which some built-in mounts have inside a namespace. */
   public String rootType() {
     return type().startsWith("ns_") ? type().substring("ns_".length()) : type();
   }
 
-  /** Returns whether users can store data in it. Each server creates the others itself. */
+  /** Returns false for internal mounts such as {@code sys/} and {@code identity/}, which each server creates itself. */
   public boolean hasUserData() {
     // Vault 2.0 Community has an agent registry, but no way to use it.
     return !Set.of("system", "identity", "cubbyhole", "agent_registry").contains(rootType());
   }
 
-  /** Vault marks a mount before it removes it. The mark stays if it can't revoke the leases. */
+  /** Returns whether the mount is tainted. Vault taints a mount before removing it, and it stays tainted if its leases can't be revoked. */
   public boolean isHalfRemoved() {
     return Json.flag(description, "tainted").orElse(false);
   }
 
-  /** Returns the keys of the entries that a new mount of this type writes by itself. */
+  /** Returns a pattern for the storage keys that a newly enabled, empty mount of this type already has. */
   Pattern initialEntries() {
     return Pattern.compile(
         switch (kindOf(description)) {
@@ -168,16 +167,14 @@ public record Mount(String table, JsonObject description) {
         });
   }
 
-  /** Returns whether the mount works without other systems and without a plugin. */
+  /** Returns whether the mount needs neither an external system nor an external plugin. */
   public boolean isSelfContained() {
     String version = Json.text(description, "plugin_version").orElse("");
     return SELF_CONTAINED.contains(rootType())
         && (version.isEmpty() || version.contains("builtin"));
   }
 
-  /**
-   * Returns the mount's description and the settings that aren't the default, as the API has them.
-   */
+  /** Returns the mount's description and its non-default tuning, in the API's format. */
   public JsonObject settings() {
     JsonObject settings = Json.objectOrEmpty(description, "config").deepCopy();
     settings
@@ -188,7 +185,7 @@ public record Mount(String table, JsonObject description) {
     return settings;
   }
 
-  /** Converts a duration: Vault stores nanoseconds, and its API has seconds. */
+  /** Converts a stored duration, in nanoseconds, to the seconds that the API uses. */
   public static JsonElement seconds(JsonElement stored) {
     return stored instanceof JsonPrimitive nanos && nanos.isNumber()
         ? new JsonPrimitive(Duration.ofNanos(nanos.getAsLong()).toSeconds())
@@ -209,10 +206,9 @@ public record Mount(String table, JsonObject description) {
   }
 
   /**
-   * Returns whether an entry makes the server change other systems by itself: a static role, whose
-   * password it rotates, or an unfinished change.
+   * Returns whether a storage entry makes the server change external systems on its own: a static role, whose password it rotates, or a write-ahead log (WAL) entry.
    *
-   * @param key the entry's key in the folder
+   * @param key the storage key, relative to the mount's prefix
    */
   public boolean isOwnWork(String key) {
     // In KV and cubbyhole mounts, users choose the keys.

@@ -10,12 +10,11 @@ import java.util.TreeMap;
 import vaultsnapshot.core.text.Json;
 
 /**
- * The lists of a snapshot's secrets engines and auth methods.
+ * The mount tables of a namespace in a snapshot, which list its secrets engines and auth methods.
  *
- * <p>HashiCorp Vault has one entry for each table. OpenBao has one for each mount, below the
- * table's name, and also reads Vault's form.
+ * <p>HashiCorp Vault stores each table as one entry. OpenBao stores one entry per mount, under the table's name, and also reads Vault's format.
  *
- * @param folder the folder of a namespace; empty for the root namespace
+ * @param folder the namespace's storage prefix; empty for the root namespace
  */
 public record MountTables(OpenSnapshot snapshot, String folder) {
   public static final String ENTRIES = "(namespaces/[^/]+/)?core/(local-)?(mounts|auth)(/.*)?";
@@ -32,7 +31,7 @@ public record MountTables(OpenSnapshot snapshot, String folder) {
     return mounts;
   }
 
-  /** Returns whether the cluster stores its tables in Vault's form. */
+  /** Returns whether each mount table is stored as a single entry, which is Vault's format. */
   public boolean haveVaultsForm() {
     return haveVaultsForm(snapshot.entries().keySet());
   }
@@ -41,7 +40,7 @@ public record MountTables(OpenSnapshot snapshot, String folder) {
     return keys.contains(TABLES.getFirst());
   }
 
-  /** Returns the mounts of a table by the keys of the entries that contain them. */
+  /** Returns a table's mounts, grouped by the storage key of the entry that lists them. */
   public Map<String, List<Mount>> entries(String table) throws IOException {
     Map<String, List<Mount>> entries = new TreeMap<>();
     for (String key : snapshot.keys(folder + table)) {

@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 public final class Namespace {
   public static final String LIST = "core/namespaces/";
 
-  /** OpenBao stores workflows beside {@code sys/}, although its API has them in that mount. */
+  /** OpenBao stores workflows outside the {@code sys/} storage prefix, although their API paths are under {@code sys/}. */
   public static final String WORKFLOWS = "workflows/";
 
   private final OpenSnapshot snapshot;
@@ -70,7 +70,7 @@ public final class Namespace {
     return new Namespace(snapshot, path, folder);
   }
 
-  /** Returns the folders of all namespaces by their paths, except those below one with own keys. */
+  /** Returns each namespace's storage prefix by path, except for the descendants of a namespace with its own unseal keys. */
   public static Map<String, String> folders(OpenSnapshot snapshot) throws IOException {
     return snapshot.namespaceFolders().of(snapshot);
   }
@@ -98,13 +98,13 @@ public final class Namespace {
     return !Json.text(stored, "unlock_key").orElse("").isEmpty();
   }
 
-  /** Returns whether the cluster's keys don't open the namespace. */
+  /** Returns whether the namespace is encrypted with its own keyring instead of the cluster's. */
   public static boolean hasOwnKeys(OpenSnapshot snapshot, String folder) {
     return snapshot.entries().containsKey(folder + Keyring.ENTRY)
         || hasLostOwnKeys(snapshot, folder);
   }
 
-  /** When OpenBao deletes a namespace, its keyring goes before the records that it encrypts. */
+  /** Detects a half-deleted namespace that had its own keyring: OpenBao deletes the keyring before the records that it encrypts. */
   private static boolean hasLostOwnKeys(OpenSnapshot snapshot, String folder) {
     for (String key : snapshot.keys(folder + "core/mounts")) {
       if (snapshot.keyring().canDecrypt(key, Objects.requireNonNull(snapshot.entries().get(key)))) {
@@ -115,7 +115,7 @@ public final class Namespace {
         .anyMatch(key -> (key + "/").endsWith("core/" + folder) && isBeingDeleted(snapshot, key));
   }
 
-  /** Takes the key of a namespace's record in its parent's {@link #LIST}. */
+  /** Returns whether a namespace is tainted, given the storage key of its record in its parent's {@link #LIST}. */
   public static boolean isBeingDeleted(OpenSnapshot snapshot, String key) {
     try {
       return snapshot.json(key).flatMap(stored -> Json.flag(stored, "tainted")).orElse(false);
@@ -152,14 +152,14 @@ public final class Namespace {
         .toList();
   }
 
-  /** Returns the mount that has {@code path}. */
+  /** Returns the mount that {@code path} belongs to. */
   public Optional<Mount> mountOf(String path) {
     return mounts.stream()
         .filter(mount -> path.startsWith(mount.path()))
         .max(Comparator.comparingInt(mount -> mount.path().length()));
   }
 
-  /** Opens the entries at their beginning. The caller closes the reader. */
+  /** Opens a reader at the snapshot's first storage entry. The caller closes the reader. */
   public EntryReader open() throws IOException {
     return new EntryReader(snapshot.archive().open());
   }
@@ -175,22 +175,22 @@ public final class Namespace {
     return () -> snapshot.keyring().decrypt(key, value);
   }
 
-  /** Returns the folder of the namespace itself. It is empty for the root namespace. */
+  /** Returns the namespace's storage prefix, which is empty for the root namespace. */
   public String folder() {
     return folder;
   }
 
-  /** Returns the folder of the entries of a mount. */
+  /** Returns the full storage prefix of a mount's entries. */
   public String folderOf(Mount mount) {
     return folder + mount.folder();
   }
 
-  /** Returns the entries of a mount that match, by their keys below the mount. */
+  /** Returns the mount's entries that match the pattern, by storage key relative to the mount. */
   public Map<String, JsonObject> entries(Mount mount, Pattern keys) throws IOException {
     return read(folderOf(mount), keys);
   }
 
-  /** Fails in the case of {@link #whyIncomplete}. */
+  /** Throws if the mount was being disabled or moved when the snapshot was taken. See {@link #whyIncomplete}. */
   public void requireComplete(Mount mount) throws MissingFromSnapshotException {
     Optional<String> reason = whyIncomplete(mount);
     if (reason.isPresent()) {
@@ -198,10 +198,7 @@ public final class Namespace {
     }
   }
 
-  /**
-   * Says if the server was removing the mount's entries, which it does one by one. Ask before you
-   * treat them as all that there were.
-   */
+  /** Returns an error message if the mount was being disabled or moved, which removes its entries one by one. Check this before you treat the mount's entries as complete. */
   public Optional<String> whyIncomplete(Mount mount) {
     if (!mount.isHalfRemoved() && !isAlsoInAnotherNamespace(mount)) {
       return Optional.empty();

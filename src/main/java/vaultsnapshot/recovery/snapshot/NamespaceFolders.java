@@ -6,9 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The folders of a snapshot's namespaces. They are decrypted once, because each lookup needs all.
- */
+/** Caches the storage prefixes of a snapshot's namespaces, because every lookup would otherwise decrypt all namespace records. */
 public final class NamespaceFolders {
   private @Nullable Map<String, String> byPath;
 

@@ -20,7 +20,7 @@ public record NamespacedMount(String namespace, Mount entry) {
     return FullPath.of(namespace, entry.path());
   }
 
-  /** Returns the path of the mount's settings. */
+  /** Returns the path of the mount's {@code tune} endpoint. */
   public FullPath tuningPath() {
     return FullPath.of(
         namespace, (entry.isAuthMethod() ? "sys/" : "sys/mounts/") + entry.path() + "tune");
@@ -41,7 +41,7 @@ public record NamespacedMount(String namespace, Mount entry) {
     return entry.uuid();
   }
 
-  /** Returns the name by which aliases, MFA enforcements and policies refer to it. */
+  /** Returns the mount accessor, by which aliases, MFA enforcements and policies refer to the mount. */
   public String accessor() {
     return Json.text(entry.description(), "accessor").orElse("");
   }

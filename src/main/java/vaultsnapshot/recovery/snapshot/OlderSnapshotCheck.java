@@ -14,8 +14,7 @@ import vaultsnapshot.recovery.snapshot.storage.Keyring;
 /**
  * Checks the sealed checksums of a snapshot that is opened with its cluster's current keys.
  *
- * <p>A forger can remove entries and change the unencrypted ones, which name the seal. So a key
- * counts only if the current snapshot vouches for it.
+ * <p>A forger can remove entries and change the unencrypted ones, which identify the seal. A seal key is therefore trusted only if the current snapshot shows that it belongs to the cluster.
  *
  * @param opened the older snapshot with the current keyring
  * @param external the keys outside the cluster, such as those in KMS
@@ -26,17 +25,17 @@ record OlderSnapshotCheck(
   /** The combined unseal keys, encrypted with the keyring. Each rekey replaces them. */
   private static final String SHAMIR_KEY = "core/shamir-kek";
 
-  /** The root key, encrypted with the keyring. Before Vault 1.3, it was the combined key. */
+  /** The root key, encrypted with the keyring. Before Vault 1.3, the root key was the combined unseal keys. */
   private static final String ROOT_KEY_COPY = "core/master";
 
   /**
-   * Returns true if the cluster wrote the archive, and false if no key can be had that shows it.
+   * Returns true if the cluster wrote the archive, and false if no available key can prove it.
    *
    * @throws IOException if the archive was changed, or lacks a key that it should have
    */
   boolean isAuthentic() throws IOException {
     SealedChecksums checksums = older.checksums();
-    // After the rotation of a static key, the user has entered two.
+    // After a static seal's key rotation, the user has entered both the old and the new key.
     if (checksums.areSealedWith(current.sealKey())
         || current.unsealKeys().stream().anyMatch(checksums::areSealedWith)
         || isSealedWithItsOwnShamirKey()) {
@@ -45,7 +44,7 @@ record OlderSnapshotCheck(
     Seal ofRootKey = older.seal();
     Seal ofChecksums = older.sealOfChecksums();
     if (checksums.message().needsService() && isPresent(ofChecksums)) {
-      // A transit message doesn't name its key, and another key is no sign of a change.
+      // A transit ciphertext doesn't identify its key, so a wrong key isn't evidence of tampering.
       if (checksums.message().isTransit() && !older.rootKeyMessage().isOpenedBy(external)) {
         throw new UnavailableKeyException(external.wrongKeyAdvice());
       }
@@ -62,7 +61,7 @@ record OlderSnapshotCheck(
     if (ofRootKey.isShamir() || isPresent(ofRootKey) || !ofRootKey.hasKeyOf(ofChecksums)) {
       throw SealedChecksums.changed();
     }
-    // A cluster that migrated to Shamir keys has no copy of them, so this one shows no migration.
+    // A cluster that migrated to a Shamir seal stores no copy of the combined key, so a matching copy rules out a migration.
     boolean neverMigrated =
         current.content(SHAMIR_KEY).filter(k -> Arrays.equals(k, current.sealKey())).isPresent();
     try {
@@ -70,7 +69,7 @@ record OlderSnapshotCheck(
         return true;
       }
     } catch (UnavailableKeyException deletedOrDenied) {
-      // After a restore into a new cluster, a spare key can show that the key was the cluster's.
+      // After a restore into a new cluster, a spare key can prove that the seal key belonged to the cluster.
       if (neverMigrated && ofRootKey.allowsSpareKey()) {
         throw deletedOrDenied;
       }
@@ -96,7 +95,7 @@ record OlderSnapshotCheck(
     return fits;
   }
 
-  /** A forger can own a KMS key too, but only one of the cluster leads to the cluster's keyring. */
+  /** Checks the snapshot with the seal key that it names. A forger can own a KMS key too, so that key must also decrypt a keyring of this cluster. */
   private boolean isSealedWithFormerKey() throws IOException {
     if (!older.checksums().message().needsService()) {
       return false;
@@ -107,7 +106,7 @@ record OlderSnapshotCheck(
       }
       return true;
     } catch (WrongKeyException notItsKey) {
-      // A transit message doesn't name its key, so the user can have named another one.
+      // A transit ciphertext doesn't identify its key, so the user may just have configured a different one.
       return false;
     }
   }

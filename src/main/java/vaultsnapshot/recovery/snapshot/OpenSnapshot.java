@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.snapshot.storage.Keyring;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
- * A snapshot whose keys are decrypted.
+ * An unsealed snapshot: its keyring is decrypted, so its records can be read.
  *
  * @param entries the entries that describe the cluster and its seal, as they are stored
  * @param rootKeys the content of the entry {@value SealedSnapshot#ROOT_KEY}
@@ -36,7 +36,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * @param isAuthentic whether the sealed checksums show that the cluster wrote the archive. It is
  *     false if they name a key that isn't available, or isn't known to be the cluster's
  */
-@SuppressWarnings("ArrayRecordComponent") // Keys can be erased only in arrays.
+@SuppressWarnings("ArrayRecordComponent") // Keys are kept in arrays, so that they can be zeroed.
 public record OpenSnapshot(
     SealedSnapshot.Archive archive,
     SortedMap<String, byte[]> entries,
@@ -93,10 +93,7 @@ public record OpenSnapshot(
         isAuthentic);
   }
 
-  /**
-   * Returns whether the keyring is shown to have all of this snapshot's keys. That of a newer
-   * snapshot can lack some after a rollback.
-   */
+  /** Returns whether the keyring provably has every encryption key that this snapshot uses. A keyring taken from a newer snapshot can lack some after a rollback. */
   public boolean hasNewestKey() {
     // A server encrypts its copy of the root key again after each rotation.
     String copy = entries.containsKey("core/root-key") ? "core/root-key" : "core/master";
@@ -133,7 +130,7 @@ public record OpenSnapshot(
   }
 
   /**
-   * Returns the beginning of a path that names namespaces, with its slash, or an empty text.
+   * Returns the leading part of a path that names namespaces, with a trailing slash, or an empty string.
    *
    * @param base the namespace in which the user has typed the path, as for {@link #namespace}
    */
@@ -146,7 +143,7 @@ public record OpenSnapshot(
         .orElse("");
   }
 
-  /** Returns the paths that {@link #namespace} accepts, also the empty one. */
+  /** Returns the namespace paths that {@link #namespace} accepts, including the root namespace's empty path. */
   public List<String> readableNamespaces() throws IOException {
     return Stream.concat(
             Stream.of(""),
@@ -165,9 +162,7 @@ public record OpenSnapshot(
     return cluster().flatMap(cluster -> Json.text(cluster, "id"));
   }
 
-  /**
-   * Returns a view that reads its records elsewhere. Closing either one erases the keys of both.
-   */
+  /** Returns a view that reads its records from another archive. Closing the view or this snapshot erases the keys of both. */
   public OpenSnapshot reading(SealedSnapshot.Archive other) {
     return new OpenSnapshot(
         other,
@@ -231,7 +226,7 @@ public record OpenSnapshot(
     void accept(String key, Content<byte[]> content) throws IOException;
   }
 
-  /** Passes on each record whose key begins with one of the prefixes. It reads the archive once. */
+  /** Visits each record whose storage key begins with one of the prefixes, in one pass over the archive. */
   public void scan(Collection<String> prefixes, Visitor visitor) throws IOException {
     if (prefixes.isEmpty()) {
       return;
@@ -247,7 +242,7 @@ public record OpenSnapshot(
     }
   }
 
-  /** Returns the decrypted content of those of these records that exist. */
+  /** Returns the decrypted records with these storage keys. Missing records are omitted. */
   public Map<String, byte[]> getAll(Set<String> keys) throws IOException {
     Map<String, byte[]> found = new HashMap<>();
     scan(

@@ -14,7 +14,7 @@ public final class RevokedTokens {
   private RevokedTokens() {}
 
   /**
-   * Decrypts only the leases that are gone, because there can be millions of others.
+   * Counts the revoked tokens. Decrypts only the leases that are missing from the later snapshot, because there can be millions of others.
    *
    * @param namespace only its tokens and those of the namespaces below it count
    */

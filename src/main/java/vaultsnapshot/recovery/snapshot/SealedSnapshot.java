@@ -63,7 +63,7 @@ public final class SealedSnapshot {
   /** The limit for all entries in {@link #entries} together. Real clusters have a few MB. */
   private static final int MAX_CORE_MIB = 256;
 
-  /** About so much memory is needed for each entry, besides its bytes. */
+  /** The approximate memory overhead of each entry, in addition to its bytes. */
   private static final int OVERHEAD_BYTES = 100;
 
   private record SealConfig(
@@ -116,13 +116,13 @@ public final class SealedSnapshot {
     }
   }
 
-  /** The archive. It is read several times. */
+  /** A snapshot archive that can be opened repeatedly. */
   @FunctionalInterface
   public interface Archive {
     /** Opens the archive at its beginning, for an {@link EntryReader}, which closes it. */
     InputStream open() throws IOException;
 
-    /** Returns the archive that the server wrote, if this one leaves out some of its records. */
+    /** Returns the unfiltered archive, as the server wrote it. */
     default Archive original() {
       return this;
     }
@@ -159,12 +159,12 @@ public final class SealedSnapshot {
     return checksums;
   }
 
-  /** Returns {@link #seal}, unless the seal got another key while the server was running. */
+  /** Returns the seal that encrypted the checksums. It equals {@link #seal}, unless the seal's key changed while the server was running. */
   Seal sealOfChecksums() throws IOException {
     return Seal.of(sealType(), checksums.message());
   }
 
-  /** Clusters from before Vault 1.3 store no root key until their first rekey. */
+  /** Returns the seal-encrypted root key. Falls back to the sealed checksums, because clusters from before Vault 1.3 store no root key until their first rekey. */
   SealedMessage rootKeyMessage() {
     return new SealedMessage(entries.getOrDefault(ROOT_KEY, checksums.message().bytes()));
   }
@@ -243,7 +243,7 @@ public final class SealedSnapshot {
     byte[] key = message.unwrapKey(sealKey);
     Optional<byte[]> decrypted = sealKey.decrypt(message, key);
     if (decrypted.isEmpty() && message.hasWrappedKey()) {
-      // The service has confirmed that it is the right key.
+      // The key service has unwrapped the right key, so a failed decryption means tampering.
       throw SealedChecksums.changed();
     }
     if (decrypted.isEmpty()) {
@@ -322,7 +322,7 @@ public final class SealedSnapshot {
     }
   }
 
-  /** Uses no parser, whose texts couldn't be erased. */
+  /** Parsed by hand: a JSON parser would copy the key into Strings, which can't be zeroed. */
   static byte[] firstKey(byte[] rootKeys) throws ExplainedException {
     try {
       return Base64.getDecoder().decode(Arrays.copyOfRange(rootKeys, 2, rootKeys.length - 2));

@@ -19,7 +19,7 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
 
   private static final String VERSIONS = "core/versions/";
 
-  /** Vault 2.0 writes this entry unless autopilot is switched off. OpenBao never does. */
+  /** Vault 2.0 writes this entry unless autopilot is disabled. OpenBao never does. */
   private static final String VAULT_AUTOPILOT = "core/raft/autopilot/state";
 
   /** Vault 2.0 has this policy built in. */
@@ -41,10 +41,7 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
     return new ServerVersion(isOpenBao(snapshot.entries().keySet()), number);
   }
 
-  /**
-   * Returns the newest version that a cluster ever ran, by the keys of the entries in {@code
-   * core/}.
-   */
+  /** Returns the newest version that a cluster ever ran, judging by its storage keys in {@code core/}. */
   static ServerVersion newest(Set<String> keys) {
     return new ServerVersion(
         isOpenBao(keys),
@@ -54,7 +51,7 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
             .max(Comparator.naturalOrder()));
   }
 
-  /** Decides by the keys of the entries in {@code core/}, and by {@link #VAULT_POLICY}. */
+  /** Detects OpenBao from the storage keys in {@code core/}, and from {@link #VAULT_POLICY}. */
   static boolean isOpenBao(Set<String> keys) {
     return hasOpenBaosForm(keys) || isOpenBao20(keys);
   }
@@ -63,7 +60,7 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
     return keys.contains(OPENBAO_KEY) || !MountTables.haveVaultsForm(keys);
   }
 
-  /** OpenBao 2.0 stores its data as Vault 1.14 does. So it lacks what Vault has added until 2.0. */
+  /** Detects OpenBao 2.0, which uses Vault 1.14's storage format: the version is 2.0, but the entries that Vault 2.0 writes are missing. */
   static boolean isOpenBao20(Set<String> keys) {
     return !hasOpenBaosForm(keys)
         && !keys.contains(VAULT_AUTOPILOT)
@@ -71,7 +68,7 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
         && keys.stream().anyMatch(key -> key.startsWith(VERSIONS + "2.0."));
   }
 
-  /** Returns the same product in the version that a server reports, unless it hides that. */
+  /** Returns the same product with the version that a server reported, or this version if the string isn't a version number. */
   public ServerVersion reporting(String version) {
     if (!version.matches("\\d+(\\.\\d+)+([-+].+)?")) {
       return this;
@@ -79,7 +76,7 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
     return new ServerVersion(openBao, Optional.of(Version.parse(version)));
   }
 
-  /** Returns whether this is an older version of the same product, which can't read its data. */
+  /** Returns whether this is an older version of the same product, which may be unable to read the other version's data. */
   public boolean isOlderThan(ServerVersion other) {
     // Only servers before Vault 1.9 store no number.
     return other.openBao == openBao
@@ -95,7 +92,7 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
             whole -> Version.parse(whole.toString().replaceFirst("^(\\d+\\.\\d+).*", "$1"))));
   }
 
-  /** Java would count 1.19.0+ent as older than 1.19.0. */
+  /** Strips suffixes such as +ent, because Java would order 1.19.0+ent before 1.19.0. */
   private static Version release(Version version) {
     return Version.parse(version.toString().replaceFirst("[-+].*", ""));
   }

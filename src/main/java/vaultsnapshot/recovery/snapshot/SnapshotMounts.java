@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The mounts of all readable namespaces in a snapshot. Paths are complete. */
+/** The mounts of all readable namespaces in a snapshot. All paths include the namespace. */
 public final class SnapshotMounts {
   private final OpenSnapshot snapshot;
   private final Set<String> namespacePrefixes;
@@ -45,7 +45,7 @@ public final class SnapshotMounts {
     return Collections.unmodifiableList(all);
   }
 
-  /** Returns the mount that has a path. The mount's own path may lack its slash. */
+  /** Returns the mount that a path belongs to. A mount's own path matches even without its trailing slash. */
   public Optional<NamespacedMount> owning(String path) {
     return Folders.upFrom(path + "/").stream()
         .map(byPath::get)
@@ -63,7 +63,7 @@ public final class SnapshotMounts {
     return Objects.requireNonNull(byPath.get(FullPath.of(namespace, "sys/").text()));
   }
 
-  /** Returns the path of the namespace that has a path, without a slash at its end. */
+  /** Returns the innermost namespace that contains a path, without a trailing slash. */
   public String namespaceOf(String path) {
     String longest =
         Folders.upFrom(path).stream().filter(namespacePrefixes::contains).findFirst().orElse("");
@@ -80,19 +80,19 @@ public final class SnapshotMounts {
     return namespace(mount.namespace()).orElseThrow();
   }
 
-  /** Returns the beginning of the keys of a mount's records. */
+  /** Returns the storage prefix of a mount's records. */
   public String folderOf(NamespacedMount mount) {
     return home(mount).folderOf(mount.entry());
   }
 
-  /** Returns the folders with a mount's items. Token roles and MFA are stored in {@code sys/}. */
+  /** Returns the storage prefixes that hold a mount's items. Token roles and MFA are stored under {@code sys/}. */
   public List<String> storesOf(NamespacedMount mount) {
     return mount.entry().rootType().matches("token|identity")
         ? List.of(folderOf(mount), folderOf(system(mount.namespace())))
         : List.of(folderOf(mount));
   }
 
-  /** Returns the folders of OpenBao's workflows, which lie outside all mounts' folders. */
+  /** Returns the storage prefixes of OpenBao's workflows, which are outside every mount's prefix. */
   public List<String> workflowFolders() {
     return readable.values().stream().map(home -> home.folder() + Namespace.WORKFLOWS).toList();
   }

@@ -14,10 +14,7 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
-/**
- * Collects what a snapshot shows of its cluster without any key. {@link
- * vaultsnapshot.core.archive.ArchiveVerifier} passes the entries.
- */
+/** Collects what a snapshot reveals about its cluster without decryption, such as the seal, product and version. {@link vaultsnapshot.core.archive.ArchiveVerifier} feeds it the entries. */
 public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
   private static final String ENGINES = "logical/";
 
@@ -54,7 +51,7 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
       while (reader.next("core/")) {
         origin.accept(reader.key(), reader.value());
       }
-      // Policies stand near the archive's end, so it is read that far only if it must be.
+      // Policies are near the archive's end, so read that far only to tell Vault 2.0 from OpenBao 2.0.
       if (ServerVersion.isOpenBao20(origin.coreKeys) && reader.find(ServerVersion.VAULT_POLICY)) {
         origin.accept(reader.key(), reader.value());
       }
@@ -67,7 +64,7 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
     return ServerVersion.newest(coreKeys);
   }
 
-  /** Returns the keys of the entries in {@code core/}, and of those that show the product. */
+  /** Returns the storage keys in {@code core/}, and those that tell Vault from OpenBao. */
   public Set<String> coreKeys() {
     return coreKeys;
   }

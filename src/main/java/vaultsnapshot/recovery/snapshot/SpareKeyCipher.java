@@ -56,10 +56,7 @@ final class SpareKeyCipher {
     return rootKey;
   }
 
-  /**
-   * HKDF-SHA256 (RFC 5869) for 32 bytes. Vault makes the recovery key its AES key while it migrates
-   * to unseal keys, so that key mustn't encrypt anything else itself.
-   */
+  /** Derives a 32-byte key with HKDF-SHA256 (RFC 5869). The recovery key isn't used directly, because Vault itself uses it as an AES key during a migration to a Shamir seal. */
   private static byte[] derive(SpareKey spare, byte[] recoveryKey) {
     byte[] extracted = Sha256.hmac(Base64.getDecoder().decode(spare.salt()), recoveryKey);
     byte[] key =

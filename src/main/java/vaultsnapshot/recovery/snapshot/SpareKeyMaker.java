@@ -29,7 +29,7 @@ public final class SpareKeyMaker implements AutoCloseable {
 
   private record RecoveryConfig(@SerializedName("secret_threshold") Optional<Integer> threshold) {}
 
-  /** Fails if a spare key wouldn't work for this cluster. */
+  /** Reads the cluster's recovery key from the snapshot. Fails if a spare key wouldn't work for this cluster. */
   public SpareKeyMaker(OpenSnapshot snapshot) throws IOException {
     this.snapshot = snapshot;
     byte[] config = snapshot.entries().getOrDefault(RECOVERY_CONFIG, new byte[] {'{', '}'});
@@ -87,7 +87,7 @@ public final class SpareKeyMaker implements AutoCloseable {
       SpareKey made =
           SpareKeyCipher.encrypt(
               now, snapshot.rootKeyMessage(), storedRecoveryKey, threshold, rootKey, recoveryKey);
-      // A file that can't be read must show now, not in an outage.
+      // Test the serialized key, so that an unusable file is noticed now and not during an outage.
       SpareKey read = SpareKey.fromJson("that was just made", made.toJson());
       new SpareKeys(new SealedSnapshot(snapshot.archive()), List.of(read)).unseal(shares).close();
       return read;

@@ -20,16 +20,13 @@ import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 /**
  * Opens a snapshot with a spare key instead of KMS.
  *
- * <p>That skips the check of the sealed checksums, so a forger would like to force it. But only the
- * recovery keys can make a spare key, and it says which KMS key must be unavailable.
+ * <p>That skips the check of the sealed checksums, so a forger could try to force this fallback. Two things prevent that: creating a spare key requires the recovery keys, and each spare key names the KMS key that must be unavailable.
  */
 public final class SpareKeys {
   private final SealedSnapshot snapshot;
   private final List<SpareKey> candidates;
 
-  /**
-   * Keeps the spare keys in {@code all} whose KMS key both sealed messages of the snapshot name.
-   */
+  /** Selects the spare keys whose KMS key encrypted both the snapshot's root key and its checksums. */
   public SpareKeys(SealedSnapshot snapshot, List<SpareKey> all) throws IOException {
     this.snapshot = snapshot;
     Seal seal = snapshot.seal();
@@ -45,15 +42,12 @@ public final class SpareKeys {
     return candidates.isEmpty();
   }
 
-  /** Returns how many recovery keys they need. The number can change with the keys. */
+  /** Returns the distinct recovery key thresholds of the spare keys. A rekey can change the threshold. */
   public List<Integer> thresholds() {
     return candidates.stream().map(SpareKey::threshold).distinct().sorted().toList();
   }
 
-  /**
-   * Returns whether KMS decrypts what a spare key has kept of the real cluster. The snapshot's own
-   * messages can't show that: KMS answers "access denied" for the ciphertext of a stranger's key.
-   */
+  /** Returns whether the cluster's KMS key still works, by decrypting the ciphertext that a spare key saved. The snapshot's own ciphertexts can't test this: KMS also returns "access denied" for a ciphertext from someone else's key. */
   public boolean kmsWorks(SealKeyUnwrapper kms) throws IOException {
     Set<String> tried = new HashSet<>();
     for (SpareKey spare : candidates) {
@@ -64,7 +58,7 @@ public final class SpareKeys {
           return true;
         }
       } catch (UnavailableKeyException | DamagedArchiveException notThisOne) {
-        // A changed spare key won't decrypt either.
+        // KMS also rejects the ciphertext of a modified spare key, so try the next one.
       }
     }
     return false;
@@ -114,7 +108,7 @@ public final class SpareKeys {
     return spare.rootKeyEntrySha256().equals(snapshot.sha256(SealEntries.ROOT_KEY));
   }
 
-  /** Returns whether a spare key was made with the recovery keys of the snapshot's time. */
+  /** Returns whether any spare key was created with the recovery keys that were valid when the snapshot was taken. */
   public boolean hasRecoveryKeysOfSnapshot() {
     String stored = snapshot.sha256(SealEntries.RECOVERY_KEY);
     return candidates.stream().anyMatch(spare -> spare.recoveryKeyEntrySha256().equals(stored));

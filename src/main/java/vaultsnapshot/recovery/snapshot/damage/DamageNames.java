@@ -28,7 +28,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvNames;
 import vaultsnapshot.recovery.snapshot.kv.KvVersions;
 
-/** Finds the items of damaged records, from their keys and from the intact records around them. */
+/** Maps damaged records to the items that they belong to, using their storage keys and related intact records. */
 final class DamageNames {
   private static final String LEASES = "expire/id/";
 
@@ -55,7 +55,7 @@ final class DamageNames {
   }
 
   private static DamagedRecord withoutMountTable(String key) {
-    // The rest of a key can contain a role ID.
+    // Show only the start of the storage key, because the rest can contain a role ID.
     String start = key.replaceFirst("(?s)^((namespaces/[^/]+/)?[^/]+/[^/]+/).*", "$1");
     return new DamagedRecord(key, "", "sys/raw/" + start, "", Risk.CLUSTER, Reading.FAILS);
   }

@@ -7,17 +7,16 @@ import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 
 /**
- * A record that doesn't decrypt.
+ * A storage record that can't be decrypted.
  *
  * @param mount the path of its mount, with the namespace
- * @param path that of its item. If the item is unknown or others depend on the record, a path above
- *     all of them, with a trailing slash
+ * @param path the Vault path of its item. If the item is unknown or other items depend on the record, a prefix that covers all of them, with a trailing slash
  * @param detail which of the records at that path it is; empty if it is the item itself
  */
 public record DamagedRecord(
     String key, String mount, String path, String detail, Risk risk, Reading reading) {
 
-  /** What the record does to a server that starts with it. */
+  /** How the damaged record affects a server that starts with it. */
   public enum Risk {
     OWN_ITEM,
     /** A damaged lease seals the cluster, but can be left out without granting access. */
@@ -26,7 +25,7 @@ public record DamagedRecord(
     CLUSTER
   }
 
-  /** What the record means for a command that compares items. */
+  /** How the damaged record affects a command that compares items. */
   public enum Reading {
     /** The items at the record's path can't be compared. */
     ITEM_UNREADABLE,
@@ -38,7 +37,7 @@ public record DamagedRecord(
     FAILS
   }
 
-  /** Returns the record's path in another snapshot, where its mount can be elsewhere. */
+  /** Returns the record's Vault path in another snapshot, where its mount may have been moved. */
   String pathIn(RecordNames names) {
     RecordName there = names.of(key);
     return names.hasUserMount(there.folder()) && path.startsWith(mount)
@@ -54,7 +53,7 @@ public record DamagedRecord(
     return Printable.line(detail.isEmpty() ? path : "%s (%s)".formatted(path, detail));
   }
 
-  /** Returns an indented line for each. */
+  /** Returns the records' names, sorted, one per indented line. */
   public static String list(List<DamagedRecord> records) {
     return records.stream()
         .map(record -> "  " + record.name())

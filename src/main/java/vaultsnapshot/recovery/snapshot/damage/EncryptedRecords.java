@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.TestedVersions;
 
-/** Knows which records of a snapshot the cluster's keyring must decrypt. */
+/** Decides which records of a snapshot should be decryptable with the cluster's keyring. */
 final class EncryptedRecords {
   private static final String NAMESPACES = "namespaces/";
   private static final Pattern TABLES =
@@ -42,7 +42,7 @@ final class EncryptedRecords {
     addNamespace("");
   }
 
-  /** Skips damaged tables, so that the rest is still checked. */
+  /** Collects the storage prefixes of a namespace, its mounts and its children. Skips damaged mount tables, so that the rest is still checked. */
   private void addNamespace(String folder) throws IOException {
     namespaceFolders.add(folder);
     for (String table : MountTables.TABLES) {
@@ -92,7 +92,7 @@ final class EncryptedRecords {
         : Expectation.NONE;
   }
 
-  /** Enterprise's seal wraps further records, and a newer version can have another format. */
+  /** Returns whether the snapshot's record format is known. Vault Enterprise seal-wraps additional records, and an untested version may use another format. */
   boolean haveKnownFormat() throws IOException {
     try {
       ServerVersion version = ServerVersion.of(snapshot);

@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.snapshot.SealedSnapshot;
  * The damaged records of one snapshot.
  *
  * <p>Commands read a view without these records, so that one of them doesn't stop the rest. In that
- * view, a damaged item looks deleted, so whoever compares items must also ask {@link
+ * view, a damaged item looks deleted, so code that compares items must also check {@link
  * UnreadableItems}.
  *
  * @param isInCluster whether the snapshot is a fresh one of the running cluster
@@ -34,9 +34,9 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
     }
   }
 
-  /** Checks a snapshot that may have been opened with the keys of a newer one. */
+  /** Finds the damaged records of a snapshot, which may have been opened with a newer snapshot's keyring. */
   public static KnownDamage inSnapshot(OpenSnapshot snapshot) throws IOException {
-    // A record whose key is missing isn't damaged.
+    // A record isn't damaged just because the keyring lacks its encryption key.
     return new KnownDamage(
         snapshot.hasNewestKey() ? RecordCheck.of(snapshot).damaged() : List.of(), false);
   }
@@ -57,7 +57,7 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
     return new KnownDamage(RecordCheck.of(fresh).damaged(), true);
   }
 
-  /** Returns the view. It shares the snapshot's keys. */
+  /** Returns a view of the snapshot that hides the damaged records which commands can do without. It shares the snapshot's keys. */
   public OpenSnapshot hideIn(OpenSnapshot snapshot) {
     if (isEmpty()) {
       return snapshot;
@@ -71,7 +71,7 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
         new View(new FilteredArchive(snapshot.archive(), keys::contains), this));
   }
 
-  /** Returns the damage behind a result of {@link #hideIn}, and none for any other snapshot. */
+  /** Returns the damage that a view from {@link #hideIn} was created with, or no damage for any other snapshot. */
   public static KnownDamage behind(OpenSnapshot snapshot) {
     return snapshot.archive() instanceof View view
         ? view.damage()
@@ -89,7 +89,7 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
     return records.isEmpty();
   }
 
-  /** Returns the records with which a server may never unseal. */
+  /** Returns the damaged records that may keep a server from unsealing. */
   public List<DamagedRecord> dangerous() {
     return records.stream().filter(record -> record.risk() != DamagedRecord.Risk.OWN_ITEM).toList();
   }

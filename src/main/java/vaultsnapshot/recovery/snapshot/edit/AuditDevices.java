@@ -11,10 +11,7 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
 
-/**
- * Decides which audit devices of a snapshot a cluster gets. None may contradict the cluster's
- * {@link Declarations}.
- */
+/** Decides which of a snapshot's audit devices are restored to the target. None may conflict with the target's {@link Declarations}. */
 public final class AuditDevices {
   private static final String NEEDED =
       "Each node must be able to write to these audit devices, or Vault will reject all"
@@ -67,7 +64,7 @@ public final class AuditDevices {
     }
   }
 
-  /** OpenBao refuses any change of a declared device, also of its description. */
+  /** Compares every setting, because OpenBao rejects any change to a device from its configuration file, even to the description. */
   private static boolean isSame(JsonObject one, JsonObject other) {
     return Stream.of("path", "type", "description")
             .allMatch(field ->
@@ -76,7 +73,7 @@ public final class AuditDevices {
         && Json.objectOrEmpty(one, "options").equals(Json.objectOrEmpty(other, "options"));
   }
 
-  /** No device can be added above or below another one. */
+  /** The server rejects an audit device whose path is a prefix of another device's path. */
   private static boolean overlap(JsonObject one, JsonObject other) {
     return path(one).startsWith(path(other)) || path(other).startsWith(path(one));
   }
@@ -98,7 +95,7 @@ public final class AuditDevices {
     return all;
   }
 
-  /** Describes a device in the form in which it is stored, or in that of the API. */
+  /** Returns an audit device's path and destination. Accepts both the storage format and the API's. */
   public static String describe(JsonObject device) {
     JsonObject options = Json.objectOrEmpty(device, "options");
     String destination =

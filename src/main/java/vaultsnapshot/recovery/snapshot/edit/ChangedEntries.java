@@ -15,24 +15,24 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
-/** The entries of a snapshot with some changes. All others stay encrypted as they are. */
+/** A snapshot's storage entries, with some added, replaced or removed. Unchanged entries are copied without re-encryption. */
 final class ChangedEntries implements RewrittenArchive.Entries {
   private final OpenSnapshot snapshot;
 
-  /** Keys and folders. None is inside another, so the nearest one before a key decides about it. */
+  /** The removed storage keys and prefixes. None is nested in another, so one floor lookup shows whether a key is removed. */
   private final NavigableSet<String> removed = new TreeSet<>();
 
-  /** New entries by their keys or folders, in the order of the archive. */
+  /** New entries by storage key or prefix, in archive order. */
   private final TreeMap<byte[], RewrittenArchive.Entries> added =
       new TreeMap<>(Arrays::compareUnsigned);
 
-  /** The sizes of the single new entries, as they are stored. */
+  /** The stored size of each entry that was added individually. */
   private final Map<String, Integer> addedBytes = new HashMap<>();
 
   private Optional<DroppedTokens> tokens = Optional.empty();
 
   ChangedEntries(OpenSnapshot snapshot) {
-    // Damaged records are carried along: without a policy, for example, its denials would vanish.
+    // Keep damaged records: dropping a damaged policy, for example, would also drop its deny rules.
     this.snapshot = KnownDamage.reveal(snapshot);
   }
 
@@ -40,24 +40,24 @@ final class ChangedEntries implements RewrittenArchive.Entries {
     tokens = Optional.of(dropped);
   }
 
-  /** Returns whether the snapshot's entry is removed, and no single entry replaces it. */
+  /** Returns whether the snapshot's entry is removed without an individually added replacement. */
   boolean isDropped(String key) {
     return isRemoved(key) && !addedBytes.containsKey(key);
   }
 
-  /** Removes an entry of the snapshot, or a folder if the key ends with a slash. */
+  /** Removes one entry, or everything under a prefix if the key ends with a slash. */
   void remove(String key) {
     if (isRemoved(key)) {
       return;
     }
     if (key.endsWith("/")) {
-      // In Unicode, the digit 0 follows the slash.
+      // '0' is the character after '/', so this range covers everything under the prefix.
       removed.subSet(key, key.substring(0, key.length() - 1) + "0").clear();
     }
     removed.add(key);
   }
 
-  /** Replaces an entry with a value as it is stored. An empty value removes it. */
+  /** Replaces an entry with a raw storage value, without encrypting it. An empty value removes the entry. */
   void replace(String key, Optional<byte[]> value) {
     remove(key);
     if (value.isPresent()) {
@@ -71,7 +71,7 @@ final class ChangedEntries implements RewrittenArchive.Entries {
     return Optional.ofNullable(addedBytes.get(key));
   }
 
-  /** Replaces a folder with entries that can be too many for memory. */
+  /** Replaces everything under a storage prefix with streamed entries, which may not fit in memory. */
   void replace(String folder, RewrittenArchive.Entries entries) {
     remove(folder);
     added.put(folder.getBytes(StandardCharsets.UTF_8), entries);

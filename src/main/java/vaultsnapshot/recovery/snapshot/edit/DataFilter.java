@@ -21,10 +21,7 @@ import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
 import vaultsnapshot.recovery.snapshot.products.MountEntry;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
-/**
- * Decides which data of a snapshot another cluster gets: everything that it can hold and that is
- * safe for its purpose. The report names all the rest.
- */
+/** Decides which of a snapshot's data is restored to another cluster: everything that the target supports and that is safe for the restore's purpose. The report lists everything else. */
 record DataFilter(
     OpenSnapshot snapshot,
     Purpose purpose,
@@ -88,7 +85,7 @@ record DataFilter(
     if (server.openBao() && purpose == Purpose.MOVE) {
       return kept;
     }
-    // The keys of the entries also show namespaces whose parent can't be decrypted.
+    // Use the storage keys, which also reveal namespaces whose parent can't be decrypted.
     for (String key : snapshot.entries().keySet()) {
       String folder = "namespaces/" + key.substring(key.lastIndexOf('/') + 1) + "/";
       if (key.contains(Namespace.LIST) && !keptFolders.contains(folder)) {
@@ -99,7 +96,7 @@ record DataFilter(
     return kept;
   }
 
-  /** Returns the mounts that the target gets, by the folders of their entries. */
+  /** Removes the mounts that the target can't run, and returns the others by storage prefix. */
   private Map<String, KeptMount> filterMounts(
       String namespace, String folder, boolean vaultsForm, boolean sameProduct) throws IOException {
     Map<String, KeptMount> kept = new HashMap<>();
@@ -140,7 +137,7 @@ record DataFilter(
     if (purpose == Purpose.ISOLATED) {
       return mount.isSelfContained();
     }
-    // A new cluster learns of external plugins from the snapshot.
+    // An external plugin also counts if the snapshot registers it, because the restore includes the plugin catalog.
     String registration = SnapshotRewriter.PLUGIN_CATALOG + mount.plugin();
     return mount.isBuiltIn()
         || !plugins.versions(mount.plugin()).isEmpty()
@@ -148,7 +145,7 @@ record DataFilter(
         || !snapshot.keys(registration + "/").isEmpty();
   }
 
-  /** Returns the plugin in the version that the target will start. */
+  /** Applies the snapshot's pinned plugin version, if the pin is restored too. */
   private Plugin pinned(Plugin plugin) throws IOException {
     String pin = Plugin.PINS + plugin.name();
     if (changes.isRemoved(pin)) {
@@ -240,7 +237,7 @@ record DataFilter(
   private void filterForCopy(String namespace, MountEntry entry) {
     if (entry.is("system", LEASES)) {
       changes.remove(entry.folder() + "expire/");
-      // The rest of the path has a folder for each user or role.
+      // Shorten the path, because the rest of it differs for each user or role.
       String issuer = entry.name().replaceFirst(LEASES + "((auth/)?([^/]+/){1,2}).*", "$1");
       report.addLeftOut("Leases and expiring tokens that were issued by", namespace + issuer);
     } else if (entry.mount().isOwnWork(entry.name())) {

@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
  * server, like its seal.
  *
  * <p>OpenBao stores a record of each, and compares it with the file whenever a node becomes active.
- * It adds missing records, but gives up if one contradicts the file.
+ * It adds missing records, but the node fails to become active if a record conflicts with the file.
  */
 public final class Declarations {
   public static final Declarations NONE = new Declarations(List.of(), List.of());
@@ -26,7 +26,7 @@ public final class Declarations {
 
   private final List<Plugin> plugins;
 
-  /** Takes the devices as they are stored, or as the API shows them. */
+  /** Accepts audit devices in either the storage format or the API's. */
   public Declarations(List<JsonObject> devices, List<Plugin> plugins) {
     this.devices = devices;
     this.plugins = plugins;
@@ -39,7 +39,7 @@ public final class Declarations {
    */
   public record Fitted(Optional<RewrittenArchive> archive, RewriteReport report) {}
 
-  /** Returns what the server had declared when it wrote the snapshot. */
+  /** Returns what the server's configuration file declared when the snapshot was taken. */
   public static Declarations in(OpenSnapshot snapshot) throws IOException {
     List<Plugin> plugins = new ArrayList<>();
     for (Plugin plugin : Plugin.registeredIn(snapshot.entries().keySet())) {
@@ -50,7 +50,7 @@ public final class Declarations {
     return new Declarations(AuditDevices.declaredIn(snapshot), plugins);
   }
 
-  /** Returns whether a plugin's registration, stored or from the API, comes from the file. */
+  /** Returns whether a plugin registration, from storage or from the API, was declared in the configuration file. */
   public static boolean isDeclared(JsonObject registration) {
     return Json.flag(registration, "declarative").orElse(false);
   }
@@ -86,7 +86,7 @@ public final class Declarations {
     return Printable.line("%s \"%s\" \"%s\"".formatted(keyword, type, name));
   }
 
-  /** Changes nothing else: the snapshot keeps its seal, and gets none of the server's tokens. */
+  /** Removes the audit devices and plugins that conflict with these declarations. Nothing else changes: the snapshot keeps its seal, and gets none of the server's tokens. */
   public Fitted fit(OpenSnapshot snapshot) throws IOException {
     ChangedEntries changes = new ChangedEntries(snapshot);
     RewriteReport report = new RewriteReport();
@@ -99,12 +99,12 @@ public final class Declarations {
         report);
   }
 
-  /** Removes each registration that only one of the two configuration files declares. */
+  /** Removes each plugin registration that is declared in the source's or the target's configuration file, but not in both. */
   void filterPlugins(OpenSnapshot snapshot, ChangedEntries changes, RewriteReport report)
       throws IOException {
     List<Plugin> declaredThen = in(snapshot).plugins;
     for (Plugin plugin : Plugin.registeredIn(snapshot.entries().keySet())) {
-      // A move has already put the target's own registrations in.
+      // Skip the registrations that the rewrite has already replaced with the target's own.
       if (plugins.contains(plugin) != declaredThen.contains(plugin)
           && !changes.isRemoved(plugin.registration())) {
         changes.remove(plugin.registration());

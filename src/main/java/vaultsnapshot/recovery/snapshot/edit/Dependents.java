@@ -11,7 +11,7 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
-/** Finds the rate limits and leases of the mounts and namespaces that a cluster doesn't get. */
+/** Finds the rate limit quotas and leases that belong to mounts and namespaces which aren't restored. */
 final class Dependents {
   private static final String RATE_LIMITS = "sys/quotas/rate-limit/";
   private static final String LEASES = "sys/expire/id/";
@@ -21,7 +21,7 @@ final class Dependents {
   private final RewriteReport report;
   private final Set<String> leftOut = new HashSet<>();
 
-  /** The paths of the namespaces by their folders. */
+  /** Namespace paths by storage prefix. */
   private final Map<String, String> namespaces;
 
   Dependents(OpenSnapshot snapshot, ChangedEntries changes, RewriteReport report)
@@ -34,12 +34,12 @@ final class Dependents {
             .collect(Collectors.toMap(Map.Entry::getValue, Map.Entry::getKey));
   }
 
-  /** Notes the path of a namespace or mount, such as {@code team/auth/ldap/}. */
+  /** Records that a namespace or mount, such as {@code team/auth/ldap/}, isn't restored. */
   void addLeftOut(String path) {
     leftOut.add(path);
   }
 
-  /** A server keeps a rate limit of a missing path, but refuses each change of it. */
+  /** Removes a rate limit quota whose path isn't restored. The server would keep such a quota, but reject every update to it. */
   void filterRateLimit(EntryReader entry) throws IOException {
     String key = entry.key();
     if (key.startsWith(RATE_LIMITS)) {
@@ -53,7 +53,7 @@ final class Dependents {
     }
   }
 
-  /** After a move, no cluster has these leases. Only tokens end together with theirs. */
+  /** Reports a lease whose mount isn't restored, because after a move no cluster will revoke it. Token leases are skipped, because their tokens are removed with them. */
   void nameLease(String key) {
     int start = key.indexOf(LEASES);
     if (start < 0 || key.startsWith("auth/", start + LEASES.length())) {

@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 
 /** Damaged leases that a restore leaves out. */
 public record DroppedLeases(List<DamagedRecord> leases) {
-  /** Returns the snapshot without these leases, and without the tokens that they would end. */
+  /** Returns the snapshot without these leases, and without the tokens that rely on them to expire. */
   public OpenSnapshot removeFrom(OpenSnapshot snapshot) throws IOException {
     if (leases.isEmpty()) {
       return snapshot;
@@ -26,7 +26,7 @@ public record DroppedLeases(List<DamagedRecord> leases) {
     return new RewrittenArchive(snapshot, snapshot, new ChangedEntries(snapshot));
   }
 
-  /** Returns the leases of credentials in other systems, which no server will revoke. */
+  /** Returns the dropped leases of dynamic secrets, whose credentials no server will revoke. */
   public List<DamagedRecord> ofCredentials() {
     return leases.stream().filter(lease -> !DroppedTokens.isTokenLease(lease.key())).toList();
   }

@@ -18,10 +18,7 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
-/**
- * The tokens that must go with their leases. Only its lease ends a token, and Vault 2.0 accepts a
- * root token without one for ever.
- */
+/** The tokens that must be removed together with their leases. A token expires only through its lease, and Vault 2.0 accepts a root token without one forever. */
 final class DroppedTokens {
   private static final String LEASES = "sys/expire/id/";
   private static final String TOKENS = "sys/token/id/";
@@ -47,7 +44,7 @@ final class DroppedTokens {
     }
   }
 
-  /** For a cluster that gets no leases. It includes tokens that have lost theirs earlier. */
+  /** Selects every token with a TTL, and its descendants, for a restore that drops all leases. This includes tokens whose lease was already missing. */
   static DroppedTokens allWithTtl(OpenSnapshot snapshot) throws IOException {
     DroppedTokens dropped = new DroppedTokens(snapshot);
     dropped.addWithDescendants(_ -> true);
@@ -78,7 +75,7 @@ final class DroppedTokens {
         && hashIn(key).filter(hashes::contains).isPresent();
   }
 
-  /** A token's lease is named after the token. Other leases have random names. */
+  /** A token's lease ID ends with the token's salted hash. Other lease IDs end with a random string. */
   static boolean isTokenLease(String key) {
     return hashIn(key).isPresent();
   }
@@ -128,7 +125,7 @@ final class DroppedTokens {
     try {
       return Optional.of(StoredJson.parse(key, token.read()));
     } catch (DamagedArchiveException damaged) {
-      // No server accepts this token.
+      // Skip the damaged token, which no server would accept anyway.
       return Optional.empty();
     }
   }

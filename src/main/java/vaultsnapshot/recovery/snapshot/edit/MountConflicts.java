@@ -12,17 +12,16 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /**
- * What a cluster has in the place of a mount from an older snapshot. With two mounts on one path,
- * it would seal itself, and never become active again.
+ * The current mounts and namespaces that conflict with a mount being recovered from an older snapshot. With two mounts on one path, the cluster would seal itself and never become active again.
  *
- * @param remains the half removed or empty mount that the older one replaces
- * @param obstacles all that is in its way, and what to do about it
+ * @param remains the tainted or empty mount that the recovered one replaces
+ * @param obstacles an error message, with advice, for each conflict that blocks the recovery
  */
 public record MountConflicts(List<NamespacedMount> remains, List<String> obstacles) {
   /**
-   * Finds what is in the way of a mount.
+   * Finds the conflicts of a mount that is being recovered.
    *
-   * @param movedAside the UUIDs of the current mounts that get other paths
+   * @param movedAside the UUIDs of the current mounts that the plan moves to other paths
    */
   public static MountConflicts find(
       SnapshotMounts current, NamespacedMount added, Set<String> movedAside) throws IOException {
@@ -61,7 +60,7 @@ public record MountConflicts(List<NamespacedMount> remains, List<String> obstacl
     return new MountConflicts(remains, obstacles);
   }
 
-  /** A namespace that was deleted and created again has another folder. */
+  /** Returns whether the mount's namespace still exists. Compares storage prefixes, because a recreated namespace has a new one. */
   public static boolean hasNamespaceOf(
       NamespacedMount mount, SnapshotMounts older, SnapshotMounts current) {
     return current
@@ -74,14 +73,14 @@ public record MountConflicts(List<NamespacedMount> remains, List<String> obstacl
     return one.startsWith(other) || other.startsWith(one);
   }
 
-  /** Another mount has other internal keys, so it only takes the items that the API can write. */
+  /** Returns whether single items can be recovered into the current mount. A recreated mount has different internal keys, so it accepts only items that the API can write. */
   private static boolean takesItems(NamespacedMount current, NamespacedMount original) {
     return current.uuid().equals(original.uuid())
         || (current.entry().type().equals(original.entry().type())
             && original.entry().rootType().matches("kv|generic|transit|pki"));
   }
 
-  /** A mount that is in use has newer data, and newer passwords for other systems. */
+  /** Returns the error for a path whose current mount has data. That mount isn't replaced, because it has newer data and newer passwords for external systems. */
   private static String inUse(NamespacedMount mount, long leases, boolean takesItems) {
     Mount entry = mount.entry();
     String command = commandFor(entry);

@@ -13,13 +13,12 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /**
- * The size of the largest list of secrets engines or auth methods. Vault stores each list as one
- * entry.
+ * The size of the largest mount table. Vault stores each table as one storage entry.
  *
- * @param isNew whether this program has made the list. Then no Vault has ever stored it
+ * @param isNew whether the CLI built the table, so that no Vault has stored it before
  */
 public record MountTableSize(int bytes, boolean isNew) {
-  /** Reads the beginning of an archive, and closes it. */
+  /** Reads the size from the archive's {@code core/} entries, and closes the stream. */
   public static MountTableSize read(InputStream archive) throws IOException {
     int largest = 0;
     try (EntryReader reader = new EntryReader(archive)) {
@@ -32,7 +31,7 @@ public record MountTableSize(int bytes, boolean isNew) {
     return new MountTableSize(largest, false);
   }
 
-  /** Returns the size if the root namespace gets these mounts, instead of any at their paths. */
+  /** Returns the size after adding these mounts to the root namespace, replacing any mounts at the same paths. */
   public static MountTableSize with(OpenSnapshot cluster, List<Mount> added) throws IOException {
     MountTables tables = new MountTables(cluster, "");
     Set<String> paths = added.stream().map(Mount::path).collect(Collectors.toSet());

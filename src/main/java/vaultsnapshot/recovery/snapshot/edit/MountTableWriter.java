@@ -14,13 +14,12 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.MountTables;
 
-/** Changes the lists of a namespace's secrets engines and auth methods. */
+/** Rewrites the mount tables of a namespace. */
 record MountTableWriter(MountTables tables, ChangedEntries changes) {
   /**
-   * Writes the entries that change if the namespace has exactly these mounts. Each mount stays in
-   * its entry if the target can read it there.
+   * Updates the mount tables to list exactly these mounts. Each mount stays in its storage entry if the target can read it there.
    *
-   * @param forVault whether the target only reads Vault's form
+   * @param forVault whether the target reads only Vault's format, with one entry per table
    */
   void write(List<Mount> mounts, boolean forVault) throws IOException {
     for (String table : MountTables.TABLES) {
@@ -31,7 +30,7 @@ record MountTableWriter(MountTables tables, ChangedEntries changes) {
   private void write(String table, List<Mount> wanted, boolean forVault) throws IOException {
     String tableKey = tables.folder() + table;
     Map<String, List<Mount>> entries = tables.entries(table);
-    // First the entry with the whole table, which is Vault's form.
+    // First update the entry that holds a whole table, which is Vault's format.
     List<Mount> before = entries.getOrDefault(tableKey, List.of());
     List<Mount> inTable =
         forVault ? wanted : before.stream().filter(Set.copyOf(wanted)::contains).toList();
@@ -39,7 +38,7 @@ record MountTableWriter(MountTables tables, ChangedEntries changes) {
     if (converted || !inTable.equals(before)) {
       changes.put(tableKey, wholeTable(table, inTable, converted));
     }
-    // All other mounts need an entry each. Those that have one keep it.
+    // Every other mount needs its own entry, as in OpenBao. Existing entries are kept.
     Set<Mount> single = new HashSet<>(wanted);
     inTable.forEach(single::remove);
     entries.remove(tableKey);

@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
  * @param version empty for a plugin that is built in, or was registered without one
  */
 public record Plugin(String name, String version) {
-  /** Where Vault stores the versions that overrule those of the mounts. */
+  /** The storage prefix of Vault's pinned plugin versions, which override the mounts' own versions. */
   static final String PINS = SnapshotRewriter.PLUGIN_CATALOG + "pinned/";
 
   private static final Pattern REGISTRATION =
@@ -47,7 +47,7 @@ public record Plugin(String name, String version) {
         .toList();
   }
 
-  /** Returns the key of the entry that registers it. */
+  /** Returns the storage key of the plugin's catalog entry. */
   String registration() {
     return SnapshotRewriter.PLUGIN_CATALOG + name + (version.isEmpty() ? "" : "/" + version);
   }

@@ -22,20 +22,20 @@ import vaultsnapshot.recovery.snapshot.products.TransitBackups;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
-/** Converts the data that Vault and OpenBao store differently, and names what only one can hold. */
+/** Converts the data that Vault and OpenBao store differently, and reports what the target product doesn't support. */
 final class ProductConversion {
-  /** The records that each product writes for itself. */
+  /** Product-specific records. They are removed, because the target writes its own. */
   private static final List<String> OF_ONE_PRODUCT =
       List.of("core/root-key", "core/master", "core/versions/");
 
   private static final String LOCKED_USERS = "core/login/";
   private static final String ALLOWS_SLASHES = "AllowSlashesInIdentityTemplates";
 
-  /** The kinds of plugins that both products have, with the numbers that both can read. */
+  /** The plugin types that both products have, with the numeric codes that both can read. */
   private static final Map<String, Integer> PLUGIN_KINDS =
       Map.of("auth", 1, "database", 2, "secret", 3);
 
-  /** No password changes at an unexpected time before the user has chosen a period. */
+  /** The rotation period that replaces a schedule. It is long, so that no password rotates unexpectedly before the user sets a period. */
   private static final Duration LONG_PERIOD = Duration.ofDays(365);
 
   private final ServerVersion target;
@@ -67,7 +67,7 @@ final class ProductConversion {
     OF_ONE_PRODUCT.forEach(changes::remove);
   }
 
-  /** Takes the entries in the order of their keys. */
+  /** Converts one storage entry of a mount. Entries must be passed in key order. */
   void convert(MountEntry entry) throws IOException {
     nameOptions(entry);
     if (entry.is("transit", "policy/")) {
@@ -86,10 +86,7 @@ final class ProductConversion {
     }
   }
 
-  /**
-   * Vault stores the kind of a plugin as a word. OpenBao never becomes active if its catalog has an
-   * entry that it can't read.
-   */
+  /** Converts the plugin catalog. Vault stores a plugin's type as a string, and OpenBao never becomes active if its catalog has an entry that it can't read. */
   void convertCatalog(OpenSnapshot snapshot) throws IOException {
     for (String key : snapshot.keys(SnapshotRewriter.PLUGIN_CATALOG)) {
       String name = key.substring(SnapshotRewriter.PLUGIN_CATALOG.length());
@@ -110,7 +107,7 @@ final class ProductConversion {
     }
   }
 
-  /** Takes a mount that the target gets. */
+  /** Reports the tuning options of a restored mount that the target doesn't support. */
   void convert(Mount mount, String path) {
     nameOptions(ProductOptions.MOUNT, Json.objectOrEmpty(mount.description(), "config"), path);
   }
@@ -127,7 +124,7 @@ final class ProductConversion {
     if (place.isPresent()) {
       JsonObject stored = entry.json();
       String name = entry.name().substring(place.get().key().length());
-      // People know a CA by its name, and it is stored under its ID.
+      // Issuers are stored by ID, but users know them by name.
       String shown =
           entry.is("pki", "config/issuer/")
               ? Json.text(stored, "name").filter(text -> !text.isEmpty()).orElse(name)
@@ -152,10 +149,7 @@ final class ProductConversion {
     }
   }
 
-  /**
-   * OpenBao has no schedules, and changes the password of a role without a period many times a
-   * second. Vault crashes if such a role is restored.
-   */
+  /** Replaces a static role's rotation schedule with a period. OpenBao has no schedules, and rotates the password of a role without a period many times a second. Vault crashes if such a role is restored. */
   private void replaceSchedule(MountEntry entry) throws IOException {
     JsonObject role = entry.json();
     JsonObject account = Json.objectOrEmpty(role, "static_account");
@@ -170,7 +164,7 @@ final class ProductConversion {
     }
   }
 
-  /** Takes an entry that belongs to no mount. */
+  /** Converts a storage entry that belongs to no mount. */
   void convertOther(String key) {
     if (key.startsWith(LOCKED_USERS)) {
       changes.remove(LOCKED_USERS);
@@ -203,7 +197,7 @@ final class ProductConversion {
               .formatted(word, target, target.openBao() ? "Vault" : "OpenBao"),
           entry.pathIn("policies/acl/"));
     }
-    // Vault always fills a template with a value that has a slash. OpenBao needs a setting for it.
+    // Vault always allows slashes in the values of a policy template. OpenBao needs a setting for that.
     if (target.openBao() && Json.flag(policy, "Templated").orElse(false)) {
       policy.addProperty(ALLOWS_SLASHES, true);
       changes.put(entry.key(), policy);
@@ -214,9 +208,7 @@ final class ProductConversion {
     }
   }
 
-  /**
-   * OpenBao has several CAs in an engine, and Vault has one. OpenBao converts Vault's by itself.
-   */
+  /** Converts an SSH engine for Vault, which supports one CA per engine while OpenBao supports several. OpenBao migrates Vault's format by itself. */
   private void convertSsh(MountEntry entry) throws IOException {
     if (entry.name().startsWith("config/issuer/")) {
       sshIssuers.add(StoredJson.read(entry.key(), entry.json(), SshIssuer.class));
@@ -227,7 +219,7 @@ final class ProductConversion {
       // default.
       keepDefaultSshIssuer(entry);
     } else if (entry.name().startsWith("roles/")) {
-      // In Vault, the role would sign with the wrong CA.
+      // Drop a role that uses a non-default CA, because in Vault it would sign with the wrong one.
       String issuer = Json.text(entry.json(), "issuer_ref").orElse("");
       if (!issuer.isEmpty() && !issuer.equals("default") && !defaultSshIssuer.contains(issuer)) {
         leaveOut(entry.key(), entry.pathIn("roles/"));

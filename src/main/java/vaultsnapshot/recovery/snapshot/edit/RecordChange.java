@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * A record that gets other content. Empty content means that the record doesn't exist.
+ * A planned change to one storage record. An empty value means that the record doesn't exist.
  *
  * @param item the path of the item that the record belongs to
  * @param mountId the UUID of the item's mount
@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public record RecordChange(
     String item, String mountId, String key, Optional<byte[]> before, Optional<byte[]> after) {
-  /** Returns whether replacing this content loses nothing that the plan didn't know. */
+  /** Returns whether the record's current content is still as planned, or already has the new value. */
   boolean appliesTo(Optional<byte[]> content) {
     return isSame(content, before) || isSame(content, after);
   }

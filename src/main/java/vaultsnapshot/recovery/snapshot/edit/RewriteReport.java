@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import vaultsnapshot.core.text.Printable;
 
-/** Names everything that won't work in the target as it did in the snapshot's cluster. */
+/** Lists everything that won't work in the target as it did in the source cluster. */
 public final class RewriteReport {
   private final Map<String, Set<String>> wider = new TreeMap<>();
   private final Map<String, Set<String>> needs = new TreeMap<>();
@@ -16,27 +16,27 @@ public final class RewriteReport {
   private final Map<String, Set<String>> converted = new TreeMap<>();
   private final Set<String> refusedPolicies = new TreeSet<>();
 
-  /** Names data that allows more in the target than it did. */
+  /** Reports an item that grants more access in the target than in the source cluster. */
   void addWider(String reason, String path) {
     wider.computeIfAbsent(reason, _ -> new TreeSet<>()).add(path);
   }
 
-  /** Names data that needs something outside the snapshot, such as a file on each node. */
+  /** Reports an item that needs something outside the snapshot, such as a file on each node. */
   void addNeed(String need, String path) {
     needs.computeIfAbsent(need, _ -> new TreeSet<>()).add(path);
   }
 
-  /** Names data that the target doesn't get. */
+  /** Reports data that isn't restored to the target. */
   void addLeftOut(String reason, String path) {
     leftOut.computeIfAbsent(reason, _ -> new TreeSet<>()).add(path);
   }
 
-  /** Names data that the target gets, but that works only after the user has done something. */
+  /** Reports an item that is restored, but works only after a manual step. */
   void addTask(String task, String path) {
     tasks.computeIfAbsent(task, _ -> new TreeSet<>()).add(path);
   }
 
-  /** Names data that gets another setting, so that it works as before. */
+  /** Reports an item whose settings were converted, so that it works as before. */
   void addConverted(String change, String path) {
     converted.computeIfAbsent(change, _ -> new TreeSet<>()).add(path);
   }

@@ -22,8 +22,7 @@ import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 import vaultsnapshot.recovery.snapshot.storage.Protos.StorageEntryField;
 
 /**
- * An archive with other entries than the snapshot that it is made from. It needs no disk space,
- * because the entries are computed each time it is read.
+ * A modified copy of a snapshot's archive. It needs no disk space, because its entries are computed each time it is read.
  *
  * <p>It would lose whatever the verifier lists as unknown content, so callers must check for that
  * first.
@@ -61,7 +60,7 @@ public final class RewrittenArchive {
     return out.count;
   }
 
-  /** Opens the archive. Another thread writes it while you read. If that fails, so does a read. */
+  /** Opens the archive as a stream that a background thread writes. If that thread fails, a read throws its exception. */
   public InputStream open() throws IOException {
     PipedInputStream archive = new PipedInputStream(1 << 16);
     PipedOutputStream out = new PipedOutputStream(archive);
@@ -90,7 +89,7 @@ public final class RewrittenArchive {
     };
   }
 
-  /** A pipe only ends early, and doesn't say why. */
+  /** Rethrows the writer's failure, which the pipe's reader would otherwise see only as an early EOF. */
   private static void requireSuccess(Future<Boolean> writer) throws IOException {
     try {
       Task.await(writer);

@@ -13,14 +13,11 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
-/**
- * Adds the root tokens of a cluster to the data of another one. Each cluster stores its tokens
- * under names that depend on its salt, so their entries get new keys.
- */
+/** Copies one cluster's root tokens into another cluster's snapshot. Tokens are stored under hashes that depend on the cluster's salt, so their entries get new storage keys. */
 public final class RootTokens {
   static final String SALT = "sys/token/salt";
 
-  /** Leases, tokens, accessors and parents. Their keys end with the name of a token or accessor. */
+  /** The storage prefixes of token leases, tokens, accessors and the parent index. Each key ends with the salted hash of a token or accessor. */
   private static final List<String> FOLDERS = List.of("sys/expire/id/auth/token/", "sys/token/");
 
   private static final Pattern STORED_NAME = Pattern.compile("h[0-9a-f]{64}|[0-9a-f]{40}");
@@ -34,7 +31,7 @@ public final class RootTokens {
         while (reader.next(folder)) {
           String key = reader.key();
           if (newNames.containsKey(key.substring(key.lastIndexOf('/') + 1))) {
-            // A lease repeats its key in its content.
+            // A lease's content repeats the token's hash, so replace it there too.
             String content =
                 new String(from.keyring().decrypt(key, reader.value()), StandardCharsets.UTF_8);
             changes.put(rename(key, newNames), utf8(rename(content, newNames)));
@@ -44,7 +41,7 @@ public final class RootTokens {
     }
   }
 
-  /** What identifies a root token, without granting its access. */
+  /** A root token's accessor and creation time, without the token itself. */
   public record Token(String accessor, Instant createdAt) {}
 
   /** Returns the root tokens of a snapshot, by the keys of their records. */
@@ -67,7 +64,7 @@ public final class RootTokens {
     return Json.texts(token, "policies").equals(List.of("root"));
   }
 
-  /** Returns the new names of all root tokens and their accessors, by their current names. */
+  /** Maps the current salted hash of each root token and accessor to its hash with the new salt. */
   private static Map<String, String> newNames(OpenSnapshot cluster, byte[] newSalt)
       throws IOException {
     byte[] salt = cluster.content(SALT).orElseThrow();

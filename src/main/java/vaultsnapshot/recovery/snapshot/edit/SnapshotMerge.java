@@ -34,11 +34,9 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /**
  * Adds lost mounts and records from an older snapshot to a fresh snapshot of the same cluster.
- * After a restore, these are as they were, and all other data as it is now.
+ * Restoring the result recovers them, and leaves all other data in its current state.
  *
- * <p>The fresh snapshot contains the rate limits that pause the clients. So the rate limits come
- * from a third snapshot, which is taken just before the pause. Their configuration stays in the
- * merged snapshot, because it says how to end the pause on standbys.
+ * <p>The fresh snapshot contains the rate limit quotas that block clients during the pause, so the merged snapshot takes its quotas from a third snapshot, which is taken just before the pause. The pause's {@code sys/quotas/config} stays in the merged snapshot, because it records how to end the pause on standbys.
  */
 public final class SnapshotMerge {
   private static final String QUOTAS = "sys/quotas/";
@@ -49,13 +47,13 @@ public final class SnapshotMerge {
 
   private final Changes changes;
 
-  /** The folders of the lost mounts' entries. */
+  /** The storage prefixes of the recovered mounts. */
   private final List<String> folders = new ArrayList<>();
 
   /** The changed records by storage key. */
   private final Map<String, RecordChange> records = new HashMap<>();
 
-  /** The empty and half removed mounts that the lost ones replace. */
+  /** The empty or tainted mounts that the recovered mounts replace. */
   private final List<NamespacedMount> replaced = new ArrayList<>();
 
   /** Encrypted values that replace entries of the lost mounts. See {@link StalePasswords}. */
@@ -67,11 +65,11 @@ public final class SnapshotMerge {
   private final byte[] hashOfMounts;
 
   /**
-   * What the merged snapshot gets.
+   * The changes to merge into the fresh snapshot.
    *
    * @param mounts the older snapshot's mounts that are recovered as a whole
    * @param leftOut the keys of those mounts' records that aren't recovered
-   * @param movedAside the new paths of the current mounts that give way to recovered mounts, by
+   * @param movedAside the new paths of the current mounts that are moved to make room for recovered mounts, by
    *     their UUIDs
    * @param records if two have the same key, the later one counts
    */
@@ -88,7 +86,7 @@ public final class SnapshotMerge {
     }
   }
 
-  /** Checks that the mounts fit into the cluster. */
+  /** Prepares the merge, and fails if a recovered mount conflicts with the cluster. */
   public SnapshotMerge(OpenSnapshot beforePause, OpenSnapshot older, Changes changes)
       throws IOException {
     UnknownContent.requireNone(UnknownContent.OF_CLUSTER, beforePause);
@@ -137,7 +135,7 @@ public final class SnapshotMerge {
     return conflicts.remains();
   }
 
-  /** The entries are copied as they are stored, so the cluster must have their keys and format. */
+  /** Fails unless the cluster can read the older snapshot's entries. They are copied without re-encryption, so its keyring must decrypt them and its version must support their format. */
   public static void requireSameCluster(
       OpenSnapshot current, OpenSnapshot older, List<String> copied) throws IOException {
     List<String> prefixes = new ArrayList<>(copied);
@@ -160,7 +158,7 @@ public final class SnapshotMerge {
     }
   }
 
-  /** Returns the current mounts that give way, with their new paths. */
+  /** Returns the current mounts that are moved to make room for recovered ones, at their new paths. */
   public List<NamespacedMount> movedAside() {
     return planned.all().stream()
         .filter(mount -> changes.movedAside().containsKey(mount.uuid()))
@@ -179,7 +177,7 @@ public final class SnapshotMerge {
             .formatted(Printable.line(path)));
   }
 
-  /** Writes the current data without the pause. */
+  /** Writes a backup of the current data, with the quotas from before the pause. */
   public void writeBackup(OpenSnapshot paused, OutputStream out) throws IOException {
     ChangedEntries entries = new ChangedEntries(paused);
     entries.replace(QUOTAS, quotas::writeTo);
@@ -187,7 +185,7 @@ public final class SnapshotMerge {
   }
 
   /**
-   * Writes the current data with the lost data and without the pause, and checks what it wrote.
+   * Writes the merged snapshot, with the rate limit quotas from before the pause, and verifies the result.
    *
    * @param written reads what {@code out} has received
    */
@@ -251,7 +249,7 @@ public final class SnapshotMerge {
     return remains;
   }
 
-  /** A password that was rotated since the plan must not be replaced by the one before. */
+  /** Fails if a record or mount has changed since planning. Otherwise, a password that was rotated since then could be replaced by the previous one. */
   private void requireAsPlanned(SnapshotMounts current) throws IOException {
     Map<String, byte[]> found = current.snapshot().getAll(records.keySet());
     for (RecordChange record : records.values()) {
@@ -260,7 +258,7 @@ public final class SnapshotMerge {
         throw changedSincePlan(record.item());
       }
     }
-    // Only the table changes, so leases would go to the mount that gets the old path.
+    // A move here changes only the mount table, so the mount must have no leases: they would pass to the mount that takes its old path.
     for (NamespacedMount moved : movedAside()) {
       NamespacedMount before = planned.byUuid(moved.uuid()).orElseThrow();
       if (!isAtPlannedPath(current, moved.uuid())
@@ -278,10 +276,10 @@ public final class SnapshotMerge {
   }
 
   /**
-   * Vault accepts any entries, also those with which it can never start again.
+   * Verifies the merged snapshot, because Vault accepts any entries, including ones that keep it from ever starting again.
    *
-   * @param removed the folders of the empty and half removed mounts that are replaced
-   * @param expected all mounts of the changed namespaces, by the folders of these
+   * @param removed the storage prefixes of the empty or tainted mounts that are replaced
+   * @param expected all mounts of the changed namespaces, by the namespace's storage prefix
    * @param contents what the changed records must contain, by their keys
    */
   private void check(
@@ -316,7 +314,7 @@ public final class SnapshotMerge {
   }
 
   /**
-   * Compares all entries in one pass, because the clients wait.
+   * Compares all entries in a single pass, because this time counts as downtime.
    *
    * @param others the keys whose entries must be the same in both snapshots, unless they are
    *     removed

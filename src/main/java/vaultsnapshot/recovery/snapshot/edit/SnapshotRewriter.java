@@ -12,7 +12,7 @@ import vaultsnapshot.recovery.snapshot.UnknownContent;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
 /**
- * Rewrites a snapshot, so that another cluster takes it with an ordinary restore.
+ * Rewrites a snapshot, so that another cluster accepts it in a normal restore, without force.
  *
  * <p>The target keeps what belongs to its nodes and operators: seal, unseal keys, root tokens,
  * plugins, {@link Declarations}, non-voters and autopilot settings. {@link DataFilter} decides
@@ -52,13 +52,11 @@ public final class SnapshotRewriter {
   private final ChangedEntries changes;
   private final RewriteReport report = new RewriteReport();
 
-  /** What the target becomes. */
+  /** What the restore is for, which decides what data the target gets. */
   public enum Purpose {
     /** The target replaces the snapshot's cluster. */
     MOVE,
-    /**
-     * The target runs beside the snapshot's cluster, and must not change other systems by itself.
-     */
+    /** The target is a copy that runs alongside the source cluster, and must not change external systems on its own. */
     COPY,
     /** The target is a copy that never connects to other systems. */
     ISOLATED
@@ -115,7 +113,7 @@ public final class SnapshotRewriter {
     changes.replace(SealedSnapshot.ROOT_KEY, Optional.of(target.seal(snapshot.rootKeys())));
   }
 
-  /** What the target's keyring has encrypted needs the snapshot's keyring from now on. */
+  /** Copies the target's own records into the snapshot, re-encrypting the encrypted ones with the snapshot's keyring. */
   private void takeFromTarget(Collection<String> keys) throws IOException {
     for (String key : keys) {
       byte[] stored = target.entries().get(key);
@@ -127,7 +125,7 @@ public final class SnapshotRewriter {
     }
   }
 
-  /** Returns the size of the list of mounts that the target gets. */
+  /** Returns the size of the largest mount table after the rewrite. */
   public MountTableSize mountTableSize() {
     return MountTableSize.after(snapshot, changes);
   }

@@ -7,7 +7,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 import vaultsnapshot.recovery.snapshot.storage.Protos.AliasField;
 
-/** The name of an entity or group at an auth method. */
+/** An identity alias, which maps a name in an auth method to an entity or group. */
 public final class Alias {
   private final ProtobufMessage stored;
 
@@ -84,7 +84,7 @@ public final class Alias {
     return accessor() + "/" + name();
   }
 
-  /** Returns whether another state of an alias differs only in what logins change. */
+  /** Returns whether two states of an alias are equal, ignoring the fields that logins update. */
   public boolean isSame(Alias other) {
     return id().equals(other.id())
         && login().equals(other.login())

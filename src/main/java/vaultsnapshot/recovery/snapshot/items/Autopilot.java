@@ -31,7 +31,7 @@ public final class Autopilot {
         settings.add(name, value);
       }
     }
-    // The API stores the switch here: 1 is on, and 2 is off.
+    // The server stores cleanup_dead_servers in this field: 1 is true, and 2 is false.
     if (settings.remove("cleanup_dead_servers_value") instanceof JsonPrimitive sent) {
       settings.addProperty("cleanup_dead_servers", sent.getAsInt() == 1);
     }

@@ -11,7 +11,7 @@ import java.util.Base64;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 
-/** Tells when an item expires. From then on, the server may delete it by itself. */
+/** Reads when an item expires. After that time, the server may delete the item on its own. */
 @FunctionalInterface
 interface Expiry {
   Expiry NEVER = _ -> Optional.empty();
@@ -23,7 +23,7 @@ interface Expiry {
     return fields -> Json.text(fields, field).flatMap(Expiry::parseTime);
   }
 
-  /** For a field with a certificate, in PEM or as base64 of DER. */
+  /** Returns an expiry that reads {@code notAfter} from a field with a certificate, in PEM or base64-encoded DER. */
   static Expiry ofCertificate(String field) {
     return fields -> Json.text(fields, field).flatMap(Expiry::notAfter);
   }

@@ -38,7 +38,7 @@ public record FieldChange(
         removed.stream().map(names).sorted().toList(), added.stream().map(names).sorted().toList());
   }
 
-  /** Returns the change that takes it back. */
+  /** Returns the inverse change. */
   public FieldChange reversed() {
     return new FieldChange(name, credential, to, from, added, removed);
   }

@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.text.Json;
 
 /**
- * Compares two states of an item. This is the only comparison of fields: {@code diff} and both ways
- * of {@code recover} use it, each with the rules for its kind of item.
+ * Compares two states of an item. This is the only comparison of fields: {@code diff} and {@code recover}, with or without a pause, use it, each with the rules for its kind of item.
  *
  * <ul>
  *   <li>It looks at the fields of both sides. A missing field has its default.
@@ -31,7 +30,7 @@ import vaultsnapshot.core.text.Json;
  *       object counts as a map unless the rules say that the server has defined its fields.
  * </ul>
  *
- * <p>The rules name fields in a text with blanks. {@code a.b} is the field {@code b} in the object
+ * <p>The rules take field names as one space-separated string. {@code a.b} is the field {@code b} in the object
  * {@code a}.
  */
 public final class Fields {
@@ -62,21 +61,21 @@ public final class Fields {
   private boolean showsNumbers;
 
   /**
-   * Fields that work only together.
+   * The fields of one external account, which are only valid together.
    *
    * @param password a password, token or private key
    * @param others the name, the server's address or the certificate that belongs to it
    */
   public record Account(List<String> password, List<String> others) {}
 
-  /** Returns rules for an item as the API has it. Its numbers and switches aren't secret. */
+  /** Returns rules for an item in the API's format, whose numbers and booleans aren't secret. */
   public static Fields ofApi() {
     Fields fields = new Fields();
     fields.showsNumbers = true;
     return fields;
   }
 
-  /** Allows to show the values of these fields. The order of a shown list doesn't count. */
+  /** Marks these fields as safe to display. Such a list is compared regardless of order. */
   public Fields shows(String fields) {
     return add(shown, fields);
   }
@@ -91,17 +90,17 @@ public final class Fields {
     return document;
   }
 
-  /** Like {@link #shows}, for numbers that are nanoseconds. */
+  /** Like {@link #shows}, for durations stored in nanoseconds. */
   Fields showsDurations(String fields) {
     return add(durations, fields).shows(fields);
   }
 
-  /** Names the fields that clients or other systems must match, and their counters. */
+  /** Marks fields as credentials: values that clients or external systems must match, and their version counters. */
   Fields withCredentials(String fields) {
     return add(credentials, fields);
   }
 
-  /** Names credentials, and the fields that work only together with them. */
+  /** Marks credential fields, and binds them to the fields that they are valid for, such as a username and URL. */
   Fields withAccount(String password, String others) {
     Set<String> bound = new LinkedHashSet<>();
     add(bound, others);
@@ -109,28 +108,28 @@ public final class Fields {
     return withCredentials(password);
   }
 
-  /** Names the fields that the server changes by itself. */
+  /** Excludes from comparisons the fields that the server changes on its own. */
   public Fields ignores(String fields) {
     return add(ignored, fields);
   }
 
-  /** Names fields that count as equal while both states download them from the same address. */
+  /** Marks fields that the server downloads from a URL. They count as equal if both states have the same URL. */
   Fields downloads(String fields, String address) {
     addressField = address;
     return add(downloaded, fields);
   }
 
-  /** Says that an object is a map, although the rules name some of its entries. */
+  /** Marks an object as a map whose entries are never unset, even though the rules name some of its entries. */
   Fields hasMap(String field) {
     return add(maps, field);
   }
 
-  /** Names the objects that have only the server's own fields, and no map of a user. */
+  /** Marks nested objects that have only server-defined fields and no user-defined maps, so that their unset fields are ignored. */
   Fields nests(String fields) {
     return add(nested, fields);
   }
 
-  /** Gives the values of missing fields, where these aren't empty. */
+  /** Sets the default values that missing fields have, where a default isn't empty. */
   public Fields withDefaults(JsonObject values) {
     defaults.asMap().putAll(values.asMap());
     return this;
@@ -162,10 +161,7 @@ public final class Fields {
     return Collections.unmodifiableList(accounts);
   }
 
-  /**
-   * Returns the passwords with which Vault logs in elsewhere, and that a later state has lost. They
-   * can be reverted without replacing anything, but only to the same name and address.
-   */
+  /** Returns the fields with Vault's passwords for external systems that a later state has cleared. Reverting them overwrites nothing, but is only safe if the username and address are unchanged. */
   public List<String> erasedPasswords(JsonObject old, JsonObject later) {
     Set<String> erased = new LinkedHashSet<>();
     Set<String> elsewhere = new HashSet<>();
@@ -183,9 +179,7 @@ public final class Fields {
     return defaults.deepCopy();
   }
 
-  /**
-   * Returns a stored record with a field {@code a.b} for each {@code b} of an object in the rules.
-   */
+  /** Flattens each nested object that the rules refer to into top-level fields named {@code a.b}. */
   public JsonObject flatten(JsonObject record) {
     JsonObject flat = new JsonObject();
     for (Map.Entry<String, JsonElement> field : record.entrySet()) {
@@ -198,7 +192,7 @@ public final class Fields {
     return flat;
   }
 
-  /** Returns the stored record of which {@link #flatten} makes these fields. */
+  /** The reverse of {@link #flatten}. */
   public JsonObject unflatten(JsonObject flat) {
     JsonObject record = new JsonObject();
     for (String field : flat.keySet()) {
@@ -214,7 +208,7 @@ public final class Fields {
     return record;
   }
 
-  /** Gives an item the values that another state of it has in some fields. */
+  /** Copies these fields from one state of an item to another, and removes those that the source lacks. */
   public static void copy(Collection<String> fields, JsonObject source, JsonObject target) {
     for (String field : fields) {
       if (source.has(field)) {
@@ -261,7 +255,7 @@ public final class Fields {
     return isEntryOfMap || isSet(value) ? value : JsonNull.INSTANCE;
   }
 
-  /** Returns whether a value is more than what Go stores for a field that nobody has set. */
+  /** Returns whether a value differs from Go's zero value, which the server stores for an unset field. */
   public static boolean isSet(@Nullable JsonElement value) {
     if (!(value instanceof JsonPrimitive single)) {
       return value != null && !isEmpty(value);
@@ -283,7 +277,7 @@ public final class Fields {
     return isSame(one, other);
   }
 
-  /** Compares the entries of maps. Writing an item again can turn null into an empty list. */
+  /** Compares JSON values recursively. Null, an empty list and an empty map are equal, because rewriting an item can turn null into an empty list. */
   public static boolean isSame(JsonElement one, JsonElement other) {
     if (isEmpty(one) && isEmpty(other)) {
       return true;
@@ -319,13 +313,13 @@ public final class Fields {
     return value.isJsonNull();
   }
 
-  /** Returns the name by which people know a stored field. */
+  /** Returns the API's name for a stored field. */
   public static String apiName(String field) {
     String name = API_NAMES.getOrDefault(field, field.substring(field.indexOf('.') + 1));
     return name.replaceAll("(?<=[a-z])(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
   }
 
-  /** Returns whether a value is a list of single values. An unset one is an empty list. */
+  /** Returns whether a value is a list of JSON primitives. Null counts as an empty list. */
   public static boolean isList(JsonElement value) {
     return value.isJsonNull()
         || (value instanceof JsonArray list
@@ -344,7 +338,7 @@ public final class Fields {
     return members(list).stream().filter(member -> !common.contains(member)).toList();
   }
 
-  /** An unset value is shown in the way of the other one. */
+  /** Formats a value. An unset one is shown as false, 0 or none, depending on the other value's type. */
   private String text(String field, JsonElement value, JsonElement other) {
     if (value instanceof JsonPrimitive single) {
       return durations.contains(field) && single.isNumber()

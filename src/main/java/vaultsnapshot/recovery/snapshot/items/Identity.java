@@ -28,7 +28,7 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.MapEntryField;
  * other fields as they are stored.
  */
 public final class Identity {
-  /** The name of a change in which aliases were deleted and created again. */
+  /** The pseudo-field that is reported as changed when aliases were deleted and recreated. */
   public static final String ALIAS_IDS = "alias_ids";
 
   private static final Pattern GENERATED_NAME = Pattern.compile("entity_[0-9a-f]{8}([.-].*)?");
@@ -199,7 +199,7 @@ public final class Identity {
     return secrets;
   }
 
-  /** Returns the path below {@code identity/} that has the identity's name. */
+  /** Returns the identity's by-name API path, relative to {@code identity/}. */
   public String path() {
     return switch (kind) {
       case ENTITY -> "entity/name/" + name();
@@ -214,7 +214,7 @@ public final class Identity {
         Stream.of(path()), aliases().stream().filter(Alias::isLocal).map(Alias::path));
   }
 
-  /** Returns the path below {@code identity/} that has the identity's ID. */
+  /** Returns the identity's by-ID API path, relative to {@code identity/}. */
   public String idPath() {
     return (isEntity() ? "entity/id/" : "group/id/") + id();
   }
@@ -244,7 +244,7 @@ public final class Identity {
     return GENERATED_NAME.matcher(name).matches();
   }
 
-  /** Returns whether this is an entity that a login has created, and that nobody has set up. */
+  /** Returns whether this entity was auto-created by a login, and has no custom name, policies or metadata. */
   public boolean isFromLogin() {
     boolean hasGeneratedName = isEntity() && isGenerated(name());
     return hasGeneratedName && policies().isEmpty() && metadata().isEmpty();
@@ -348,7 +348,7 @@ public final class Identity {
     return isGroup() ? with(stored.withTexts(GroupField.PARENT_GROUP_IDS, ids)) : this;
   }
 
-  /** Returns whether a later state lacks one of this entity's MFA secrets. */
+  /** Returns whether one of this entity's MFA secrets is missing or different in a later state. */
   public boolean hasLostMfaSecretsIn(Identity later) {
     Map<String, ProtobufMessage> laterSecrets = later.mfaSecrets();
     for (Map.Entry<String, ProtobufMessage> secret : mfaSecrets().entrySet()) {
@@ -393,7 +393,7 @@ public final class Identity {
     };
   }
 
-  /** Returns what is compared. Times and an alias's metadata are left out: logins change them. */
+  /** Returns the fields to compare. Timestamps and an alias's metadata are left out, because logins change them. */
   public JsonObject fields() {
     JsonObject customMetadata = new JsonObject();
     aliases().stream()

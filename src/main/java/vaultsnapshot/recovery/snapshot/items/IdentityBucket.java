@@ -23,7 +23,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
  * A record with many entities, groups or local aliases. It is Vault's protobuf message {@code
- * Bucket}, in which each item has an ID, and a message with its type.
+ * Bucket}, in which each item has an ID and a protobuf {@code Any}.
  */
 public final class IdentityBucket {
   private static final String TYPES = "type.googleapis.com/identity.";
@@ -47,7 +47,7 @@ public final class IdentityBucket {
       this.type = type;
     }
 
-    /** Returns the name of the record in which the server looks for an ID. */
+    /** Returns the storage key of the bucket that holds an ID, relative to the identity mount. */
     public String nameFor(String id) {
       try {
         return folder + (MessageDigest.getInstance("MD5").digest(id.getBytes(UTF_8))[0] & 0xff);
@@ -59,7 +59,7 @@ public final class IdentityBucket {
 
   private IdentityBucket() {}
 
-  /** Reads a decrypted record. No bytes are an empty bucket. */
+  /** Reads a decrypted record. Empty content is an empty bucket. */
   public static IdentityBucket read(String key, byte[] content) throws ExplainedException {
     IdentityBucket bucket = new IdentityBucket();
     try {

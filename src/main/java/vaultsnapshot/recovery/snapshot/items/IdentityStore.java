@@ -52,7 +52,7 @@ public final class IdentityStore {
     return new IdentityStore(all);
   }
 
-  /** Reads the identities in the folder of an {@code identity/} mount. */
+  /** Reads the identities under the storage prefix of an {@code identity/} mount. */
   public static IdentityStore read(OpenSnapshot snapshot, String folder) throws IOException {
     Map<String, Identity> all = new LinkedHashMap<>();
     List<Alias> local = new ArrayList<>();
@@ -103,7 +103,7 @@ public final class IdentityStore {
     return memberNames(group.withMembers(ids));
   }
 
-  /** Returns an identity as {@link #with} stores it. */
+  /** Returns an external group with the members that its alias currently has, as {@link #with} stores it. Other identities are returned unchanged. */
   public Identity withCurrentMembers(Identity identity) {
     if (identity.kind() != Identity.Kind.EXTERNAL_GROUP) {
       return identity;
@@ -119,7 +119,7 @@ public final class IdentityStore {
     return identity.withMembers(members);
   }
 
-  /** Returns the store with a changed form of each entity and group. */
+  /** Returns a store with the function applied to each entity and group. */
   public IdentityStore map(UnaryOperator<Identity> change) {
     return of(byId.values().stream().map(change).toList());
   }
@@ -132,7 +132,7 @@ public final class IdentityStore {
     return Optional.ofNullable(byId.get(id));
   }
 
-  /** Returns the entity or group that has the name of this one. */
+  /** Returns the entity or group in this store that has the same name as the given one. */
   public Optional<Identity> namesakeOf(Identity other) {
     return Optional.ofNullable(byName.get(other.nameKey()));
   }
@@ -152,7 +152,7 @@ public final class IdentityStore {
         .toList();
   }
 
-  /** Returns the other ends of all its memberships. */
+  /** Returns the identities that are directly linked to this one: its groups, members, parent groups and child groups. */
   public Set<Identity> linkedTo(Identity identity) {
     Set<Identity> linked = new LinkedHashSet<>(groupsNaming(identity));
     Stream.concat(identity.members().stream(), identity.parents().stream())
@@ -175,10 +175,7 @@ public final class IdentityStore {
     return policies;
   }
 
-  /**
-   * Returns the IDs of all that share a name or an alias with another one. A server that starts
-   * with two such entities merges them, and either one can lose its ID.
-   */
+  /** Returns the IDs of the identities that share a name or an alias with another one. A server that starts with two such entities merges them, and either one can lose its ID. */
   public Set<String> duplicates() {
     Set<String> ids = new HashSet<>();
     for (Identity identity : byId.values()) {

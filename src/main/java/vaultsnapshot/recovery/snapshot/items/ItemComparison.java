@@ -7,7 +7,7 @@ import java.util.List;
  * How the two states of a stored item differ.
  *
  * @param fields what differs, from the first state to the second
- * @param isCreatedAgain whether the second is another item that only has the same name
+ * @param isCreatedAgain whether the item was deleted and recreated under the same name
  */
 public record ItemComparison(List<FieldChange> fields, boolean isCreatedAgain) {
   /** Compares an item with a later state of it. The fields say what has happened. */
@@ -34,10 +34,7 @@ public record ItemComparison(List<FieldChange> fields, boolean isCreatedAgain) {
     return new ItemComparison(List.copyOf(fields), isCreatedAgain);
   }
 
-  /**
-   * Returns whether a transit key has only lost its newest versions, as after a restore. It must be
-   * replaced like one that was created again, but none of its current versions is lost by that.
-   */
+  /** Returns whether a transit key has only lost its newest versions, as after a restore. It must be replaced like a recreated key, but replacing it loses none of its current versions. */
   public static boolean isSetBack(ItemPart earlier, ItemPart later) {
     return Recreation.isTransitKeySetBack(earlier, later);
   }

@@ -18,9 +18,9 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvVersions;
 
-/** What one record contains of one item. Its fields contain secrets. */
+/** The part of an item that one storage record holds. An item can span several records. Its fields contain secrets. */
 public final class ItemPart {
-  /** The only field of content that may not be shown. Its value is a hash. */
+  /** The name of the single field that represents content which must not be displayed. Its value is a hash. */
   public static final String DATA = "data";
 
   private final RecordName source;
@@ -53,10 +53,7 @@ public final class ItemPart {
     return type;
   }
 
-  /**
-   * Returns what identifies the item in all its records and snapshots, also after its mount was
-   * moved. In a mount that was enabled again, items have other IDs.
-   */
+  /** Returns the item's ID, which is the same in all its records and snapshots, even after its mount was moved. Items in a recreated mount have different IDs. */
   public String id() {
     return id;
   }
@@ -66,12 +63,12 @@ public final class ItemPart {
     return path;
   }
 
-  /** Returns the fields with the names that the table uses. */
+  /** Returns the flattened fields, named as in {@code ItemTable}. */
   public JsonObject fields() {
     return fields;
   }
 
-  /** Returns whether the item exists as long as this record does. */
+  /** Returns whether this is the item's main record, without which the item doesn't exist. */
   public boolean isMain() {
     return type.form() != Form.COMPANION && type.form() != Form.ROLE_ID;
   }
@@ -86,7 +83,7 @@ public final class ItemPart {
     return isAutomatic;
   }
 
-  /** Returns whether the server may have deleted it by itself before a snapshot with this time. */
+  /** Returns whether the item had expired by a snapshot's time, so that the server may have deleted it on its own. */
   public boolean isExpiredAt(Instant snapshotTime) {
     // A snapshot's time is rounded to seconds.
     return type.expiry().of(fields).filter(snapshotTime.plusSeconds(1)::isAfter).isPresent();
@@ -124,7 +121,7 @@ public final class ItemPart {
     return KvVersions.key(mount, salt, path.substring(source.mountPath().length()), version);
   }
 
-  /** Returns the keys and folders of further records without which the item doesn't work. */
+  /** Returns the storage keys and prefixes of additional records that the item needs to work. */
   List<String> ownedRecords() {
     if (type.form() == Form.OIDC_KEY) {
       return oidcKeyIds().stream()
@@ -156,7 +153,7 @@ public final class ItemPart {
         + (type.form() == Form.IDENTITIES ? name.toLowerCase(Locale.ROOT) : name);
   }
 
-  /** Returns the key of the salt for {@link #versionKeys}. */
+  /** Returns the storage key of the KV engine's salt, which {@link #versionKeys} needs. */
   public String saltKey() {
     return kvFolder() + "salt";
   }
@@ -165,7 +162,7 @@ public final class ItemPart {
     return source.folder() + source.name().substring(0, source.name().indexOf('/') + 1);
   }
 
-  /** Returns the folder of the records with an AppRole's secret IDs. */
+  /** Returns the storage prefix of an AppRole's secret IDs. */
   public Optional<String> secretIdFolder() {
     String prefix = Json.text(fields, "secret_id_prefix").orElse("");
     String name = source.name().substring(source.name().indexOf('/') + 1);
@@ -175,10 +172,7 @@ public final class ItemPart {
             source.folder() + (prefix.isEmpty() ? "secret_id/" : prefix) + hmac(key, name) + "/");
   }
 
-  /**
-   * Returns whether this secret ID was still valid at {@code time} unless somebody destroyed it.
-   * Others expire or get used up.
-   */
+  /** Returns whether this secret ID has no use limit and hasn't expired by {@code time}, so that it can only be gone if someone destroyed it. */
   public boolean lastsUntil(Instant time) {
     return Json.wholeNumber(fields, "secret_id_num_uses").orElse(0L) == 0
         && (Json.wholeNumber(fields, "secret_id_ttl").orElse(0L) == 0

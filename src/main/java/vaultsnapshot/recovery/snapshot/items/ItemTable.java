@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 
 /**
  * Says which records form an item, which of its fields may be shown, and which are credentials.
- * This class has the rows of what each cluster has, {@link EngineRows} those of secrets engines,
+ * This class has the rows for core storage, {@code sys/} and {@code identity/}, {@link EngineRows} those of secrets engines,
  * and {@link AuthMethodRows} those of auth methods.
  *
  * <p>A row such as {@code json("role/(.+)", "roles/$1")} has the record's name in the storage and
@@ -30,10 +30,10 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
  * metadata: each can contain a password.
  */
 public final class ItemTable {
-  /** The noise of records that servers keep for their own work. */
+  /** The category of routine records that hold the server's internal state. */
   public static final String BOOKKEEPING = "bookkeeping";
 
-  /** The mount of the records that lie outside all mounts. */
+  /** The pseudo mount type for records that are outside all mounts. */
   static final String NO_ENGINE = "";
 
   /** Vault's {@code sys/}, which has one more built-in policy than OpenBao's. */
@@ -60,10 +60,10 @@ public final class ItemTable {
   static final Set<String> SHOWN_ALIASES =
       Set.of("userpass", "ldap", "jwt", "oidc", "cert", "kubernetes", "github", "okta", "radius");
 
-  /** All mounts except KV v1 keep their unfinished work here. */
+  /** Write-ahead log (WAL) entries, which any mount except KV v1 can have. */
   private static final RecordType UNFINISHED_WORK = noise("wal/[0-9a-f-]{36}", BOOKKEEPING);
 
-  /** The rows of each type of mount. The first one that matches counts. */
+  /** The rows for each mount type. The first matching row wins. */
   private static final Map<String, List<RecordType>> ROWS = allRows();
 
   private ItemTable() {}
@@ -173,7 +173,7 @@ public final class ItemTable {
   private static List<RecordType> identity() {
     return List.of(
         IDENTITIES,
-        // Each belongs to the OIDC key that has its ID in its ring.
+        // Each public key belongs to the named OIDC key whose key ring lists its ID.
         noise("oidc_tokens/public_keys/.*", BOOKKEEPING),
         noise("casesensitivity", BOOKKEEPING),
         settings("oidc_tokens/config/?", "oidc/config"),
@@ -200,7 +200,7 @@ public final class ItemTable {
    * Returns the row of a record.
    *
    * @param mount such as {@code KV v2}, {@code pki} or {@code auth/ldap}
-   * @param name the record's name below the mount's folder
+   * @param name the record's name relative to the mount's storage prefix
    */
   public static RecordType find(String mount, String name) {
     for (RecordType row : ROWS.getOrDefault(mount, List.of())) {
@@ -223,9 +223,7 @@ public final class ItemTable {
         .anyMatch(row -> row.path().equals("$0") ? row.matches(path) : row.path().equals(path));
   }
 
-  /**
-   * Returns the path of a record or folder below its mount in the API, by its name in the storage.
-   */
+  /** Converts a storage key or prefix to its API path. Both are relative to the mount. */
   public static String apiPathOf(Mount mount, String name) {
     String member = name.endsWith("/") ? "x" : "";
     RecordName record =

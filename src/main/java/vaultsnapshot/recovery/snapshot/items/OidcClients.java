@@ -13,10 +13,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
-/**
- * The OIDC roles and clients of an identity engine. A key has no ID, but can't be deleted while
- * they use it, so they are the only evidence that it was recreated.
- */
+/** The OIDC roles and clients of an identity engine. An OIDC key has no ID, but can't be deleted while they use it, so they are the only evidence that the key was recreated. */
 public final class OidcClients {
   static final OidcClients NONE = new OidcClients();
 
@@ -24,7 +21,7 @@ public final class OidcClients {
 
   private OidcClients() {}
 
-  /** Gives the OIDC keys among these parts the roles and clients of their snapshot. */
+  /** Attaches the snapshot's OIDC roles and clients to each OIDC key among these parts. */
   public static void attach(OpenSnapshot snapshot, Collection<ItemPart> parts) throws IOException {
     Map<String, OidcClients> byEngine = new HashMap<>();
     for (ItemPart part : parts) {
@@ -51,7 +48,7 @@ public final class OidcClients {
     return clients;
   }
 
-  /** Returns whether a key was in use, and none of its users' client IDs exists later. */
+  /** Returns whether roles or clients used an OIDC key, and none of their client IDs exists in the later snapshot. */
   boolean areAllGone(String key, OidcClients later) {
     Set<String> users = clientIdsByKey.getOrDefault(key, Set.of());
     return !users.isEmpty()

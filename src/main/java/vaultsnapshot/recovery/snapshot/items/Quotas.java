@@ -8,12 +8,12 @@ public final class Quotas {
   /** The prefix of rate limit quotas below {@code sys/}, in the API and in storage. */
   public static final String FOLDER = "quotas/rate-limit/";
 
-  /** The names of the quotas that a pause adds begin like this. */
+  /** The path prefix of the quotas that a pause adds. */
   public static final String OF_PAUSE = FOLDER + "vault-snapshot-pause";
 
   private Quotas() {}
 
-  /** Returns what a quota limits, as the API has it. */
+  /** Returns the quota's {@code path}, as the API shows it. */
   public static String pathOf(JsonObject stored) {
     return mountPathOf(stored) + suffixOf(stored);
   }
@@ -29,7 +29,7 @@ public final class Quotas {
     return !Json.text(stored, "mount_path").orElse("").isEmpty();
   }
 
-  /** Returns the path inside the mount that a quota limits, or an empty text. */
+  /** Returns the path inside the mount that a quota limits, or an empty string. */
   public static String suffixOf(JsonObject stored) {
     return Json.text(stored, "path_suffix").orElse("");
   }

@@ -3,12 +3,12 @@ package vaultsnapshot.recovery.snapshot.items;
 import vaultsnapshot.recovery.snapshot.Namespace;
 
 /**
- * What a record's key shows, without decrypting the record.
+ * A storage key split into namespace, mount and name, with the record's type. It needs no decryption.
  *
  * @param namespace the namespace's path, with a slash at its end; empty for the root namespace
  * @param mountPath the mount's path with its namespace. Outside mounts, it ends with {@code
  *     sys/raw/}
- * @param folder the mount's folder in the storage, which contains its UUID
+ * @param folder the mount's storage prefix, which contains its UUID
  * @param name the rest of the key
  */
 public record RecordName(
@@ -28,7 +28,7 @@ public record RecordName(
         : folder;
   }
 
-  /** Returns the path that the table gives it. Some types have the rest in their content. */
+  /** Returns the Vault path of the record's item. For some types, the rest of the path is in the record's content. */
   public String path() {
     return (type.path().startsWith("/") ? namespace : mountPath) + itemName();
   }
@@ -38,12 +38,12 @@ public record RecordName(
     return type.fill(type.path().startsWith("/") ? type.path().substring(1) : type.path(), name);
   }
 
-  /** Returns the same record with its name in the storage as its path. */
+  /** Returns the same record as an unknown type, whose path is its storage key below the mount. */
   public RecordName asUnknown() {
     return new RecordName(ItemTable.UNKNOWN, namespace, mountPath, folder, name);
   }
 
-  /** Returns what {@link ItemPart#secretIdFolder} returns for the role of this secret ID. */
+  /** Returns this secret ID's storage prefix, which equals {@link ItemPart#secretIdFolder} of its role. */
   public String secretIdFolder() {
     return folder + name.substring(0, name.lastIndexOf('/') + 1);
   }
@@ -70,7 +70,7 @@ public record RecordName(
     return folder.matches("(namespaces/[^/]+/)?auth/.+");
   }
 
-  /** Returns whether the record lists the certificates that an auth method refuses. */
+  /** Returns whether the record is a CRL of an auth method. */
   public boolean isRevocationList() {
     return isOfAuthMethod() && name.startsWith("crls/");
   }

@@ -15,7 +15,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 
 /** Finds the namespace, the mount and the row of the {@link ItemTable} for a snapshot's keys. */
 public final class RecordNames {
-  /** The paths of all namespaces by their folders. */
+  /** Namespace paths by storage prefix. */
   private final Map<String, String> namespaces = new HashMap<>(Map.of("", ""));
 
   private final String systemKind;
@@ -54,7 +54,7 @@ public final class RecordNames {
     String namespace = namespaces.getOrDefault(home, "sys/raw/" + home);
     boolean readable = readableFolders.contains(home);
     boolean isWorkflow = key.startsWith(Namespace.WORKFLOWS, home.length());
-    // Tokens and leases can be told by their names, also where nothing can be decrypted.
+    // Tokens and leases can be recognized by their storage keys, even in a namespace that can't be decrypted.
     Owner owner =
         isWorkflow || key.startsWith("sys/", home.length())
             ? new Owner(namespace + "sys/", systemKind, true, true)
@@ -86,10 +86,7 @@ public final class RecordNames {
     return slash > id ? slash + 1 : start;
   }
 
-  /**
-   * Returns whether the record may be put into another snapshot of its cluster. Vault accepts any
-   * record, also an old keyring or salt, and then can't read its newer data.
-   */
+  /** Returns whether it is safe to write the record into another snapshot of its cluster. Vault accepts any record, even an old keyring or salt, and then can't read its newer data. */
   public boolean canGoBack(RecordName record) {
     Owner owner = byFolder.get(record.folder());
     return owner != null
@@ -115,12 +112,12 @@ public final class RecordNames {
         };
   }
 
-  /** Returns an alias as it may be shown, or else the accessor of its auth method. */
+  /** Returns an alias in a form that is safe to display, or the mount accessor if the snapshot lacks its auth method. */
   public String showAlias(String alias) {
     return describeAlias(alias).orElse(alias.substring(0, alias.indexOf('/')));
   }
 
-  /** Returns whether a user has enabled the mount with this folder. */
+  /** Returns whether this storage prefix belongs to a mount that a user enabled. */
   public boolean hasUserMount(String folder) {
     Owner owner = byFolder.get(folder);
     return owner != null && !owner.isBuiltIn();

@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.MfaConfigField;
 import vaultsnapshot.recovery.snapshot.storage.Protos.MfaEnforcementField;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
-/** Reads what a decrypted record contains of its items. */
+/** Parses a decrypted storage record into the item parts that it contains. */
 public final class RecordReader {
   private final RecordName source;
   private final byte[] content;
@@ -96,7 +96,7 @@ public final class RecordReader {
     return new ItemPart(source, source.type(), "record " + source.key(), source.path(), hash());
   }
 
-  /** A secret can have the same path as its engine's settings, so their ID is the storage key. */
+  /** A secret can have the same path as its engine's config, so the config uses its storage key as its ID. */
   private ItemPart kvSettings() {
     JsonObject settings = KvMetadata.engineSettings(ProtobufMessage.parse(content));
     return new ItemPart(source, source.type(), source.key(), source.path(), settings);

@@ -9,12 +9,11 @@ import java.util.regex.Pattern;
 public final class RecordType {
   private final Form form;
 
-  /** The records' names below their mount's folder. */
+  /** Matches the records' storage keys, relative to their mount's prefix. */
   private final Pattern names;
 
   /**
-   * The item's path below its mount, with {@code $1} for a group of {@link #names}. With a slash in
-   * front, it is below the namespace. For noise, this is the kind of noise.
+   * The item's path below its mount, with {@code $1} for a group of {@link #names}. With a leading slash, it is relative to the namespace. For routine records (noise), it is their category.
    */
   private final String path;
 
@@ -27,13 +26,13 @@ public final class RecordType {
   private boolean onlyByName;
   private boolean needsAnotherSystem;
 
-  /** How to read a record, and what it is to its item. */
+  /** A record's format, and its role in its item. */
   public enum Form {
     /** An item in JSON. */
     JSON,
     /** JSON whose field {@code name}, if set, replaces the ID in the path. */
     NAMED_JSON,
-    /** JSON with settings. Without the record, they have their defaults. */
+    /** A JSON config. If the record is missing, the defaults apply. */
     SETTINGS,
     /** An item of which nothing may be shown, not even the names of its fields. */
     OPAQUE,
@@ -41,11 +40,11 @@ public final class RecordType {
     MFA_METHOD,
     /** Protobuf, whose name replaces the ID in the path. */
     MFA_ENFORCEMENT,
-    /** JSON with a ring of keys. See {@link ItemPart#ownedRecords}. */
+    /** An OIDC key: JSON with a key ring. See {@link ItemPart#ownedRecords}. */
     OIDC_KEY,
-    /** Settings with a zero for each default. See {@link Autopilot}. */
+    /** Autopilot's configuration, which stores a zero for each default. See {@link Autopilot}. */
     AUTOPILOT,
-    /** Another record of the item with the same path. It changes together with the main one. */
+    /** A secondary record of an item, such as a transit key's archive. It changes together with the main record. */
     COMPANION,
     KV_METADATA,
     KV_SETTINGS,
@@ -53,11 +52,11 @@ public final class RecordType {
     KV_VERSION,
     /** An AppRole, which has secret IDs. */
     APP_ROLE,
-    /** Leads from a role ID to the AppRole that it names. */
+    /** The index entry that maps a role ID to its AppRole. */
     ROLE_ID,
-    /** See {@link ItemPart#secretIdFolder}. */
+    /** An AppRole secret ID. See {@link ItemPart#secretIdFolder}. */
     SECRET_ID,
-    /** Leads to the secret ID whose last name is its {@code secret_id_hmac}. */
+    /** A secret ID's accessor. Its {@code secret_id_hmac} is the last segment of the secret ID's storage key. */
     SECRET_ID_ACCESSOR,
     /** Many entities, groups or aliases in one record. */
     IDENTITIES,
@@ -68,13 +67,13 @@ public final class RecordType {
     NAMESPACE,
     /** A salt or key that a mount creates for itself, once. */
     ENGINE_KEY,
-    /** Changes with the unseal keys or the seal. */
+    /** A record that changes with the unseal keys or the seal. */
     SEAL,
-    /** Something else that describes the cluster. */
+    /** Any other record in {@code core/}. */
     CORE,
-    /** In a namespace that the cluster's keys don't open. */
+    /** A record in a namespace that the cluster's keyring can't decrypt. */
     LOCKED,
-    /** Comes and goes while the cluster works. */
+    /** A routine record, such as a token, lease or counter, that changes during normal operation. */
     NOISE,
     /**
      * The table doesn't know the record. Its path is the mount's path and its name in the storage.
@@ -108,7 +107,7 @@ public final class RecordType {
           || this == APP_ROLE;
     }
 
-    /** Returns whether people would count such a record as one entry of its mount. */
+    /** Returns whether such a record is one user-visible item of its mount, such as a secret or a role. */
     public boolean isEntry() {
       return switch (this) {
         case JSON,
@@ -148,7 +147,7 @@ public final class RecordType {
     return row(Form.NOISE, names, kind);
   }
 
-  /** Returns a row for a password that is stored beside its role, and that the server replaces. */
+  /** Returns a row for a password that the server rotates, and stores in a separate record from its role. */
   static RecordType rotatedPassword(String names) {
     RecordType row = noise(names, "rotated passwords");
     row.isRotatedPassword = true;
@@ -213,7 +212,7 @@ public final class RecordType {
     return this;
   }
 
-  /** Names credentials that the server replaces by itself. That is no change. */
+  /** Marks credentials that the server rotates on its own. A rotation isn't reported as a change. */
   RecordType rotates(String credentials) {
     return withCredentials(credentials).ignores(credentials);
   }
@@ -235,30 +234,25 @@ public final class RecordType {
     return this;
   }
 
-  /**
-   * Names a record or a folder without which the item doesn't work, with {@code $1} as in the path.
-   * The server changes these by itself, so give them a row as noise.
-   */
+  /** Names an additional record or storage prefix that the item needs to work, with {@code $1} as in the path. The server changes these records on its own, so also give them a {@code noise} row. */
   RecordType owns(String records) {
     owned = Optional.of(records);
     return this;
   }
 
-  /**
-   * Says that the item is a key. One that is in the way gets another name, and is never deleted.
-   */
+  /** Marks the item as a cryptographic key. A conflicting key is renamed, and never deleted. */
   RecordType holdsKey() {
     holdsKey = true;
     return this;
   }
 
-  /** Says that the item is never recovered as a part of a folder. */
+  /** Marks the item as recovered only by its exact path, never as part of a prefix. */
   RecordType onlyByName() {
     onlyByName = true;
     return this;
   }
 
-  /** Says that the server calls another system to answer a read of the item. */
+  /** Marks the item as one that the server reads by calling an external system. */
   RecordType needsAnotherSystem() {
     needsAnotherSystem = true;
     return this;
@@ -280,7 +274,7 @@ public final class RecordType {
     return holdsKey;
   }
 
-  /** Returns whether an item can always be told from another one that had its name. */
+  /** Returns whether a recreated item of this type can always be distinguished from the original. */
   public boolean hasId() {
     return form.isStoredById() || (!recreation.equals(Recreation.UNKNOWN) && form != Form.OIDC_KEY);
   }
@@ -320,7 +314,7 @@ public final class RecordType {
     return names.matcher(name).matches();
   }
 
-  /** Puts the groups of a record's name into a text with {@code $1}. */
+  /** Expands {@code $1} and similar references in a template with the regex groups of a record's name. */
   String fill(String template, String name) {
     Matcher match = names.matcher(name);
     if (!match.matches()) {

@@ -69,9 +69,7 @@ public final class StalePasswords {
     return role.fields().has(MARK);
   }
 
-  /**
-   * A check-out without a borrower: nobody gets the account until a check-in rotates its password.
-   */
+  /** Returns a check-out record without a borrower, which blocks the account until a check-in rotates its password. */
   public static byte[] heldCheckOut() {
     return Json.of("is_available", false).toString().getBytes(UTF_8);
   }

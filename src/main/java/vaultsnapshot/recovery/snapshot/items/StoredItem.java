@@ -33,7 +33,7 @@ public final class StoredItem {
   /** The decrypted records by their keys. */
   private final Map<String, byte[]> records = new TreeMap<>();
 
-  /** What is compared of the records that change together with the main one, by their keys. */
+  /** The comparable fields of the item's secondary records, by storage key. */
   private final Map<String, JsonObject> companions = new HashMap<>();
 
   /** The keys of those records that {@link ItemPart#ownedRecords} names. */
@@ -50,7 +50,7 @@ public final class StoredItem {
    * Reads items, and returns them by their IDs.
    *
    * @param names may be those of an older snapshot, so that moved mounts keep their paths
-   * @param folders of the mounts to search
+   * @param folders the storage prefixes of the mounts to search
    * @param wanted gets the path of an item, and the name of one of its records
    */
   public static Map<String, StoredItem> find(
@@ -99,7 +99,7 @@ public final class StoredItem {
     return copy;
   }
 
-  /** Returns a copy without the secret IDs that have some of these keys. */
+  /** Returns a copy without the secret IDs that are stored at these storage keys. */
   public StoredItem withoutSecretIds(Set<String> keys) {
     StoredItem copy = new StoredItem(first);
     copy.main = main;
@@ -116,7 +116,7 @@ public final class StoredItem {
     return copy;
   }
 
-  /** Decides without decrypting, where the key shows the path. */
+  /** Filters records without decrypting them, where the storage key reveals the item's path. */
   private static boolean mayBeWanted(RecordName name, BiPredicate<String, RecordName> wanted) {
     return switch (name.type().form()) {
       case NAMED_JSON, MFA_ENFORCEMENT, MFA_METHOD, ROLE_ID -> true;
@@ -152,7 +152,7 @@ public final class StoredItem {
         });
   }
 
-  /** Only a role shows which secret IDs it has, and only a secret ID which accessor is its own. */
+  /** Adds each AppRole's secret IDs and their accessors. This takes two passes: the role determines where its secret IDs are stored, and each accessor is matched to a secret ID by HMAC. */
   private static void addSecretIds(
       OpenSnapshot snapshot, RecordNames names, Collection<StoredItem> items) throws IOException {
     Map<String, StoredItem> roles = new HashMap<>();
@@ -201,7 +201,7 @@ public final class StoredItem {
     return main.orElse(first).source();
   }
 
-  /** Returns nothing if only leftovers of the item are stored. */
+  /** Returns the item's main record, or nothing if only leftover secondary records are stored. */
   public Optional<ItemPart> main() {
     return main;
   }
@@ -234,7 +234,7 @@ public final class StoredItem {
     return secretIds.size();
   }
 
-  /** Returns the keys of the secret IDs and their accessors that match. */
+  /** Returns the storage keys of the matching secret IDs and of their accessors. */
   public Set<String> secretIdKeys(Predicate<ItemPart> wanted) {
     return secretIds.entrySet().stream()
         .filter(secretId -> wanted.test(secretId.getKey()))
@@ -242,7 +242,7 @@ public final class StoredItem {
         .collect(Collectors.toSet());
   }
 
-  /** Returns the keys of the secret IDs that could expire or be used up until a later state. */
+  /** Returns the storage keys of the secret IDs that may have expired or been used up by the time of a later state. */
   public Set<String> spentUntil(StoredItem later) {
     return secretIdKeys(secretId -> !secretId.lastsUntil(later.first.takenAt()));
   }
@@ -261,12 +261,12 @@ public final class StoredItem {
     return lost.isEmpty() && companionsDiffer ? List.of("key material") : lost;
   }
 
-  /** Returns whether a later item is this one, and not another one with its name. */
+  /** Returns whether a later item is the same item, and not one recreated under its name. */
   public boolean isSameItemAs(StoredItem later) {
     return !ItemComparison.forward(main.orElseThrow(), later.main.orElseThrow()).isCreatedAgain();
   }
 
-  /** Returns whether the mount has default settings without it. */
+  /** Returns whether the item is a config record, whose defaults apply if it is missing. */
   public boolean isSettings() {
     return source().type().form() == RecordType.Form.SETTINGS;
   }

@@ -8,8 +8,7 @@ import java.util.Set;
 import vaultsnapshot.core.text.Json;
 
 /**
- * What servers change by themselves when a newer version starts or writes an item. That is no
- * incident, and taking it back would only last until the next start.
+ * The changes that servers make on their own after an upgrade, at startup or when they write an item. These aren't incidents, and reverting them would only last until the next start.
  *
  * <table>
  *   <caption>The known changes</caption>
@@ -37,7 +36,7 @@ public final class Upgrades {
     return OWN_POLICIES.contains(name) || (!isOpenBao && name.equals(VAULT_POLICY));
   }
 
-  /** Returns a value that has only the server's own fields, without the unset ones at any depth. */
+  /** Recursively removes the unset fields of a value. Use it only for values with server-defined fields, not for user-defined maps. */
   static JsonElement withoutUnsetFields(JsonElement value) {
     if (value instanceof JsonArray list) {
       JsonArray members = new JsonArray();
@@ -54,7 +53,7 @@ public final class Upgrades {
   }
 
   /**
-   * Returns a mount's entry as it is after the server has allowed its own header.
+   * Adds {@code Location} to the allowed response headers of an identity mount's entry, as Vault 2.0 does. Other entries are returned unchanged.
    *
    * @param entry from the mount table or from the API
    */

@@ -90,13 +90,13 @@ public final class KvMetadata {
               duration(deleteAfterSeconds),
               "metadata_cas_required",
               metadataCasRequired ? Optional.of(true) : Optional.empty());
-      // No server shows unknown fields, so a recovery names them as lost.
+      // No server returns fields with these names, so a recovery reports them as lost.
       unknown.forEach(field -> json.addProperty("unknown_field_" + field, true));
       return json;
     }
   }
 
-  /** Like {@link #read}, but another format causes an unchecked exception. */
+  /** Like {@link #read}, but throws an unchecked exception for an unknown format. */
   public KvMetadata(byte[] content) {
     this(ProtobufMessage.parse(content));
   }
@@ -194,7 +194,7 @@ public final class KvMetadata {
         .isPresent();
   }
 
-  /** Returns the times of deletion of the newer versions that were written with this lifetime. */
+  /** Returns the deletion time, by version, of each version written after the given time with exactly this {@code delete_version_after}. */
   public Map<Long, Instant> endsAfter(Duration lifetime, Instant writtenSince) {
     Map<Long, Instant> ends = new TreeMap<>();
     versions.stream()
@@ -206,7 +206,7 @@ public final class KvMetadata {
 
   /**
    * Returns when versions were written or deleted since an earlier state. The list is empty if any
-   * change has no date: a setting, or a version that was destroyed, undeleted or evicted unseen.
+   * change has no timestamp: a changed setting, or a version that was destroyed, undeleted, or both written and pruned between the two states.
    */
   public List<Instant> changeTimesSince(KvMetadata earlier, Instant takenAt) {
     if (!settings().equals(earlier.settings())
@@ -291,7 +291,7 @@ public final class KvMetadata {
     return description;
   }
 
-  /** Returns when a version was written, or an empty text if it doesn't exist. */
+  /** Returns when a version was written, or an empty string if it doesn't exist. */
   public String createdTime(long number) {
     return version(number).map(version -> time(version.created())).orElse("");
   }
@@ -326,7 +326,7 @@ public final class KvMetadata {
     return json;
   }
 
-  /** Formats a timestamp as Vault does. A missing one is an empty text. */
+  /** Formats a timestamp as Vault does. A missing one is an empty string. */
   public static String time(ProtobufMessage timestamp) {
     return time(instant(timestamp));
   }

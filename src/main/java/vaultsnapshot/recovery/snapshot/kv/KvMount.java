@@ -24,7 +24,7 @@ public record KvMount(String path, String storage, boolean versioned) {
     };
   }
 
-  /** Returns the engine's whole folder. KV v2 uses only one folder in it. */
+  /** Returns the mount's whole storage prefix. KV v2 keeps its data in one subprefix of it. */
   String folder() {
     return versioned ? storage.replaceFirst("[^/]+/$", "") : storage;
   }

@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
  * Computes where KV v2 stores a secret's metadata, so that a single secret is found without
- * decrypting all others. The engine encrypts each part of a path, always with the same result.
+ * decrypting all others. The engine encrypts each path segment deterministically.
  */
 public final class KvNames {
   private static final String DIGITS =
@@ -29,7 +29,7 @@ public final class KvNames {
 
   private static final BigInteger GROUP = BigInteger.valueOf(BASE).pow(GROUP_DIGITS);
 
-  /** The engine never rotates the key of its names. */
+  /** The engine never rotates the key that encrypts secret names. */
   private static final String KEY_VERSION = "1";
 
   private final KvMount mount;
@@ -50,7 +50,7 @@ public final class KvNames {
     this.extractedKey = Sha256.hmac(new byte[32], key);
   }
 
-  /** Returns nothing if the engine has no key in the known form. */
+  /** Reads the key that encrypts the engine's secret names. Returns nothing if it is missing or has an unknown format. */
   public static Optional<KvNames> of(Namespace namespace, KvMount mount) throws IOException {
     try (EntryReader reader = namespace.open()) {
       if (!reader.find(mount.storage() + "policy/metadata")) {
@@ -70,7 +70,7 @@ public final class KvNames {
   public String metadataKey(String name) {
     String prefix = mount.namePrefix().substring(0, mount.namePrefix().length() - 1);
     StringBuilder key = new StringBuilder(prefix);
-    // The engine knows only the part below its own folder: UUID/metadata.
+    // The encryption context is relative to the mount's storage prefix, so it starts with UUID/metadata.
     String parent = prefix.substring(prefix.lastIndexOf('/', prefix.lastIndexOf('/') - 1) + 1);
     for (String part : name.split("/", -1)) {
       key.append('/').append(base62(encrypt(parent, part.getBytes(StandardCharsets.UTF_8))));
@@ -134,7 +134,7 @@ public final class KvNames {
       BigInteger[] step = rest.divideAndRemainder(GROUP);
       rest = step[0];
       int group = step[1].intValue();
-      // Only the highest group has no leading zeros.
+      // Pad every group with zeros, except the most significant one.
       for (int i = 0; i < GROUP_DIGITS && (group > 0 || rest.signum() > 0); i++) {
         digits.append(DIGITS.charAt(group % BASE));
         group /= BASE;

@@ -52,10 +52,7 @@ public record KvSecrets(Namespace namespace) {
     return found.get();
   }
 
-  /**
-   * Returns true if a lookup shows that a KV v2 engine has nothing at or below a path. That is much
-   * faster than decrypting all names. False can also mean that only those would show it.
-   */
+  /** Returns true if a direct lookup proves that a KV v2 engine has nothing at or below a path, which is much faster than decrypting all names. False means that something exists there, or that the lookup can't tell. */
   public boolean certainlyLacks(Mount engine, String name) throws IOException {
     Optional<KvMount> mount = KvMount.of(engine, namespace).filter(KvMount::versioned);
     Optional<KvNames> names =
@@ -67,7 +64,7 @@ public record KvSecrets(Namespace namespace) {
     }
     try (EntryReader sample = namespace.open();
         EntryReader lookup = namespace.open()) {
-      // Another server could encrypt names in another way.
+      // First test the computed key on an existing secret, because a server may encrypt names differently.
       return sample.next(mount.get().namePrefix())
           && names
               .get()
@@ -77,7 +74,7 @@ public record KvSecrets(Namespace namespace) {
     }
   }
 
-  /** Returns the engines that were read. */
+  /** Lists the secrets without checking that their engines are complete, and returns those engines. */
   private List<KvMount> listReadable(String path, Consumer<ListedSecret> found) throws IOException {
     String folder = path.isEmpty() ? "" : path + "/";
     List<KvMount> mounts =
@@ -104,10 +101,7 @@ public record KvSecrets(Namespace namespace) {
     requireUpgraded(mount);
   }
 
-  /**
-   * An upgrade to KV v2 converts one secret after the other, and can take minutes. Until then, the
-   * others are outside the engine's new folder, where no lookup finds them.
-   */
+  /** Fails if the engine was in the middle of an upgrade to KV v2. An upgrade converts secrets one by one and can take minutes, and lookups can't find the unconverted ones. */
   private void requireUpgraded(KvMount mount) throws IOException {
     if (!mount.versioned() || hasFinishedUpgrade(mount)) {
       return;
@@ -169,8 +163,7 @@ public record KvSecrets(Namespace namespace) {
   /**
    * Reads the chosen secrets in one pass.
    *
-   * @param names the paths below the engine at which the filter wants any. An empty one, or one
-   *     that ends with a slash, is a folder
+   * @param names the paths below the engine under which the filter may select secrets. One that is empty or ends with a slash is a prefix
    */
   public void read(
       Mount engine,
@@ -226,7 +219,7 @@ public record KvSecrets(Namespace namespace) {
     return find(path, version).read();
   }
 
-  /** Like {@link #read}, but reads only whether the snapshot contains the secret. */
+  /** Like {@link #read}, but only checks that the secret exists, and decrypts its data lazily. */
   public Content<KvSecret> find(String path, Optional<Long> version)
       throws IOException, InterruptedException {
     KvMount mount = mountOf(path);
@@ -307,13 +300,13 @@ public record KvSecrets(Namespace namespace) {
     return new MissingFromSnapshotException(absence(path));
   }
 
-  /** Says that the snapshot has no secret at a path. */
+  /** Returns the error message for a secret that isn't in the snapshot. */
   public static String absence(String path) {
     return "%s isn't in this snapshot. Choose another snapshot with --snapshot, or find the path and its namespace with 'kv list'."
         .formatted(path);
   }
 
-  /** Fails if the snapshot may have these secrets although no lookup has found them. */
+  /** Fails if a lookup may have missed these secrets: the engine was being upgraded to KV v2, or a path looks mistyped. */
   public void requireAbsent(Mount engine, Collection<String> paths) throws IOException {
     requireUpgraded(mountOf(engine.path()));
     requireNoneMistyped(paths);

@@ -29,7 +29,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
  * Reads the data of a KV v2 engine. Each version is in an entry of its own, whose key is a salted
- * hash. The names stand before the salt, and the salt before the versions.
+ * hash. In archive order, the metadata comes first, then the salt, and then the versions.
  */
 public final class KvVersions {
   private static final byte[] NO_DATA = "null".getBytes(StandardCharsets.US_ASCII);
@@ -53,7 +53,7 @@ public final class KvVersions {
     Optional<Long> version(KvMetadata secret, Instant takenAt) throws IOException;
   }
 
-  /** Reads one version of each chosen secret. Also names those whose data is missing. */
+  /** Reads one version of each selected secret. If its data is missing, the receiver gets content that throws when read. */
   void read(VersionFilter filter, Content.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     read(List.of(mount.namePrefix()), filter, receiver);
@@ -128,7 +128,7 @@ public final class KvVersions {
                       content.read(),
                       message -> message.bytes(KvVersionField.DATA))));
     }
-    // Writing such a secret fails with the reason. The others go on.
+    // Report missing data as empty: writing that secret later fails with the reason, and the others continue.
     versions.unsalted.forEach(lost -> receiver.accept(lost.secret().name(), new byte[0]));
   }
 
@@ -175,18 +175,14 @@ public final class KvVersions {
         message -> KvMetadata.time(message.message(KvVersionField.CREATED_TIME)));
   }
 
-  /**
-   * Finds the versions by the nanosecond in which they were written. If the first write to an
-   * engine was refused as too large, OpenBao never stores the salt, and can't read the engine
-   * itself after a restart.
-   */
+  /** Matches versions to their data by creation time, in nanoseconds, because the salt is missing. If the first write to an engine was rejected as too large, OpenBao never stores the salt, and can't read the engine itself after a restart. */
   private void useTimes() {
     hasNoSalt = true;
     Map<String, List<Version>> byTime =
         unsalted.stream()
             .collect(
                 Collectors.groupingBy(version -> version.secret().createdTime(version.number())));
-    // If two have the same time, nothing shows which is which. They count as missing.
+    // Versions with the same creation time can't be told apart, so they count as missing.
     byTime.forEach((time, versions) ->
         versions.forEach(version ->
             wanted.put(

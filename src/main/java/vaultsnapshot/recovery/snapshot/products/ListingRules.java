@@ -6,7 +6,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Finds policies that let a client list a folder in only one of the products. Among the rules with
+ * Finds policies that let a client list a path in only one of the products. Among the rules with
  * wildcards, Vault first looks for one that matches {@code a/b}, and OpenBao for one that matches
  * {@code a/b/}. So in Vault, {@code a/*} overrules {@code a/b/*} for this one request.
  */
@@ -18,18 +18,18 @@ public final class ListingRules {
   private static final Pattern LISTS = grants("list", "read|write|sudo");
   private static final Pattern DENIES = grants("deny", "deny");
 
-  /** Each rule is compared with each other. A longer policy is named without that. */
+  /** The check is quadratic in the number of rules, so a longer policy is flagged without it. */
   private static final int MAX_RULES = 1_000;
 
   private ListingRules() {}
 
   private record Rule(List<String> segments, boolean lists, boolean denies) {
-    /** Returns whether the rule matches a folder with its slash, but not without. */
+    /** Returns whether the rule matches a listed path with its trailing slash, but not without. */
     boolean needsSlash() {
       return segments.size() > 1 && segments.getLast().matches("[*+]?");
     }
 
-    /** Returns whether the rule matches a folder without its slash, but not with it. */
+    /** Returns whether the rule matches a listed path without its trailing slash, but not with it. */
     boolean refusesSlash() {
       return !segments.getLast().matches("|.*\\*");
     }
@@ -59,7 +59,7 @@ public final class ListingRules {
     }
   }
 
-  /** Returns whether the policy may allow a listing in this product that the other one refuses. */
+  /** Returns whether the policy may allow a LIST request in the given product that the other product denies. */
   public static boolean allowMoreIn(boolean openBao, PolicyText policy) {
     List<Rule> rules = withWildcards(policy.rules());
     return rules.size() > MAX_RULES
@@ -76,8 +76,8 @@ public final class ListingRules {
   }
 
   /**
-   * @param wins whether the target asks this rule first. Otherwise, the old product did
-   * @param otherForm the folder as the other product looks for it
+   * @param wins true if the target product matches this rule first, false if the source product did
+   * @param otherForm the listed path in the form that the other product matches first
    */
   private static boolean competes(Rule rule, boolean wins, List<String> otherForm, List<Rule> all) {
     // A token often gets its denials from one policy, and its permissions from another.

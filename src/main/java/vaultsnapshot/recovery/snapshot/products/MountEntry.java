@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * An entry of a secrets engine or auth method, or of {@code sys/}.
  *
  * @param mountPath the mount's path with its namespace, such as {@code team/transit/}
- * @param folder the beginning of the keys of all its entries
+ * @param folder the mount's storage prefix
  * @param name the rest of this entry's key, such as {@code policy/payments}
  */
 public record MountEntry(
@@ -28,7 +28,7 @@ public record MountEntry(
     return name.startsWith(prefix) && mount.rootType().equals(type);
   }
 
-  /** Returns the entry's path in the API, whose folders often have other names. */
+  /** Returns the entry's API path, replacing the first segment of its storage key with the given API prefix. */
   public String pathIn(String apiFolder) {
     return mountPath + apiFolder + name.substring(name.indexOf('/') + 1);
   }

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import vaultsnapshot.core.text.Json;
 
 /**
- * Finds the words of the policy language in which Vault and OpenBao differ.
+ * Finds the ACL policy features in which Vault and OpenBao differ.
  *
  * @param rules a policy in HCL or JSON, without comments
  */
@@ -15,13 +15,13 @@ public record PolicyText(String rules) {
   private static final Pattern STRING_OR_COMMENT =
       Pattern.compile("(" + STRING + ")|#.*|//.*|(?s:/\\*.*?\\*/)");
 
-  /** A server refuses all requests of a token if it doesn't know a word in one of its policies. */
+  /** Capabilities and settings that only Vault knows. A server rejects all requests of a token if it can't parse one of the token's policies. */
   private static final Pattern VAULTS_WORDS = words("subscribe|recover", "subscribe_event_types");
 
   private static final Pattern OPENBAOS_WORDS =
       words("scan", "pagination_limit|expiration|list_scan_response_keys_filter_path");
 
-  /** Each cluster's default policy has these, which let an entity read itself. */
+  /** The templated paths in every default policy, which let an entity read itself. */
   private static final Pattern OWN_ENTITY =
       Pattern.compile("\"identity/entity/(id|name)/\\{\\{identity\\.entity\\.\\1}}\"");
 
@@ -37,7 +37,7 @@ public record PolicyText(String rules) {
         "\"(%s)\"\\s*[,\\]]|\\b(%s)\"?\\s*[=:]".formatted(capabilities, settings));
   }
 
-  /** Returns the words that this product doesn't know. */
+  /** Returns the policy's capabilities and settings that the given product doesn't support. */
   public List<String> unknownTo(boolean openBao) {
     return (openBao ? VAULTS_WORDS : OPENBAOS_WORDS)
         .matcher(rules)

@@ -66,7 +66,7 @@ public final class ProductOptions {
           breaks(KUBERNETES_CONFIG, "use_annotations_as_alias_metadata"),
           breaks(QUOTAS, "absolute_rate_limit_exempt_paths"),
           breaks(MOUNT, "trim_request_trailing_slashes"),
-          // The servers' descriptions of their API don't show the following ones.
+          // The following differences don't appear in the servers' API schemas.
           widens(
               ISSUER,
               "leaf_not_after_behavior=always_enforce_err",
@@ -140,7 +140,7 @@ public final class ProductOptions {
           breaks(TIDY, "tidy_invalid_certs"),
           breaks(KV, "metadata_cas_required"),
           breaks(CORS, "allow_credentials"),
-          // The servers' descriptions of their API don't show the following ones.
+          // The following differences don't appear in the servers' API schemas.
           widens(POLICY, "control_group", policy(text -> text.has("control_group"))),
           widens(
               POLICY,
@@ -154,9 +154,9 @@ public final class ProductOptions {
   /**
    * Where options are stored.
    *
-   * @param type the mount's
-   * @param key the entry's key below the mount, or its folder
-   * @param path the same in the API
+   * @param type the mount's type
+   * @param key the storage key or prefix, relative to the mount
+   * @param path the corresponding API path
    */
   public record Place(String type, String key, String path) {
     boolean contains(MountEntry entry) {
@@ -172,8 +172,8 @@ public final class ProductOptions {
   /**
    * An option that only one of the products has.
    *
-   * @param widensAccess whether somebody may do more without it. Otherwise, something stops working
-   * @param isUsed decides by the stored entry
+   * @param widensAccess true if losing the option grants more access, false if something stops working
+   * @param isUsed tests whether a stored entry uses the option
    */
   public record Option(
       Place place, String name, boolean widensAccess, Predicate<JsonObject> isUsed) {}
@@ -213,7 +213,7 @@ public final class ProductOptions {
     return new Option(place, name, false, isUsed);
   }
 
-  /** Returns an option that restricts while it is off. */
+  /** Returns an option that restricts access when it is false, so that access widens in the product that lacks it. */
   private static Option off(Place place, String name, String field, Predicate<JsonObject> matters) {
     return widens(place, name + "=false", matters.and(isSet(field).negate()));
   }

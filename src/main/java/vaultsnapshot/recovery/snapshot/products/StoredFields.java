@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
-/** Finds the fields of a stored entry that mean something. */
+/** Finds the fields of a stored entry that are set. */
 public final class StoredFields {
 
   private StoredFields() {}

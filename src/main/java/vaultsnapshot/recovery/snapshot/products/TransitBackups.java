@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * archive/NAME}.
  */
 public record TransitBackups(Namespace namespace, Mount engine) {
-  /** The types of keys are stored as numbers. Both products agree on those below this one. */
+  /** Key types are stored as numbers. Vault and OpenBao use the same numbers below this one. */
   private static final int OPENBAOS_HMAC = 10;
 
   private static final int VAULTS_HMAC = 11;
@@ -53,7 +53,7 @@ public record TransitBackups(Namespace namespace, Mount engine) {
     }
   }
 
-  /** Returns one key for a product, from the records that a product has stored. */
+  /** Builds the backup of one transit key from its stored records, converting it between Vault and OpenBao if needed. */
   public static JsonObject backup(
       String name,
       JsonObject key,
@@ -73,7 +73,7 @@ public record TransitBackups(Namespace namespace, Mount engine) {
   }
 
   /**
-   * Gives a key's type the number that it has in the other product.
+   * Converts a transit key's numeric type to the other product's numbering.
    *
    * @return false if that product doesn't have the type, or if the key names none
    */

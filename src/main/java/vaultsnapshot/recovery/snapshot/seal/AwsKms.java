@@ -39,7 +39,7 @@ final class AwsKms implements KeyService {
     return Optional.of(SealEntries.withoutReplicaRegion(keyArn));
   }
 
-  /** The shell's credentials come first, because a profile for deployments may not have the key. */
+  /** Tries the shell's AWS credentials before the stack's profile, because a deployment profile may lack access to the key. */
   @Override
   public byte[] unwrap(
       String keyArn, byte[] wrappedKey, SealAccess access, Consumer<String> beforeUse)
@@ -79,7 +79,7 @@ final class AwsKms implements KeyService {
           "The snapshot doesn't reference a valid KMS key, so it can't be decrypted. Use"
               + " another snapshot.");
     }
-    // The key's own Region can be lost. A replica in AWS_REGION has the same ID.
+    // The key's own Region may be down. A multi-Region replica in AWS_REGION has the same key ID.
     Optional<String> usersRegion =
         isMultiRegion(keyArn) ? aws.region(profile) : aws.namedRegion(profile);
     AwsSession session = aws.session(profile, usersRegion.orElse(arn.group(1)));
@@ -113,7 +113,7 @@ final class AwsKms implements KeyService {
     return keyArn.contains(":key/mrk-");
   }
 
-  /** Returns the ARN that a replica would have, unless the user is in the key's own Region. */
+  /** Returns the ARN of a multi-Region key's replica in this Region, or nothing for a single-Region key or the key's own Region. */
   private static Optional<String> replicaIn(String region, String keyArn) {
     String replica = keyArn.replaceFirst("(:kms:)[^:]*", "$1" + region);
     return isMultiRegion(keyArn) && !replica.equals(keyArn)

@@ -6,10 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The unseal or recovery keys that the user entered. One can be wrong, and nothing shows which, so
- * {@link #open} tries all combinations.
- */
+/** The unseal or recovery keys that the user entered. A wrong key can't be identified on its own, so {@link #open} tries all combinations. */
 public final class EnteredKeys implements AutoCloseable {
   /** With more keys, trying all combinations would take too long. */
   private static final int MAX_KEYS = 12;
@@ -17,14 +14,14 @@ public final class EnteredKeys implements AutoCloseable {
   private final List<Integer> thresholds;
   private final List<byte[]> keys = new ArrayList<>();
 
-  /** Uses keys, and doesn't keep them. */
+  /** Decrypts something with a set of keys. It must not keep references to them. */
   @FunctionalInterface
   public interface Opener<T> {
     /** Throws {@link WrongKeyException} if the keys are wrong. */
     T open(List<byte[]> keys) throws IOException;
   }
 
-  /** Why a line has no new key. A later constant tells the user more than an earlier one. */
+  /** Why an input line added no key, ordered from the least to the most informative reason. */
   public enum Problem {
     NO_KEY,
     DUPLICATE,
@@ -58,7 +55,7 @@ public final class EnteredKeys implements AutoCloseable {
     return hasNewKey ? Optional.empty() : Optional.of(problem);
   }
 
-  /** Only the single key of a cluster has no x coordinate at its end. */
+  /** A Shamir share is 32 bytes plus an x coordinate. With a threshold of 1, the key has no coordinate. */
   private static int length(int threshold) {
     return threshold == 1 ? 32 : 33;
   }
@@ -72,7 +69,7 @@ public final class EnteredKeys implements AutoCloseable {
     return thresholds.stream().anyMatch(required -> fitting(required).size() >= required);
   }
 
-  /** Returns whether the keys can be right, but too few. */
+  /** Returns whether fewer keys were entered than the highest possible threshold. */
   public boolean mayNeedMore() {
     return keys.size() < thresholds.getLast();
   }

@@ -15,7 +15,7 @@ public final class KeyLine {
   private static final int KEY_BYTES = ShamirShares.KEY_BYTES;
   private static final int SHARE_BYTES = KEY_BYTES + 1;
 
-  /** No other form of one key is this long. */
+  /** A longer value is probably PGP-encrypted, because no plain encoding of one key is this long. */
   private static final int MIN_PGP_BYTES = 120;
 
   private static final byte PGP_SESSION_KEY = (byte) 0xc1;
@@ -23,11 +23,11 @@ public final class KeyLine {
 
   private KeyLine() {}
 
-  /** Returns the keys in a line. The caller erases both. */
+  /** Returns the keys in a line. The caller zeroes both the line and the keys. */
   public static List<byte[]> keysIn(byte[] line) {
     List<byte[]> keys = plainKeysIn(line);
     if (keys.isEmpty()) {
-      // People also write a long key in groups.
+      // The key may be written in space-separated groups.
       byte[] joined = withoutSpaces(line);
       keys.addAll(plainKeysIn(joined));
       erase(joined);

@@ -10,11 +10,11 @@ import vaultsnapshot.core.text.Printable;
  *
  * @param type such as {@code shamir} or {@code awskms}
  * @param keyId the key outside the cluster, such as the ARN of a KMS key; empty if there is none
- * @param rootKey the encrypted root key. It changes when people get new unseal keys
+ * @param rootKey the encrypted root key. It changes with each rekey of the unseal keys
  */
 public record Seal(String type, String keyId, ByteBuffer rootKey) {
 
-  /** Stands for a seal whose records are at an unknown place. It has the key of no other seal. */
+  /** A placeholder for a seal whose records weren't found in the snapshot. Its key matches no other seal's. */
   public static final Seal NOT_FOUND = new Seal("unknown", "", ByteBuffer.allocate(0));
 
   public static Seal of(String type, SealedMessage rootKey) {
@@ -49,17 +49,17 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
     return type.equals("awskms");
   }
 
-  /** Returns whether a snapshot chooses the key that decrypts it, which could be a forger's. */
+  /** Returns whether the snapshot itself names the external key that decrypts it, which could be a forger's key. */
   public boolean choosesItsKey() {
     return chosenKey().isPresent();
   }
 
-  /** Names the key for people. Some seals store only its version. */
+  /** Returns the key's name for messages, or a generic phrase if the seal stores only the key's version. */
   public String keyName() {
     return stableKeyId().isEmpty() ? "used by the source cluster" : Printable.line(keyId);
   }
 
-  /** Returns whether people enter the key that opens a snapshot. Otherwise a service has it. */
+  /** Returns whether the user must enter keys to decrypt a snapshot. Otherwise, an external service holds the key. */
   public boolean hasEnteredKeys() {
     return isShamir() || isStatic();
   }
@@ -69,10 +69,7 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
     return isShamir() ? other.isFound() && rootKey.equals(other.rootKey) : hasKeyOf(other);
   }
 
-  /**
-   * Returns whether the same key encrypted the root key of {@code other} in another version. That
-   * version can be disabled by now.
-   */
+  /** Returns whether {@code other} uses a different version of the same external key. That version may have been disabled since. */
   public boolean hasOtherVersionThan(Seal other) {
     // The ID of an AWS key has no version, but differs between its replicas.
     return !hasEnteredKeys()
@@ -96,7 +93,7 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
     return keyService().flatMap(service -> service.keyChosenBy(keyId));
   }
 
-  /** Returns what stays the same while a cluster keeps its key. */
+  /** Returns the key's ID without the parts that change with its version or replica. */
   private String stableKeyId() {
     return isStatic()
         ? keyId

@@ -13,7 +13,7 @@ import vaultsnapshot.account.AwsProfileChoice;
  */
 public record SealAccess(
     Map<String, String> variables, AwsProfileChoice aws, Supplier<Optional<String>> stackProfile) {
-  /** The variables contain tokens. */
+  /** Omits the environment variables, which contain tokens. */
   @Override
   public String toString() {
     return "seal access";

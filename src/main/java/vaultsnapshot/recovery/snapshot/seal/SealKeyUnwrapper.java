@@ -15,8 +15,7 @@ public interface SealKeyUnwrapper {
   byte[] unwrap(String keyId, byte[] wrappedKey) throws IOException;
 
   /**
-   * Returns a message's content, or nothing if the key is wrong. Seals that use no AES key replace
-   * this and {@link #encrypt}.
+   * Returns a message's content, or nothing if the key is wrong. Seals that use no AES key override this and {@link #encrypt}.
    *
    * @param key what {@link #unwrap} returned for the message
    */
@@ -25,7 +24,7 @@ public interface SealKeyUnwrapper {
   }
 
   /**
-   * Returns a message with other content that the same seal opens.
+   * Encrypts new content with the same seal key as an existing message.
    *
    * @param key what {@link #unwrap} returned for {@code like}
    */
@@ -39,12 +38,12 @@ public interface SealKeyUnwrapper {
         + " that were valid when the snapshot was taken. Each rekey changes them.";
   }
 
-  /** Creates the key of a Shamir or static seal, which has only one. */
+  /** Returns an unwrapper for a Shamir or static seal, which uses one AES key for all messages. */
   static SealKeyUnwrapper of(byte[] key) {
     return (keyId, wrappedKey) -> key.clone();
   }
 
-  /** Stands for a seal whose key can't be had. */
+  /** Returns an unwrapper that always fails, for a seal whose key is unavailable. */
   static SealKeyUnwrapper unavailable() {
     return (keyId, wrappedKey) -> {
       throw new UnavailableKeyException(

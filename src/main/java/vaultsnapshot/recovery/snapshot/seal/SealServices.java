@@ -15,7 +15,7 @@ import vaultsnapshot.core.text.Printable;
  */
 public record SealServices(SealAccess access, Consumer<String> beforeUse) {
 
-  /** Returns what has this seal's key. For an unknown seal, each use of it fails. */
+  /** Returns the unwrapper for a seal. For an unsupported seal type, every call of it fails. */
   public SealKeyUnwrapper of(Seal seal) {
     if (seal.isTransit()) {
       return new TransitSeal(access.variables(), beforeUse);
@@ -34,7 +34,7 @@ public record SealServices(SealAccess access, Consumer<String> beforeUse) {
                 KeyService.all().stream().map(KeyService::type).collect(Collectors.joining(", "))));
   }
 
-  /** Returns whether this is a transit seal, and the user has said where its server is. */
+  /** Returns whether this is a transit seal, and {@code VAULT_TRANSIT_SEAL_ADDR} is set. */
   public boolean hasTransitSettings(Seal seal) {
     return seal.isTransit()
         && !access.variables().getOrDefault(TransitSeal.PREFIX + "ADDR", "").isBlank();
@@ -63,7 +63,7 @@ public record SealServices(SealAccess access, Consumer<String> beforeUse) {
         return Optional.empty();
       }
       if (rootKey.hasWrappedKey()) {
-        // The service has confirmed that it is the right key.
+        // The key service has unwrapped the right key, so a failed decryption means tampering.
         throw SealedChecksums.changed();
       }
       return Optional.of(key.wrongKeyAdvice());

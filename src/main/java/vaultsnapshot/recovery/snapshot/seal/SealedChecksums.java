@@ -14,7 +14,7 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
 @SuppressWarnings("ArrayRecordComponent") // They are never compared as records.
 public record SealedChecksums(byte[] plain, SealedMessage message) {
 
-  /** Returns whether an owner of this AES key wrote the archive. */
+  /** Returns whether this AES key decrypts the sealed checksums, and they match SHA256SUMS. */
   public boolean areSealedWith(byte[] key) {
     return equal(message.decrypt(key));
   }
@@ -23,7 +23,7 @@ public record SealedChecksums(byte[] plain, SealedMessage message) {
     return decrypted.map(SealedChecksums::lines).equals(Optional.of(lines(plain)));
   }
 
-  /** Fails unless an owner of the seal's key wrote the archive. */
+  /** Fails unless the seal decrypts the sealed checksums, and they match SHA256SUMS. */
   public void check(SealKeyUnwrapper sealKey) throws IOException {
     if (!equal(message.open(sealKey))) {
       throw changed();

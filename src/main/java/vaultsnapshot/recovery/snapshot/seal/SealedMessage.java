@@ -37,7 +37,7 @@ public record SealedMessage(byte[] bytes) {
     return isWellFormed() && wrappedKey().length > 0;
   }
 
-  /** Returns whether a transit engine encrypted the content, which is then a text. */
+  /** Returns whether the content is a transit ciphertext, such as {@code vault:v1:...}. */
   public boolean isTransit() {
     return isWellFormed()
         && new String(ciphertext(), StandardCharsets.ISO_8859_1).matches("vault:v\\d+:[!-~]+");
@@ -73,7 +73,7 @@ public record SealedMessage(byte[] bytes) {
     return sealKey.unwrap(keyId(), wrappedKey());
   }
 
-  /** Returns the content, or nothing if the seal's key is another one. */
+  /** Returns the decrypted content, or nothing if the seal's key is wrong. */
   public Optional<byte[]> open(SealKeyUnwrapper sealKey) throws IOException {
     if (!isWellFormed()) {
       return Optional.empty();
@@ -105,7 +105,7 @@ public record SealedMessage(byte[] bytes) {
     return AesGcm.decrypt(key, nonceAndCiphertext, 0, new byte[0]);
   }
 
-  /** Returns a message with other content that the same key opens. */
+  /** Encrypts new content with the given AES key, and keeps this message's key information. */
   public SealedMessage withContent(byte[] content, byte[] key) {
     byte[] encrypted = AesGcm.encrypt(key, content, new byte[0]);
     int nonceBytes = ProtobufMessage.parse(bytes).bytes(BlobInfoField.IV).length;

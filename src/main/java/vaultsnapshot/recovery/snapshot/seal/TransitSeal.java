@@ -38,7 +38,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
   private static final String NAME = "\\w[\\w.@-]*";
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  /** The engine's answers to the ciphertext of another key. */
+  /** Matches the transit engine's errors for a ciphertext from a different key. */
   private static final Pattern OTHER_KEY =
       Pattern.compile("authentication failed|invalid ciphertext|too new");
 
@@ -81,7 +81,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
     return like.withCiphertext(field(response, "ciphertext").getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The snapshot and the cluster that gets it can have different keys. */
+  /** Tries each configured key name, because the snapshot and the target cluster can use different transit keys. */
   private Optional<Decrypted> decrypt(Settings settings, SealedMessage message) throws IOException {
     Secret ciphertext = new Secret(new String(message.ciphertext(), StandardCharsets.UTF_8));
     for (String key : message.isTransit() ? settings.keys() : List.<String>of()) {
@@ -169,7 +169,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
     }
   }
 
-  /** The variables contain tokens. */
+  /** Omits the environment variables, which contain tokens. */
   @Override
   public String toString() {
     return "transit seal";

@@ -50,7 +50,7 @@ public final class AesGcm {
     return encrypt(key, nonce, content, additionalData);
   }
 
-  /** Never use a key and a nonce for two different contents. */
+  /** Encrypts with the given nonce. Never reuse a key and nonce for different content. */
   public static byte[] encrypt(byte[] key, byte[] nonce, byte[] content, byte[] additionalData) {
     try {
       Cipher cipher = cipher(Cipher.ENCRYPT_MODE, key, nonce, additionalData);

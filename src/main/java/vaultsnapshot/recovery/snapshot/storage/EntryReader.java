@@ -21,22 +21,22 @@ public final class EntryReader implements Closeable {
   private final ArchiveContent archive;
   private byte[] bytes = {};
 
-  /** Whether the last search ended at an entry that the next one must examine too. */
+  /** Whether the last search read past its prefix, so that the next search must start with the current entry. */
   private boolean isAhead;
 
   private ProtobufMessage entry = ProtobufMessage.parse(bytes);
   private byte[] key = {};
 
-  /** Most entries are skipped, and need no text. */
+  /** The key as a String, decoded lazily because most entries are skipped. */
   private @Nullable String keyText;
 
-  /** Closing the reader closes {@code in}. */
+  /** Creates a reader. Closing it closes {@code in}. */
   public EntryReader(InputStream in) throws IOException {
     this.in = in;
     this.archive = in instanceof ArchiveContent unpacked ? unpacked : new ArchiveReader(in);
   }
 
-  /** Returns the archive, to read what stands before and after the entries. */
+  /** Returns the archive, for reading its metadata and checksums. */
   public ArchiveContent archive() {
     return archive;
   }
@@ -69,7 +69,7 @@ public final class EntryReader implements Closeable {
         .toList();
   }
 
-  /** Saves time by leaving out some of the next entries in a folder, which ends with a slash. */
+  /** Skips ahead over the entries under a storage prefix, which must end with a slash. This is only an optimization: some of them may still be returned. */
   public void skipMostOf(String folder) {
     byte[] end = folder.getBytes(StandardCharsets.UTF_8);
     end[end.length - 1]++;

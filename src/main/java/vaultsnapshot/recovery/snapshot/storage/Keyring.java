@@ -20,10 +20,10 @@ public final class Keyring implements AutoCloseable {
   /** The entry that contains the keyring, encrypted with the root key. */
   public static final String ENTRY = "core/keyring";
 
-  /** Each encrypted value begins with its key's number and the format's version. */
+  /** Each encrypted value begins with its key's term and the format version. */
   private static final int HEADER_BYTES = Integer.BYTES + 1;
 
-  /** In this version of the format, the entry's key authenticates the value. */
+  /** In this format version, the storage key is the AES-GCM additional authenticated data. */
   private static final byte VERSION = 2;
 
   private final Map<Integer, byte[]> keys = new HashMap<>();
@@ -75,7 +75,7 @@ public final class Keyring implements AutoCloseable {
         .allMatch(key -> MessageDigest.isEqual(key.getValue(), keys.get(key.getKey())));
   }
 
-  /** Key numbers are small, so encrypted values begin with 0. Unencrypted values are text. */
+  /** Key terms are small 4-byte integers, so an encrypted value begins with a zero byte. Unencrypted values are text. */
   public static boolean isEncrypted(byte[] value) {
     return value.length > HEADER_BYTES && value[0] == 0;
   }
@@ -98,7 +98,7 @@ public final class Keyring implements AutoCloseable {
     }
   }
 
-  /** Returns a key for another purpose. Every later keyring of the cluster gives the same one. */
+  /** Derives a key for the given purpose from the oldest encryption key, so that every later keyring of the cluster derives the same one. */
   public byte[] deriveKey(String purpose) {
     return Sha256.hmac(
         keys.getOrDefault(Collections.min(keys.keySet()), new byte[0]),

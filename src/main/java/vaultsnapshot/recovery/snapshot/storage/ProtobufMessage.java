@@ -26,7 +26,7 @@ public final class ProtobufMessage {
   /** How far the constructor has read. */
   private int position;
 
-  /** A number, or the place of a text. Texts aren't copied before they are needed. */
+  /** A varint value, or the offsets of a length-delimited value, whose bytes are copied only on demand. */
   private record Field(int tag, long number, int tagStart, int start, int end) {}
 
   private ProtobufMessage(byte[] bytes, int start, int end) {
@@ -48,8 +48,7 @@ public final class ProtobufMessage {
   }
 
   /**
-   * Parses a message, whose bytes must stay unchanged. Vault's messages have only numbers and
-   * texts.
+   * Parses a message, whose bytes must stay unchanged. Vault's messages have only varint and length-delimited fields.
    *
    * @throws BufferUnderflowException if the message has another format
    */
@@ -72,7 +71,7 @@ public final class ProtobufMessage {
     }
   }
 
-  /** Returns a repeated text. */
+  /** Returns the values of a repeated string field. */
   public List<String> texts(int field) {
     return fields.stream()
         .filter(text -> text.tag() == (field << 3 | 2))

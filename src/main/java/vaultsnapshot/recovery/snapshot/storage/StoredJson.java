@@ -14,11 +14,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 
-/**
- * Reads the JSON that Vault stores into records. Declare only the fields that you need, with {@code
- * SerializedName} for Vault's spelling. All are required, except an {@code Optional} or a {@code
- * List}. A record's constructor can refuse a value by throwing.
- */
+/** Deserializes Vault's stored JSON into Java records. Declare only the fields that you need, with {@code SerializedName} for Vault's spelling. All are required, except an {@code Optional} or a {@code List}. A record's constructor can reject a value by throwing. */
 public final class StoredJson {
   private StoredJson() {}
 
@@ -74,7 +70,7 @@ public final class StoredJson {
     }
   }
 
-  /** Returns the error for an entry that can't be parsed. It has nothing of the content. */
+  /** Returns the error for an entry that can't be parsed. The message never includes the entry's content. */
   public static ExplainedException unknownForm(String name) {
     return new ExplainedException(
         "The snapshot's storage entry '%s' is stored in a format that this version of the CLI doesn't recognize. Upgrade the CLI, or use another snapshot."

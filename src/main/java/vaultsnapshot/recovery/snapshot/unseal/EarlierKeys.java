@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
  * check.
  */
 public record EarlierKeys(SnapshotCatalog catalog) {
-  /** The snapshot just before can be a forgery too, so one of the day before counts as well. */
+  /** Also compares with a snapshot from a day earlier, because the immediately preceding one could be forged too. */
   private static final List<Duration> DISTANCES = List.of(Duration.ZERO, Duration.ofDays(1));
 
   /** What the comparison has found. */
@@ -48,9 +48,9 @@ public record EarlierKeys(SnapshotCatalog catalog) {
   }
 
   /**
-   * Compares the snapshot at this address.
+   * Compares the seal key of the snapshot at this S3 URI with that of earlier snapshots.
    *
-   * @param seal the one that will decrypt it. A forged archive can show another one at its
+   * @param seal the seal that will decrypt it. A forged archive can show another one at its
    *     beginning
    */
   public KeyHistory compare(String location, Seal seal) throws IOException, InterruptedException {
@@ -71,14 +71,14 @@ public record EarlierKeys(SnapshotCatalog catalog) {
           return new OtherKey(earlier.name(), other);
         }
       } catch (ExplainedException unreadable) {
-        // One unreadable upload mustn't hide what the other witness shows.
+        // One unreadable snapshot must not hide a key mismatch with the other earlier snapshot.
         history = new UnknownKey(earlier.name(), unreadable.getMessage());
       }
     }
     return history;
   }
 
-  /** Uses the times at which S3 stored the objects, because a writer can choose any name. */
+  /** Selects the earlier snapshots to compare with. Uses S3's upload times, because anyone who can write to the bucket can choose any object name. */
   List<ListedSnapshot> witnesses(List<ListedSnapshot> all, String location)
       throws IOException, InterruptedException {
     List<ListedSnapshot> fromThis =

@@ -73,7 +73,7 @@ final class EnteredKeyUnsealer implements AutoCloseable {
     }
   }
 
-  /** Opens a snapshot with the key that its static seal had then, if the user still has that. */
+  /** Decrypts a snapshot with the static seal key of its time. Returns nothing if the user no longer has that key. */
   Optional<OpenSnapshot> unsealWithFormerKey(SealedSnapshot snapshot)
       throws IOException, InterruptedException {
     String id = snapshot.seal().keyId();
@@ -96,7 +96,7 @@ final class EnteredKeyUnsealer implements AutoCloseable {
     return opened;
   }
 
-  /** Returns all static keys that were entered so far. */
+  /** Remembers the newly entered keys, and returns all static keys entered so far. */
   private List<byte[]> remember(List<byte[]> entered) {
     staticKeys.add(entered);
     return staticKeys.get();

@@ -28,7 +28,7 @@ public final class SnapshotUnsealer implements AutoCloseable {
   private final EnteredKeyUnsealer entered;
   private final SpareKeyUnsealer spare;
 
-  /** In a pause, two threads use the seal. */
+  /** Concurrent, because two threads use the seal during a pause. */
   private final Set<String> shownKeys = ConcurrentHashMap.newKeySet();
 
   /** The seal of the last stored snapshot that was opened with its own keys. */
@@ -164,7 +164,7 @@ public final class SnapshotUnsealer implements AutoCloseable {
     return opened;
   }
 
-  /** The check for forgery needs a key that no service has given. */
+  /** Handles an older snapshot whose tamper check needs an unavailable seal key: asks for the static key, or tries a spare key. */
   private OpenSnapshot unsealWithoutService(
       SealedSnapshot older, OpenSnapshot current, UnavailableKeyException unavailable)
       throws IOException, InterruptedException {
