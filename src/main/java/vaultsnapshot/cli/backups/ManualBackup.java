@@ -18,6 +18,7 @@ import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.config.BackupRequest;
 import vaultsnapshot.core.config.ClusterSecret;
 import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.SecretSource;
 import vaultsnapshot.core.config.Settings;
 import vaultsnapshot.core.config.VaultVariables;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -62,7 +63,7 @@ public final class ManualBackup {
       RunDependencies dependencies =
           new RunDependencies(
               settings,
-              _ -> secret,
+              new SecretSource.Given(secret),
               new SnapshotCatalog(new Bucket(s3, settings.storage(), deadline)),
               PartBuffers.forHeap(),
               output == Output.JSON_LOG

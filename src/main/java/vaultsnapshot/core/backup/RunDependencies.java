@@ -9,7 +9,6 @@ import vaultsnapshot.core.config.ClusterSecret;
 import vaultsnapshot.core.config.Login;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.config.SecretSource;
-import vaultsnapshot.core.config.SecretStore;
 import vaultsnapshot.core.config.Settings;
 import vaultsnapshot.core.s3.PartBuffers;
 import vaultsnapshot.core.tasks.Sleeper;
@@ -54,7 +53,7 @@ public record RunDependencies(
   public VaultSession logIn(VaultClient vault, ActiveNode node, Login login)
       throws VaultException, InterruptedException {
     VaultSession session = vault.login(node, login);
-    return login instanceof Login.Token(Secret token) && secrets instanceof SecretStore
+    return login instanceof Login.Token(Secret token) && !(secrets instanceof SecretSource.Given)
         ? new VaultSession(vault, node, new VaultToken(token, VaultToken.Kind.STORED))
         : session;
   }

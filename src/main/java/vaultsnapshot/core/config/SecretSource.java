@@ -12,4 +12,12 @@ public interface SecretSource {
    * @throws ExplainedException if it can't be fetched, or its content can't be used
    */
   ClusterSecret read(Instant deadline) throws ExplainedException;
+
+  /** Settings from the CLI's own variables. Every other source reads Secrets Manager. */
+  record Given(ClusterSecret secret) implements SecretSource {
+    @Override
+    public ClusterSecret read(Instant deadline) {
+      return secret;
+    }
+  }
 }

@@ -84,7 +84,7 @@ final class AlteredSnapshotsIT {
     ForgedSnapshot forged = new ForgedSnapshot(admin.snapshot(folder.resolve("new.snap")));
     new ForgedSnapshot(old)
         .records()
-        .subMap("sys/token/", "sys/token0")
+        .subMap("sys/token/", true, "sys/token0", false)
         .forEach(forged.records()::putIfAbsent);
     withRevokedToken = forged.writeTo(folder.resolve("forged.snap"));
   }

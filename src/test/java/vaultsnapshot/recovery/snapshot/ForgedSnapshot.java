@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import vaultsnapshot.core.archive.ArchiveWriter;
 import vaultsnapshot.core.text.Json;
@@ -17,7 +17,7 @@ import vaultsnapshot.support.fakes.SyntheticSnapshot;
 
 /** Changes a snapshot's records without any key, so that only the sealed checksums are wrong. */
 public final class ForgedSnapshot {
-  private final SortedMap<String, byte[]> records = new TreeMap<>();
+  private final NavigableMap<String, byte[]> records = new TreeMap<>();
   private final JsonObject meta;
   private final byte[] sealedSums;
 
@@ -33,7 +33,7 @@ public final class ForgedSnapshot {
   }
 
   /** Returns the stored records, for the caller to change. */
-  public SortedMap<String, byte[]> records() {
+  public NavigableMap<String, byte[]> records() {
     return records;
   }
 
