@@ -47,7 +47,10 @@ public final class AwsProfileChoice {
     return typedRegion;
   }
 
-  /** Returns the user's {@code --profile} and {@code --region} options, each with a leading space, for a suggested command. */
+  /**
+   * Returns the user's {@code --profile} and {@code --region} options, each with a leading space,
+   * for a suggested command.
+   */
   public String typedOptions() {
     return typedProfile.map(name -> " --profile " + Printable.shellWord(name)).orElse("")
         + typedRegion.map(name -> " --region " + Printable.shellWord(name)).orElse("");
@@ -80,7 +83,8 @@ public final class AwsProfileChoice {
   }
 
   /**
-   * Returns a session, without logging in. A profile's sessions share one login, which uses STS in the Region of the first session.
+   * Returns a session, without logging in. A profile's sessions share one login, which uses STS in
+   * the Region of the first session.
    *
    * @param configured the profile in samconfig.toml
    */
@@ -102,7 +106,10 @@ public final class AwsProfileChoice {
     return session;
   }
 
-  /** Rejects an unknown profile. Otherwise, a typo would fall back to this machine's IAM role, which may be in another account. */
+  /**
+   * Rejects an unknown profile. Otherwise, a typo would fall back to this machine's IAM role, which
+   * may be in another account.
+   */
   private String requireProfile(Optional<String> chosen) throws InvalidInputException {
     String name = chosen.orElse(variables.profile());
     Set<String> known = new TreeSet<>(files().all().profiles().keySet());

@@ -40,7 +40,10 @@ public final class CaBundle {
     return Optional.empty();
   }
 
-  /** Returns trust managers for the JVM's CAs plus the CA bundle, or nothing if no bundle is configured. */
+  /**
+   * Returns trust managers for the JVM's CAs plus the CA bundle, or nothing if no bundle is
+   * configured.
+   */
   static Optional<TlsTrustManagersProvider> find(
       AwsVariables variables, ProfileFiles files, String profile) throws InvalidInputException {
     Optional<String> ofShell = variables.get("AWS_CA_BUNDLE");

@@ -12,7 +12,10 @@ import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import vaultsnapshot.core.config.AwsHttpClients;
 
-/** The profile settings for every AWS client, including the clients that fetch the profile's credentials. */
+/**
+ * The profile settings for every AWS client, including the clients that fetch the profile's
+ * credentials.
+ */
 record ClientSettings(
     AwsVariables variables,
     ProfileFiles files,
@@ -32,7 +35,8 @@ record ClientSettings(
     ClientOverrideConfiguration given = builder.overrideConfiguration();
     ClientOverrideConfiguration.Builder override =
         given.toBuilder().defaultProfileFile(files.all()).defaultProfileName(profile);
-    // Keep a client's own retry strategy, because retrying a Lambda invocation would take a second backup.
+    // Keep a client's own retry strategy, because retrying a Lambda invocation would take a second
+    // backup.
     Optional<Integer> attempts = maxAttempts();
     if (attempts.isPresent() && given.retryStrategy().isEmpty()) {
       override.retryStrategy(retries -> retries.maxAttempts(attempts.get()));

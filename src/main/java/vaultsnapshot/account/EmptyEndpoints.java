@@ -9,7 +9,9 @@ import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.core.exception.SdkClientException;
 
 /**
- * Treats an empty {@code AWS_ENDPOINT_URL} variable as unset, as the AWS CLI does. The SDK parses the empty value as a URL, and can only ignore all configured endpoints at once, so this class resolves the non-empty ones itself.
+ * Treats an empty {@code AWS_ENDPOINT_URL} variable as unset, as the AWS CLI does. The SDK parses
+ * the empty value as a URL, and can only ignore all configured endpoints at once, so this class
+ * resolves the non-empty ones itself.
  */
 record EmptyEndpoints(AwsVariables variables, ProfileFiles files, String profile) {
   private static final String VARIABLE = "AWS_ENDPOINT_URL";

@@ -23,7 +23,8 @@ final class LoginFailure {
   private LoginFailure() {}
 
   /**
-   * Returns an exception that the SDK's clients propagate. {@code AwsSettingsError} extracts its message.
+   * Returns an exception that the SDK's clients propagate. {@code AwsSettingsError} extracts its
+   * message.
    *
    * @param problem continues the sentence "The AWS profile ..."
    */
@@ -105,7 +106,8 @@ final class LoginFailure {
   }
 
   private static String remedy(ProfileChain chain, List<Throwable> causes) {
-    // An error from STS means that the source profile's login worked, so logging in again won't help.
+    // An error from STS means that the source profile's login worked, so logging in again won't
+    // help.
     return logInAgain(chain)
         .filter(_ -> causes.stream().noneMatch(StsException.class::isInstance))
         .orElse(

@@ -45,7 +45,8 @@ final class Logins {
     }
     SdkProviders providers = new SdkProviders(variables, settings);
     Source source = ProfileChain.of(settings.files(), settings.profile()).first().source();
-    // As in SAM, a profile's role overrides a web identity in the environment, but the profile's other credential sources don't.
+    // As in SAM, a profile's role overrides a web identity in the environment, but the profile's
+    // other credential sources don't.
     if (hasWebIdentity() && source != Source.ROLE) {
       return new ProfileLogin(providers::shellWebIdentity).explainedBy(LoginFailure::ofWebIdentity);
     }

@@ -20,7 +20,8 @@ import vaultsnapshot.core.text.Printable;
 
 /**
  * The credentials of a profile whose role needs an MFA code. The SDK ignores {@code mfa_serial}.
- * Like the AWS CLI, this class prompts on the terminal, even if the command's streams are redirected.
+ * Like the AWS CLI, this class prompts on the terminal, even if the command's streams are
+ * redirected.
  */
 final class MfaProfile implements AwsCredentialsProvider {
   private static final String TERMINAL = "/dev/tty";
@@ -58,7 +59,8 @@ final class MfaProfile implements AwsCredentialsProvider {
   }
 
   private Credentials assumeRole() {
-    // Resolve the source credentials first: they can prompt too, and the MFA code would expire in the meantime.
+    // Resolve the source credentials first: they can prompt too, and the MFA code would expire in
+    // the meantime.
     source.resolveCredentials();
     AssumeRoleRequest.Builder request = withoutCode.toBuilder();
     // Without a terminal, try without a code, because not every role requires MFA.

@@ -14,7 +14,8 @@ import software.amazon.awssdk.profiles.ProfileProperty;
  */
 record ProfileChain(String name, List<Link> links) {
   /**
-   * Where credentials come from. If a profile has several, the AWS CLI uses the first in this order.
+   * Where credentials come from. If a profile has several, the AWS CLI uses the first in this
+   * order.
    */
   enum Source {
     ROLE,
@@ -80,7 +81,8 @@ record ProfileChain(String name, List<Link> links) {
     } else if (hasKeys(profile) || has(profile, ProfileProperty.AWS_SESSION_TOKEN)) {
       return Source.CONFIG_FILE;
     }
-    // An incomplete SSO or role configuration must fail instead of falling back to this machine's IAM role.
+    // An incomplete SSO or role configuration must fail instead of falling back to this machine's
+    // IAM role.
     if (has(profile, "sso_session", ProfileProperty.SSO_START_URL)) {
       return Source.IDENTITY_CENTER;
     }

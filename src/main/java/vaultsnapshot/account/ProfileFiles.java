@@ -16,7 +16,8 @@ import vaultsnapshot.core.text.Printable;
  * The user's AWS config and credentials files.
  *
  * @param all both files, merged
- * @param credentials only the credentials file, whose access keys take precedence over the config file's
+ * @param credentials only the credentials file, whose access keys take precedence over the config
+ *     file's
  */
 record ProfileFiles(ProfileFile all, ProfileFile credentials) {
   private static final Pattern SETTING = Pattern.compile("([\\w.-]+)\\s*[=:](.*)");

@@ -44,7 +44,8 @@ final class ProfileLogin implements AwsCredentialsProvider {
   }
 
   /**
-   * Returns a provider that replaces any failure with an explanation. Each SDK provider throws different exceptions, including generic ones such as IllegalStateException.
+   * Returns a provider that replaces any failure with an explanation. Each SDK provider throws
+   * different exceptions, including generic ones such as IllegalStateException.
    */
   AwsCredentialsProvider explainedBy(Function<RuntimeException, SdkClientException> explanation) {
     return () -> {

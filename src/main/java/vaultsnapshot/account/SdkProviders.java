@@ -29,8 +29,9 @@ import software.amazon.awssdk.services.sts.model.AssumeRoleRequest;
 import vaultsnapshot.core.config.AwsHttpClients;
 
 /**
- * Creates the SDK's credential providers with a session's clients. By default, the providers would build clients that ignore the session's Region, endpoints and CA bundle. The clients stay open for
- * renewals.
+ * Creates the SDK's credential providers with a session's clients. By default, the providers would
+ * build clients that ignore the session's Region, endpoints and CA bundle. The clients stay open
+ * for renewals.
  */
 record SdkProviders(AwsVariables variables, ClientSettings settings) {
   private static final String SESSION_NAME = "vault-snapshot";
@@ -188,7 +189,8 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
   }
 
   private AwsCredentialsProvider consoleLogin(Profile profile) {
-    // A console login can only be renewed in the Region that issued it. Older caches don't record that Region, but 'aws login' uses the profile's.
+    // A console login can only be renewed in the Region that issued it. Older caches don't record
+    // that Region, but 'aws login' uses the profile's.
     ClientSettings clients =
         profile.property(ProfileProperty.REGION).map(settings::inRegion).orElse(settings);
     return LoginCredentialsProvider.builder()

@@ -162,7 +162,10 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
     return ExitCode.USAGE;
   }
 
-  /** Returns a parser with only the commands that the arguments need. Without arguments, it has all commands. */
+  /**
+   * Returns a parser with only the commands that the arguments need. Without arguments, it has all
+   * commands.
+   */
   CommandLine commandLine(String... typed) {
     CommandLine root = new CommandLine(this);
     AwsOptions aws = new AwsOptions();

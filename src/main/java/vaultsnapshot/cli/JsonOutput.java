@@ -20,7 +20,10 @@ final class JsonOutput {
   private final ByteArrayOutputStream document = new ByteArrayOutputStream();
   private Optional<String> failure = Optional.empty();
 
-  /** Returns whether the arguments request JSON output. It scans the raw arguments, because a usage error leaves no parsed options. */
+  /**
+   * Returns whether the arguments request JSON output. It scans the raw arguments, because a usage
+   * error leaves no parsed options.
+   */
   static boolean isRequested(List<String> arguments, Supplier<CommandLine> root) {
     if (arguments.stream()
         .takeWhile(word -> !word.equals("--"))
@@ -31,7 +34,8 @@ final class JsonOutput {
     for (String word : arguments) {
       command = command.getSubcommands().getOrDefault(word, command);
     }
-    // kv is excluded, so that a script never mistakes an error document for a secret or a complete list.
+    // kv is excluded, so that a script never mistakes an error document for a secret or a complete
+    // list.
     return command.getCommandSpec().findOption("--json") != null
         && !command.getParent().getCommandName().equals("kv");
   }

@@ -52,7 +52,11 @@ public final class Main {
     System.exit(exitCode);
   }
 
-  /** Hides the AWS config files from the SDK. Each client gets its profile from an {@code AwsSession}, but parts of the SDK would still read the shell's profile, and crash on files that the AWS CLI accepts. */
+  /**
+   * Hides the AWS config files from the SDK. Each client gets its profile from an {@code
+   * AwsSession}, but parts of the SDK would still read the shell's profile, and crash on files that
+   * the AWS CLI accepts.
+   */
   private static void hideProfilesFromSdk() {
     System.setProperty("aws.configFile", "/dev/null");
     System.setProperty("aws.sharedCredentialsFile", "/dev/null");

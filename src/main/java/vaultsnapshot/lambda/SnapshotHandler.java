@@ -119,7 +119,8 @@ public final class SnapshotHandler implements RequestStreamHandler {
       throws InvalidInputException, BackupException, InterruptedException {
     InvocationDeadlines deadlines = invocation.deadlines();
     Receipt receipt = new Backup(dependencies).run(request, deadlines.work(), deadlines.cleanUp());
-    // A retried event publishes the metrics again, because the first run may have failed before it did.
+    // A retried event publishes the metrics again, because the first run may have failed before it
+    // did.
     invocation
         .metrics()
         .writeStored(

@@ -56,7 +56,10 @@ public record AlarmHistory(BackupStack stack) {
         .stream();
   }
 
-  /** Returns the latest attempt to publish, if it failed. All alarms share one topic, so a successful test alert from any alarm clears the problem. */
+  /**
+   * Returns the latest attempt to publish, if it failed. All alarms share one topic, so a
+   * successful test alert from any alarm clears the problem.
+   */
   static Optional<AlarmHistoryItem> lastFailure(List<AlarmHistoryItem> actions, String topic) {
     // An alarm can have other actions, and the stack can have had another topic.
     Pattern attempt =

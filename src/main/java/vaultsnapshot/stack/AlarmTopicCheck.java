@@ -18,7 +18,10 @@ public record AlarmTopicCheck(BackupStack stack) {
 
   private static final String PENDING = "PendingConfirmation";
 
-  /** Reports a topic that uses the AWS managed key for SNS. That key's policy doesn't allow CloudWatch, and can't be changed. */
+  /**
+   * Reports a topic that uses the AWS managed key for SNS. That key's policy doesn't allow
+   * CloudWatch, and can't be changed.
+   */
   List<Finding> checkKey() {
     try {
       String topic = stack.alarmTopic();
@@ -41,7 +44,8 @@ public record AlarmTopicCheck(BackupStack stack) {
   }
 
   /**
-   * Checks that AlarmEmail has a confirmed subscription or, if it is empty, that anyone has. This only needs to list the subscriptions.
+   * Checks that AlarmEmail has a confirmed subscription or, if it is empty, that anyone has. This
+   * only needs to list the subscriptions.
    */
   public List<Finding> checkSubscription() {
     try {
@@ -53,7 +57,8 @@ public record AlarmTopicCheck(BackupStack stack) {
   }
 
   /**
-   * Checks that somebody is subscribed, and that AlarmEmail can't be unsubscribed without authentication.
+   * Checks that somebody is subscribed, and that AlarmEmail can't be unsubscribed without
+   * authentication.
    */
   List<Finding> checkMail() {
     try {

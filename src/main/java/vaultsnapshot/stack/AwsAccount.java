@@ -29,7 +29,8 @@ public record AwsAccount(AwsProfileChoice aws, String region, Optional<String> p
   private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(30);
 
   /**
-   * Resolves the profile and Region like {@code sam deploy}: from the options, then samconfig.toml, then the environment.
+   * Resolves the profile and Region like {@code sam deploy}: from the options, then samconfig.toml,
+   * then the environment.
    */
   public static AwsAccount of(AwsProfileChoice aws, SamConfig config) throws InvalidInputException {
     Optional<String> profile = aws.typedProfile().or(() -> config.setting("profile"));
@@ -39,7 +40,9 @@ public record AwsAccount(AwsProfileChoice aws, String region, Optional<String> p
         : inRegionOf(aws, profile);
   }
 
-  /** Resolves the profile and Region from the options and the environment, ignoring samconfig.toml. */
+  /**
+   * Resolves the profile and Region from the options and the environment, ignoring samconfig.toml.
+   */
   public static AwsAccount ofShell(AwsProfileChoice aws) throws InvalidInputException {
     return inRegionOf(aws, aws.typedProfile());
   }
@@ -82,7 +85,8 @@ public record AwsAccount(AwsProfileChoice aws, String region, Optional<String> p
   /** Returns a client that the caller must close. */
   public S3Client s3(StorageSettings settings) throws InvalidInputException {
     Apache5HttpClient.Builder http = AwsHttpClients.builder();
-    // Don't log in until the first request, because scripts expect a failed login to have that request's exit code.
+    // Don't log in until the first request, because scripts expect a failed login to have that
+    // request's exit code.
     return aws.session(profile, region).client(S3Clients.builder(settings, http), http);
   }
 

@@ -96,7 +96,10 @@ public record BackupStack(
         outputs);
   }
 
-  /** Recognizes the template by parameters that all of its versions have, because its description has changed over time. */
+  /**
+   * Recognizes the template by parameters that all of its versions have, because its description
+   * has changed over time.
+   */
   private boolean isOurs() {
     return parameters.keySet().containsAll(Set.of("ClusterName", "VaultAddr", SamConfig.SECRET));
   }

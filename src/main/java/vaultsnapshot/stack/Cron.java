@@ -35,10 +35,16 @@ record Cron(
   /** A value or a range, and optionally a step. */
   private static final Pattern PART = Pattern.compile("(\\w+)(?:-(\\w+))?(?:/([1-9]\\d?))?");
 
-  /** The start of the two-year sample. Any two years contain every interval, except those around a leap day. */
+  /**
+   * The start of the two-year sample. Any two years contain every interval, except those around a
+   * leap day.
+   */
   private static final LocalDate FIRST_DAY = LocalDate.of(2027, 1, 1);
 
-  /** Parses an expression. Returns empty if it restricts the year, or uses days such as "the last Friday" (L, W and #). */
+  /**
+   * Parses an expression. Returns empty if it restricts the year, or uses days such as "the last
+   * Friday" (L, W and #).
+   */
   static Optional<Cron> parse(String text) {
     List<String> fields = List.of(text.toUpperCase(Locale.ROOT).split(" ", -1));
     if (fields.size() != 6 || !fields.get(5).equals("*")) {

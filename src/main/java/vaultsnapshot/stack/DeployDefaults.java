@@ -28,7 +28,10 @@ final class DeployDefaults {
     return config;
   }
 
-  /** Returns whether the environment has a unique s3_prefix. The sample file's prefixes don't count, because a stack deployed from another clone may use it. */
+  /**
+   * Returns whether the environment has a unique s3_prefix. The sample file's prefixes don't count,
+   * because a stack deployed from another clone may use it.
+   */
   private static boolean hasOwnPrefix(SamConfig config) throws InvalidInputException {
     Optional<String> prefix = config.setting("s3_prefix");
     return !prefix.orElse("").matches("|vault-snapshot(-staging)?")

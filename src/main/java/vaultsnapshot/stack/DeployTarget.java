@@ -50,7 +50,8 @@ public record DeployTarget(
   }
 
   /**
-   * Suggests another environment's profile in the error. Using that profile automatically could create the secret in the wrong account.
+   * Suggests another environment's profile in the error. Using that profile automatically could
+   * create the secret in the wrong account.
    */
   private static InvalidInputException withProfileHint(
       SamConfig config, InvalidInputException failure) throws InvalidInputException {
@@ -91,7 +92,8 @@ public record DeployTarget(
     }
     SamConfig source = closest(config.used(), accountId, account.region());
     Optional<Mismatch> mismatch = compare(source, accountId);
-    // Save the profile in the new environment, because with several clusters in one file, the shell's profile may not suit all of them.
+    // Save the profile in the new environment, because with several clusters in one file, the
+    // shell's profile may not suit all of them.
     SamConfig own =
         account.profile().isPresent()
             ? config.withSetting("profile", account.profile().get())
@@ -142,7 +144,10 @@ public record DeployTarget(
         .flatMap(used -> config.setting("profile").filter(own -> !own.equals(used)));
   }
 
-  /** Adds a hint to a failed read if the secret is in another account. This isn't checked in advance, because a cross-account secret can be readable. */
+  /**
+   * Adds a hint to a failed read if the secret is in another account. This isn't checked in
+   * advance, because a cross-account secret can be readable.
+   */
   ExplainedException withAccountHint(String secret, ExplainedException failure) {
     Optional<String> owner = Arn.tryFromString(secret).flatMap(Arn::accountId);
     boolean refused =

@@ -27,7 +27,9 @@ record DeployedFunction(BackupStack stack, String name, Consumer<String> notes) 
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
 
   /**
-   * The error codes while Lambda reactivates an idle function. Lambda reclaims its network interfaces, and the next invocation fails but recreates them. Meanwhile the function is Pending, which causes a conflict error. An inactive function's code must be reloaded too.
+   * The error codes while Lambda reactivates an idle function. Lambda reclaims its network
+   * interfaces, and the next invocation fails but recreates them. Meanwhile the function is
+   * Pending, which causes a conflict error. An inactive function's code must be reloaded too.
    */
   private static final Set<String> WAKING_UP =
       Set.of(
@@ -52,7 +54,8 @@ record DeployedFunction(BackupStack stack, String name, Consumer<String> notes) 
   }
 
   /**
-   * Runs the function, and waits for it. The request is retried only during reactivation, because after a lost response, the function may already be running.
+   * Runs the function, and waits for it. The request is retried only during reactivation, because
+   * after a lost response, the function may already be running.
    */
   Answer invoke(JsonObject detail) throws ExplainedException, InterruptedException {
     Instant deadline = Instant.now().plus(MAX_WAKE_UP);

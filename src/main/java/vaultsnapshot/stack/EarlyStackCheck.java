@@ -13,14 +13,19 @@ import vaultsnapshot.core.s3.LifecycleRule;
 import vaultsnapshot.stack.StackCheck.Finding;
 import vaultsnapshot.stack.StackCheck.Result;
 
-/** Detects a stack from an early release, which needs the extra steps in docs/operate/upgrade.md. */
+/**
+ * Detects a stack from an early release, which needs the extra steps in docs/operate/upgrade.md.
+ */
 record EarlyStackCheck(BackupStack stack, boolean pathStyle) {
   private static final String CHECK = "early version";
   private static final String STEPS =
       "read \"Early lifecycle rules\" in docs/operate/upgrade.md before you upgrade.";
   private static final Duration S3_LIMIT = Duration.ofMinutes(1);
 
-  /** Checks the bucket's lifecycle rules, the only difference between the releases that share version 0.1.0. */
+  /**
+   * Checks the bucket's lifecycle rules, the only difference between the releases that share
+   * version 0.1.0.
+   */
   Optional<Finding> run() throws InvalidInputException, InterruptedException {
     StorageSettings storage = new StorageSettings(stack.bucket(), stack.cluster(), pathStyle);
     try (S3Client s3 = stack.account().s3(storage)) {

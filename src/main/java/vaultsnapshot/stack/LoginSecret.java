@@ -30,7 +30,10 @@ record LoginSecret(AwsAccount account, String id) {
   /** A secret holds at most 65,536 bytes, and the credentials need the remainder. */
   private static final int MAX_CA_LENGTH = 60_000;
 
-  /** Builds the secret's value. It omits the user's client certificate, which is a personal credential. */
+  /**
+   * Builds the secret's value. It omits the user's client certificate, which is a personal
+   * credential.
+   */
   static Secret content(Login.AppRole login, VaultSettings vault, boolean withHeaders)
       throws InvalidInputException {
     return new Secret(

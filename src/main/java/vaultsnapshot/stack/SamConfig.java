@@ -102,7 +102,8 @@ public final class SamConfig {
   /** Returns false if the environment is missing, or still has the example's secret. */
   boolean isUsed() throws InvalidInputException {
     String secret = parameters().getOrDefault(SECRET, "");
-    // A table without the secret still counts, because "sam deploy --save-params" drops the parameters that weren't on its command line.
+    // A table without the secret still counts, because "sam deploy --save-params" drops the
+    // parameters that weren't on its command line.
     return secret.isEmpty() ? isTable(OVERRIDES) : !isExample();
   }
 
@@ -163,7 +164,10 @@ public final class SamConfig {
     return value(key).map(toml::source);
   }
 
-  /** Returns whether a setting is a TOML table, which is how {@code --save-params} writes parameters and tags. */
+  /**
+   * Returns whether a setting is a TOML table, which is how {@code --save-params} writes parameters
+   * and tags.
+   */
   boolean isTable(String key) {
     return !toml.keys(path(key)).isEmpty();
   }
@@ -282,7 +286,8 @@ public final class SamConfig {
     List<Token> tokens = value(OVERRIDES).orElseThrow();
     Token last = tokens.getLast();
     if (tokens.size() == 1) {
-      // Match the existing syntax, because SAM can't mix Name=value and ParameterKey= in one string.
+      // Match the existing syntax, because SAM can't mix Name=value and ParameterKey= in one
+      // string.
       return replace(
           last,
           last.text()

@@ -29,8 +29,8 @@ import vaultsnapshot.core.vault.login.RevocationResult;
 import vaultsnapshot.stack.SetupPlan.Part;
 
 /**
- * Creates the function's Vault credentials, and writes the stack's values into {@code samconfig.toml}. It only
- * creates what is missing, so a run that failed can be repeated.
+ * Creates the function's Vault credentials, and writes the stack's values into {@code
+ * samconfig.toml}. It only creates what is missing, so a run that failed can be repeated.
  *
  * @param vault how the user reaches the cluster
  */
@@ -45,7 +45,8 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
     Optional<String> secret = findSecret(config, target);
     Map<String, String> present = config.parameters();
     Map<String, String> wanted = new LinkedHashMap<>(Map.of("ClusterName", request.cluster()));
-    // An existing cluster's VaultAddr can differ from the user's VAULT_ADDR on purpose. Only the stored credentials prove that both are the same cluster.
+    // An existing cluster's VaultAddr can differ from the user's VAULT_ADDR on purpose. Only the
+    // stored credentials prove that both are the same cluster.
     boolean keepsAddresses =
         config.isUsed() && secret.isPresent() && present.containsKey("VaultAddr");
     wanted.put("VaultAddr", keepsAddresses ? present.get("VaultAddr") : functionAddresses());
@@ -209,7 +210,8 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
 
   /** Applies the plan, and returns the secret's ARN. */
   public String write(SetupPlan plan) throws IOException, InterruptedException {
-    // Plan again: things may have changed while the prompt was open, and Vault overwrites a policy or role without warning.
+    // Plan again: things may have changed while the prompt was open, and Vault overwrites a policy
+    // or role without warning.
     SetupPlan now = plan(plan.request());
     if (!now.missing().equals(plan.missing())
         || !now.secretArn().equals(plan.secretArn())
@@ -248,7 +250,8 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
               plan.request().cluster(),
               plan.target().tags());
     } catch (IOException failure) {
-      // Destroy the secret ID only if AWS certainly didn't store it. Otherwise, the next run may need it.
+      // Destroy the secret ID only if AWS certainly didn't store it. Otherwise, the next run may
+      // need it.
       if (!sent
           || (failure.getCause() instanceof AwsServiceException error
               && error.statusCode() < 500)) {

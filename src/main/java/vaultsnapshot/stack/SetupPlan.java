@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  * @param parameters the template's values that change, without the ARN of a new secret
  * @param addresses the addresses that the function will use
  * @param nodes the addresses of individual nodes, which the user can add
- * @param shared the addresses of a new stack that another environment also uses, mapped to that environment's name
+ * @param shared the addresses of a new stack that another environment also uses, mapped to that
+ *     environment's name
  * @param hasSubnets whether the function will run in subnets
  * @param hasHeaders whether the secret has headers for a gateway, or will get the user's
  */

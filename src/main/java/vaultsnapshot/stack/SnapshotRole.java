@@ -98,7 +98,9 @@ record SnapshotRole(VaultSession admin, String name) {
     return missing;
   }
 
-  /** Normalizes a policy for comparison, ignoring comments, whitespace and the order of the rules. */
+  /**
+   * Normalizes a policy for comparison, ignoring comments, whitespace and the order of the rules.
+   */
   private static List<String> rules(String policy) {
     String bare = policy.replaceAll("(\"[^\"]*\")|#.*|//.*|[\\s,]", "$1");
     return Stream.of(bare.split("(?<=})")).sorted().toList();
@@ -160,7 +162,10 @@ record SnapshotRole(VaultSession admin, String name) {
     }
   }
 
-  /** Checks the credentials with a secret ID lookup instead of a login, because five failed logins would lock out the role. */
+  /**
+   * Checks the credentials with a secret ID lookup instead of a login, because five failed logins
+   * would lock out the role.
+   */
   boolean accepts(Login login) throws IOException, InterruptedException {
     return login instanceof Login.AppRole(String mount, String roleId, Optional<Secret> secretId)
         && mount.replaceAll("^/|/$", "").equals(MOUNT)

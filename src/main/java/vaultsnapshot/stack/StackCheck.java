@@ -34,13 +34,15 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
 
   public record Finding(Result result, String check, String text) {
     /**
-     * Matches AWS's request ID, which is removed so that {@code check} and {@code status} report a failure with the same text.
+     * Matches AWS's request ID, which is removed so that {@code check} and {@code status} report a
+     * failure with the same text.
      */
     private static final String REQUEST_ID =
         ", %1$s| \\(%1$s\\)".formatted(AwsAnswer.REQUEST_ID_PATTERN);
 
     /**
-     * Returns the finding for a check that couldn't run. A missing permission is only a note, so that an IAM policy written for an earlier version keeps working.
+     * Returns the finding for a check that couldn't run. A missing permission is only a note, so
+     * that an IAM policy written for an earlier version keeps working.
      *
      * @param question completes "Couldn't check whether"
      */
@@ -99,7 +101,10 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
     return finding.check().equals(MAIL) || finding.check().equals(AlarmTopicCheck.TOPIC);
   }
 
-  /** Parses the function's response, which contains an error instead of checks if the function failed. */
+  /**
+   * Parses the function's response, which contains an error instead of checks if the function
+   * failed.
+   */
   static List<Finding> findings(JsonObject answer) {
     List<JsonObject> checks = Json.objects(answer, "checks");
     if (checks.isEmpty()) {

@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import vaultsnapshot.core.config.Version;
 
 /**
- * The version of this project that a stack runs. The number is defined only in pom.xml, so the template
- * doesn't have it, and the functions report it.
+ * The version of this project that a stack runs. The number is defined only in pom.xml, so the
+ * template doesn't have it, and the functions report it.
  *
  * @param number absent if no function has reported it since the last deployment
  */

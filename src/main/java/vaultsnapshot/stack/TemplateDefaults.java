@@ -3,8 +3,8 @@ package vaultsnapshot.stack;
 import java.util.Map;
 
 /**
- * The defaults of the parameters in template.yaml. The CLI also runs without that file, and
- * asking CloudFormation for them would need another permission.
+ * The defaults of the parameters in template.yaml. The CLI also runs without that file, and asking
+ * CloudFormation for them would need another permission.
  */
 final class TemplateDefaults {
   private static final Map<String, String> NOT_EMPTY =

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.errors.InvalidInputException;
 
 /**
- * A TOML document with the positions of its values, for editing in place. Java's TOML libraries rewrite the whole file, which loses its comments or layout.
+ * A TOML document with the positions of its values, for editing in place. Java's TOML libraries
+ * rewrite the whole file, which loses its comments or layout.
  */
 final class Toml {
   private static final Pattern TOKEN =

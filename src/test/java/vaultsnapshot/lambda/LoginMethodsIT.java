@@ -136,9 +136,12 @@ final class LoginMethodsIT {
     assertThat(receipt.has("tokenRevoked")).isFalse();
     BaoApi own = cluster.openBao().leader().api().withToken(token);
     assertThat(own.get("auth/token/lookup-self").isSuccess()).isTrue();
-    assertThat(function.answer(Events.file("check.json").toString()).toString()).contains("has a parent");
+    assertThat(function.answer(Events.file("check.json").toString()).toString())
+        .contains("has a parent");
     own.post("auth/token/revoke-self");
-    assertThat(function.failure(Events.labelled("revoked"))).contains("store a new one as").doesNotContain("vault login");
+    assertThat(function.failure(Events.labelled("revoked")))
+        .contains("store a new one as")
+        .doesNotContain("vault login");
   }
 
   @Test

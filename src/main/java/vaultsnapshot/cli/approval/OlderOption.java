@@ -39,7 +39,8 @@ public final class OlderOption {
   }
 
   /**
-   * Parses {@code o} or {@code o TIME}, and stores the snapshots to search. Prints a warning and returns false if there are none.
+   * Parses {@code o} or {@code o TIME}, and stores the snapshots to search. Prints a warning and
+   * returns false if there are none.
    */
   public boolean choose(String answer) {
     String time = answer.replaceFirst("\\S+", "").strip();

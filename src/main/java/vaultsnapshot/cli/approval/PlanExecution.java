@@ -32,7 +32,8 @@ import vaultsnapshot.recovery.saved.SavedPlanCheck;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Runs a plan of {@code recover} or {@code undo}: limits it to a saved plan if there is one, gets it approved through an {@link ApprovalPrompt}, writes it, and prints the result.
+ * Runs a plan of {@code recover} or {@code undo}: limits it to a saved plan if there is one, gets
+ * it approved through an {@link ApprovalPrompt}, writes it, and prints the result.
  */
 public record PlanExecution(
     ClusterAccess access,

@@ -31,7 +31,10 @@ public record TokenCheck(ClusterAccess access) {
   /** Each path can cost a request. Planning checks the token again. */
   private static final int MAX_PATHS = 20;
 
-  /** Checks only the read permissions, because the plan decides which mounts an undo writes to, and whether it pauses. */
+  /**
+   * Checks only the read permissions, because the plan decides which mounts an undo writes to, and
+   * whether it pauses.
+   */
   public void forUndo() throws IOException, InterruptedException {
     VaultSession session = access.logIn();
     PermissionCheck check =

@@ -80,7 +80,8 @@ public final class ListCommand implements Callable<Integer> {
       SnapshotPage page =
           new SnapshotPageReader(store.catalog(), store.settings().cluster(), context::note)
               .page(since, first, limit);
-      // Some S3-compatible stores have no versioning, and read-only credentials often can't list versions.
+      // Some S3-compatible stores have no versioning, and read-only credentials often can't list
+      // versions.
       Optional<List<String>> deleted =
           Task.unlessRefused(new EarlyDeletions(store.catalog())::find);
       context.printData(json ? page.toJson(deleted).strip() : text(page));

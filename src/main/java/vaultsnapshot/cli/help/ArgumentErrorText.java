@@ -167,7 +167,9 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
     return errors[typed.length()][name.length()];
   }
 
-  /** Returns the error message with the invalid value removed, because the value could be a secret. */
+  /**
+   * Returns the error message with the invalid value removed, because the value could be a secret.
+   */
   private String withoutValues() {
     String message =
         Optional.ofNullable(failure.getMessage())

@@ -46,7 +46,10 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
 
-/** Prints the results of {@code diff}: the changes to standard output, and everything else to standard error. */
+/**
+ * Prints the results of {@code diff}: the changes to standard output, and everything else to
+ * standard error.
+ */
 record DiffTexts(
     CommandContext context, Scope scope, boolean json, boolean patch, Optional<Path> spareKey) {
   /** One long path mustn't push the details of all lines to the right. */
@@ -54,7 +57,10 @@ record DiffTexts(
 
   private static final int MAX_LISTED = 20;
 
-  /** The most paths that a suggested 'recover' lists. With more changes, 'undo' is suggested instead. */
+  /**
+   * The most paths that a suggested 'recover' lists. With more changes, 'undo' is suggested
+   * instead.
+   */
   private static final int MAX_TYPED = 3;
 
   /**
@@ -238,7 +244,8 @@ record DiffTexts(
       return Optional.empty();
     }
     if (reverted.stream().anyMatch(item -> item.change().hasCredentials())) {
-      // Suggest no command: only a plan shows whether the old credentials are wanted, and what they would overwrite.
+      // Suggest no command: only a plan shows whether the old credentials are wanted, and what they
+      // would overwrite.
       return Optional.of(
           "The last edit changed passwords or keys, in the interval ending %s. 'recover' and 'undo' only revert those with --old-credentials. The snapshot before it is %s"
               .formatted(interval.until(), SafeText.word(interval.from())));
@@ -287,7 +294,10 @@ record DiffTexts(
     return lines;
   }
 
-  /** Prints notes about the namespace and about paths without changes, so that a mistyped path or a forgotten VAULT_NAMESPACE isn't mistaken for "no changes". */
+  /**
+   * Prints notes about the namespace and about paths without changes, so that a mistyped path or a
+   * forgotten VAULT_NAMESPACE isn't mistaken for "no changes".
+   */
   private void explainScope(List<Interval> intervals) {
     if (!scope.namespace().isEmpty()) {
       context.note(

@@ -179,7 +179,10 @@ public record KvCommand(CommandContext context) {
     return ExitCode.SUCCESS;
   }
 
-  /** Reads the path as typed, and retries without surrounding whitespace if the snapshot has no such secret. */
+  /**
+   * Reads the path as typed, and retries without surrounding whitespace if the snapshot has no such
+   * secret.
+   */
   private static KvSecret read(KvSecrets secrets, String path, Optional<Long> version)
       throws IOException, InterruptedException {
     try {

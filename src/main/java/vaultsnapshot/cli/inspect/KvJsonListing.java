@@ -11,7 +11,10 @@ final class KvJsonListing {
   private final String prefix;
   private boolean isEmpty = true;
 
-  /** Creates a listing that puts the namespace prefix, as the user typed it, before each secret's path. */
+  /**
+   * Creates a listing that puts the namespace prefix, as the user typed it, before each secret's
+   * path.
+   */
   KvJsonListing(CommandContext context, String prefix) {
     this.context = context;
     this.prefix = prefix;
@@ -28,7 +31,10 @@ final class KvJsonListing {
     isEmpty = false;
   }
 
-  /** Closes the JSON list. It isn't called after a failure, so that no program mistakes a partial list for a complete one. */
+  /**
+   * Closes the JSON list. It isn't called after a failure, so that no program mistakes a partial
+   * list for a complete one.
+   */
   void finish() {
     if (!isEmpty) {
       context.printData("\n]}");

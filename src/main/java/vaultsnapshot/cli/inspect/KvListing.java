@@ -24,10 +24,16 @@ final class KvListing {
   private long deleted;
   private boolean isEmpty = true;
 
-  /** Holds only two strings, because a batch of whole secrets would outlive the young GC generation, and grow the heap. */
+  /**
+   * Holds only two strings, because a batch of whole secrets would outlive the young GC generation,
+   * and grow the heap.
+   */
   private record Row(String path, String text) {}
 
-  /** Creates a listing that puts the namespace prefix, as the user typed it, before each secret's path. */
+  /**
+   * Creates a listing that puts the namespace prefix, as the user typed it, before each secret's
+   * path.
+   */
   KvListing(CommandContext context, String prefix) {
     this.context = context;
     this.prefix = prefix;
@@ -70,7 +76,10 @@ final class KvListing {
     batch.clear();
   }
 
-  /** Prints the last rows. Deleted secrets are listed in a separate note, because scripts parse the rows. */
+  /**
+   * Prints the last rows. Deleted secrets are listed in a separate note, because scripts parse the
+   * rows.
+   */
   void finish() {
     printBatch();
     if (deleted > 0) {

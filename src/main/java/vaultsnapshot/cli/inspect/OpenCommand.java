@@ -117,7 +117,10 @@ public final class OpenCommand implements Callable<Integer> {
     }
   }
 
-  /** Splits the positional arguments into the snapshot and the command. Picocli drops the {@code --}, so its position comes from the original arguments. */
+  /**
+   * Splits the positional arguments into the snapshot and the command. Picocli drops the {@code
+   * --}, so its position comes from the original arguments.
+   */
   private void splitWords() throws InvalidInputException {
     List<String> typed = specification.commandLine().getParseResult().expandedArgs();
     int separator = typed.indexOf("--");
@@ -168,7 +171,8 @@ public final class OpenCommand implements Callable<Integer> {
       test.ifPresent(running -> running.noteServer(program));
       try (TemporarySnapshot file = TemporarySnapshot.copy(context, watched);
           OpenSnapshot source = spareKey.unseal(context, file.read())) {
-        // Decrypt every record: the server gets no leases and reads few records, so a successful start proves little.
+        // Decrypt every record: the server gets no leases and reads few records, so a successful
+        // start proves little.
         RecordCheck records = RecordCheck.of(source);
         if (record) {
           records.requireIntact();

@@ -81,7 +81,10 @@ final class RestoreTestRecord {
     }
   }
 
-  /** Records the snapshot's location, and returns a wrapper that also records its SHA-256 when the test reads it. */
+  /**
+   * Records the snapshot's location, and returns a wrapper that also records its SHA-256 when the
+   * test reads it.
+   */
   SelectedSnapshot watch(SelectedSnapshot selected) {
     location = selected.location();
     return new HashedSnapshot(selected, hash -> sha256 = hash);

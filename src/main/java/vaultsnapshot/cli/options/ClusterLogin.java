@@ -42,7 +42,10 @@ public final class ClusterLogin {
     return vault.with(new RateLimitWait(QUOTA_WAIT, () -> isPaused(withoutRetries), note));
   }
 
-  /** Checks whether a pause caused the rate limiting. A pause looks like any other quota, except that it leaves the quotas readable. */
+  /**
+   * Checks whether a pause caused the rate limiting. A pause looks like any other quota, except
+   * that it leaves the quotas readable.
+   */
   private static boolean isPaused(DataApi api) {
     try {
       return ClientPause.find(api).isPresent();

@@ -7,7 +7,11 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 import vaultsnapshot.core.errors.InvalidInputException;
 
-/** Parses a secret's path in any form that {@code vault kv get} accepts. A trailing slash is kept, because {@code recover} then recovers the whole prefix. Trailing spaces are kept, because names can end with them. */
+/**
+ * Parses a secret's path in any form that {@code vault kv get} accepts. A trailing slash is kept,
+ * because {@code recover} then recovers the whole prefix. Trailing spaces are kept, because names
+ * can end with them.
+ */
 public final class SecretPath implements ITypeConverter<String> {
   /**
    * The name of an entity or group can have slashes anywhere: /admins and admins are two groups.

@@ -9,7 +9,10 @@ import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 
-/** The snapshot of a command that accepts it either as a positional argument or as {@code --snapshot}. */
+/**
+ * The snapshot of a command that accepts it either as a positional argument or as {@code
+ * --snapshot}.
+ */
 public final class SnapshotArgument {
   @Parameters(paramLabel = "SNAPSHOT", arity = "0..1", description = SnapshotSelector.DESCRIPTION)
   private Optional<String> argument = Optional.empty();

@@ -24,7 +24,10 @@ public final class SnapshotOption extends SpareKeyOption {
     return argument;
   }
 
-  /** Warns if a Vault path looks like a local snapshot file. It isn't an error, because a secret's name may end with ".snap" too. */
+  /**
+   * Warns if a Vault path looks like a local snapshot file. It isn't an error, because a secret's
+   * name may end with ".snap" too.
+   */
   public void warnAboutFiles(CommandContext context, List<String> vaultPaths) {
     for (String path : vaultPaths) {
       if (argument.equals(SnapshotSelector.NEWEST)

@@ -12,7 +12,10 @@ public final class YesOption {
       description = "Skip the final confirmation. Other prompts still appear.")
   private boolean yes;
 
-  /** A hidden {@code --yes} that has no effect, for commands that are confirmed with the host name, which only {@code --confirm} can supply. */
+  /**
+   * A hidden {@code --yes} that has no effect, for commands that are confirmed with the host name,
+   * which only {@code --confirm} can supply.
+   */
   public static final class WithoutEffect {
     @Option(
         names = {"-y", "--yes"},
@@ -25,7 +28,10 @@ public final class YesOption {
     return yes;
   }
 
-  /** Asks a question that {@code --yes} doesn't answer. With {@code --yes}, the end of standard input counts as no. */
+  /**
+   * Asks a question that {@code --yes} doesn't answer. With {@code --yes}, the end of standard
+   * input counts as no.
+   */
   public boolean confirmsOptional(CommandContext context, String question)
       throws IOException, InterruptedException {
     try {

@@ -15,7 +15,10 @@ final class ActivityTexts {
     return "Vault may have changed data although clients were blocked:" + list(activity);
   }
 
-  /** Returns warnings about the concurrent writes and lease revocations that the pause's restore may have reverted. */
+  /**
+   * Returns warnings about the concurrent writes and lease revocations that the pause's restore may
+   * have reverted.
+   */
   static List<String> takenBack(Activity activity) {
     List<String> lines = new ArrayList<>();
     if (!activity.isQuiet()) {

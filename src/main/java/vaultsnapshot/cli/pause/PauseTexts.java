@@ -17,7 +17,10 @@ import vaultsnapshot.recovery.pause.MergedItem;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.pause.PauseResult;
 
-/** The messages about a pause, during which {@code recover} or {@code undo} writes data while clients are blocked. */
+/**
+ * The messages about a pause, during which {@code recover} or {@code undo} writes data while
+ * clients are blocked.
+ */
 public final class PauseTexts {
 
   private PauseTexts() {}

@@ -26,7 +26,11 @@ import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 
-/** The JSON record of a run's plan and result, whether or not it succeeds. {@code --json} prints it. A pause also saves it next to its backup, because Vault's audit log doesn't show what a pause writes. */
+/**
+ * The JSON record of a run's plan and result, whether or not it succeeds. {@code --json} prints it.
+ * A pause also saves it next to its backup, because Vault's audit log doesn't show what a pause
+ * writes.
+ */
 public final class RunRecord implements AutoCloseable {
   private static final Pattern UNCHANGED =
       Pattern.compile(
@@ -86,12 +90,18 @@ public final class RunRecord implements AutoCloseable {
     runners.add(runner);
   }
 
-  /** Returns whether any plan of this command has sent a write. If so, the command must not say that nothing was changed. */
+  /**
+   * Returns whether any plan of this command has sent a write. If so, the command must not say that
+   * nothing was changed.
+   */
   public boolean hasSentWrites() {
     return runners.stream().anyMatch(PlanRunner::hasSentWrites);
   }
 
-  /** Corrects an error's claim that nothing was changed, if an earlier plan of this command has already written. The check that threw the error can't know that. */
+  /**
+   * Corrects an error's claim that nothing was changed, if an earlier plan of this command has
+   * already written. The check that threw the error can't know that.
+   */
   public ExplainedException corrected(ExplainedException refusal) {
     Matcher claim = UNCHANGED.matcher(refusal.getMessage());
     if (!hasSentWrites() || !claim.find()) {

@@ -34,7 +34,8 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
       gaps.add(Amounts.count(diff.unreadable().size(), "damaged item"));
     }
     List<Change> changes = diff.changes();
-    // Added items are only named if there are no other changes, because users look for what was lost.
+    // Added items are only named if there are no other changes, because users look for what was
+    // lost.
     boolean hasOnlyAdded = changes.stream().allMatch(change -> change.kind() == Kind.ADDED);
     return new IntervalSummary(
         changes.stream()

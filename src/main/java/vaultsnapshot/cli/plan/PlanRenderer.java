@@ -194,7 +194,10 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
         report.downtime().map(this::downtime).orElse(List.of()));
   }
 
-  /** Counts the irreversible changes that have a second risk. Each change appears in one section only, so the other section's count misses them. */
+  /**
+   * Counts the irreversible changes that have a second risk. Each change appears in one section
+   * only, so the other section's count misses them.
+   */
   private String overlappingRisks() {
     List<String> counts = new ArrayList<>();
     addCount(

@@ -260,7 +260,10 @@ public record ResultRenderer(
     return new ArrayList<>(hasCommands ? Section.unfolded(sections, layout) : fit(sections));
   }
 
-  /** Explains failures that may come from this run's changes to the user's own permissions, which a 403 doesn't reveal. */
+  /**
+   * Explains failures that may come from this run's changes to the user's own permissions, which a
+   * 403 doesn't reveal.
+   */
   private List<Line> ownAccessAdvice(List<Skip> failures) {
     boolean mayHaveChanged =
         hasSentWrites

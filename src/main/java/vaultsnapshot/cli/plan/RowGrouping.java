@@ -22,7 +22,10 @@ import vaultsnapshot.cli.terminal.Layout;
  * Sorts the rows of a section into groups, so that the unusual ones don't vanish among the many.
  */
 final class RowGrouping {
-  /** Groups of up to this many rows get room for their details before larger groups get room for their names. */
+  /**
+   * Groups of up to this many rows get room for their details before larger groups get room for
+   * their names.
+   */
   static final int FEW = 3;
 
   /** A longer gap between two KV writes starts another burst. */

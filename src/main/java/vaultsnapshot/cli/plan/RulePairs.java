@@ -20,7 +20,10 @@ import java.util.regex.Pattern;
  * lines of a long diff show what changes.
  */
 final class RulePairs {
-  /** Longer lists are shortened. The limit exceeds the number of capabilities, so those are always shown in full. */
+  /**
+   * Longer lists are shortened. The limit exceeds the number of capabilities, so those are always
+   * shown in full.
+   */
   private static final int MAX_VALUES = 10;
 
   private static final String STRING = "\"(?:\\\\.|[^\"\\\\])*+\"";

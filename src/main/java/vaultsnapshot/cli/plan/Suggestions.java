@@ -12,11 +12,15 @@ import vaultsnapshot.cli.plan.SuggestedCommand.Flag;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Writes the end of each sentence of advice in a plan, such as the part after "To replace it, ". The end is a {@link SuggestedCommand} if one is known to work. Otherwise, it only names the options and the snapshot.
+ * Writes the end of each sentence of advice in a plan, such as the part after "To replace it, ".
+ * The end is a {@link SuggestedCommand} if one is known to work. Otherwise, it only names the
+ * options and the snapshot.
  *
  * @param snapshot the argument that selects the snapshot with the wanted data
- * @param run the command that made the plan. It is unknown when {@code show} prints the record of a run
- * @param differing the sorted paths that an undo up to now would write, so that the command for one conflict can exclude the paths below it
+ * @param run the command that made the plan. It is unknown when {@code show} prints the record of a
+ *     run
+ * @param differing the sorted paths that an undo up to now would write, so that the command for one
+ *     conflict can exclude the paths below it
  * @param canPick whether {@code undo} without times could list the bucket's snapshots on a terminal
  */
 public record Suggestions(

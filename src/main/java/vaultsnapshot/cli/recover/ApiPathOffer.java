@@ -70,7 +70,10 @@ final class ApiPathOffer {
         .map(typed::storedAs);
   }
 
-  /** Returns whether the snapshot has the path as typed, since a secret's own name can start with data/. */
+  /**
+   * Returns whether the snapshot has the path as typed, since a secret's own name can start with
+   * data/.
+   */
   private static boolean exists(WantedPath path, SnapshotMounts mounts) throws IOException {
     NamespacedMount engine = mounts.owning(path.path()).orElseThrow();
     return new KvSecrets(mounts.home(engine))

@@ -22,8 +22,8 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Remembers which items the plans that the user has declined with {@code o} would have recreated. An older
- * snapshot can lack such an item, or have it with a password that was rotated since.
+ * Remembers which items the plans that the user has declined with {@code o} would have recreated.
+ * An older snapshot can lack such an item, or have it with a password that was rotated since.
  */
 final class DeclinedPlans {
   private record Source(String location, Instant takenAt) {}

@@ -16,7 +16,8 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
  * another bad value.
  *
  * <p>This is a pure function. {@link SnapshotWalk} performs its steps, and reports their events.
- * The policy never sees a snapshot, only how many are left to search: a search with 3 candidates reads the bucket's three oldest snapshots.
+ * The policy never sees a snapshot, only how many are left to search: a search with 3 candidates
+ * reads the bucket's three oldest snapshots.
  */
 final class SearchPolicy {
   /** Why an older snapshot is needed. */

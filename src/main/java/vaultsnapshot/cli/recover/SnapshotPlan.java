@@ -92,7 +92,10 @@ record SnapshotPlan(OpenedSnapshot opened, Origin origin, RecoverRun run) implem
     return diff.changes().stream().filter(change -> !isRewrite(change, secretFields)).toList();
   }
 
-  /** Returns whether a KV secret only got new versions with the same value, as from a job that rewrites it every hour. */
+  /**
+   * Returns whether a KV secret only got new versions with the same value, as from a job that
+   * rewrites it every hour.
+   */
   private static boolean isRewrite(Change change, Map<String, List<FieldDiff>> secretFields) {
     return List.of().equals(secretFields.get(change.path()))
         && change.fields().stream()

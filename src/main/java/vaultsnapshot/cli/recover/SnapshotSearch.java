@@ -21,7 +21,10 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
 
-/** Reads older snapshots, the newest first, until one has an absent path, has something to repair, or gives a different plan. */
+/**
+ * Reads older snapshots, the newest first, until one has an absent path, has something to repair,
+ * or gives a different plan.
+ */
 final class SnapshotSearch {
   private final SnapshotRecovery recovery;
   private final SnapshotOpener opener;

@@ -18,7 +18,8 @@ import vaultsnapshot.recovery.restore.Rotations;
 import vaultsnapshot.recovery.snapshot.Lease;
 
 /**
- * The part of a restore's plan about side effects on keys, passwords, tokens and leases. It shows only the rows that apply.
+ * The part of a restore's plan about side effects on keys, passwords, tokens and leases. It shows
+ * only the rows that apply.
  *
  * @param listAll whether to show the ID of each lease
  */
@@ -180,7 +181,10 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
         : "";
   }
 
-  /** Returns a heading followed by one indented line per member, or an empty string if there are none. */
+  /**
+   * Returns a heading followed by one indented line per member, or an empty string if there are
+   * none.
+   */
   String list(String meaning, List<String> members) {
     return members.isEmpty()
         ? ""

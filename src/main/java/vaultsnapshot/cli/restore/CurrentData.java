@@ -85,7 +85,10 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
         .orElse("a file in the working directory");
   }
 
-  /** Takes the backup, and returns its S3 URI or file path. Unlike an S3 key, both work with any {@code CLUSTER_NAME}. */
+  /**
+   * Takes the backup, and returns its S3 URI or file path. Unlike an S3 key, both work with any
+   * {@code CLUSTER_NAME}.
+   */
   String backUp(VaultSession cluster) throws IOException, InterruptedException {
     if (folder.isPresent()) {
       try {
@@ -218,7 +221,10 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
     T run(VaultSession session, LongConsumer onBytes) throws IOException, InterruptedException;
   }
 
-  /** Retries the download if the snapshot is stale. A load balancer can choose an OpenBao standby, which lags slightly while clients write. */
+  /**
+   * Retries the download if the snapshot is stale. A load balancer can choose an OpenBao standby,
+   * which lags slightly while clients write.
+   */
   private static <T> T untilFresh(
       CommandContext context,
       VaultSession cluster,

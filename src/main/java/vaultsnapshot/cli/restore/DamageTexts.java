@@ -28,7 +28,10 @@ record DamageTexts(RestoreDamage damage) {
     return row("Damaged", ofSnapshot(), ofCluster()) + toRevoke();
   }
 
-  /** Repeats the snapshot's damaged records in the result, because nobody reviews the plan in a scripted run. */
+  /**
+   * Repeats the snapshot's damaged records in the result, because nobody reviews the plan in a
+   * scripted run.
+   */
   String inResult() {
     return row("Damaged", ofSnapshot()) + toRevoke();
   }

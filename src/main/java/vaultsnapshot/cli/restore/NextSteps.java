@@ -41,7 +41,8 @@ final class NextSteps {
       return "Backed up this new cluster's current data (only the default mounts and policies) to %s"
           .formatted(backup);
     }
-    // Once the target has another cluster's data, the CLI can't tell that the backup came from the target, so the rollback needs --move.
+    // Once the target has another cluster's data, the CLI can't tell that the backup came from the
+    // target, so the rollback needs --move.
     String move = comparison.source() == ClusterComparison.Source.OTHER_CLUSTER ? " --move" : "";
     // A rewritten restore keeps all root tokens of its target, which will include the imported
     // ones.
@@ -148,7 +149,10 @@ final class NextSteps {
         .formatted(login(plan), word(plan.target().addressForCommands()), plan.target().program());
   }
 
-  /** Returns the commands that revoke carried-over root tokens. Only the user knows whether such a token came from an earlier restore, or belongs to this cluster. */
+  /**
+   * Returns the commands that revoke carried-over root tokens. Only the user knows whether such a
+   * token came from an earlier restore, or belongs to this cluster.
+   */
   private static String revokeRootTokens(RestorePlan plan, Access access) {
     List<RootTokens.Token> tokens = access.carriedOver();
     boolean isOnlyInitialToken =
@@ -203,7 +207,10 @@ final class NextSteps {
         : "Restored, with these differences from the snapshot:\n";
   }
 
-  /** Returns the message for a snapshot that was taken during a pause, and so contains its rate limit quotas. */
+  /**
+   * Returns the message for a snapshot that was taken during a pause, and so contains its rate
+   * limit quotas.
+   */
   private static String pause(RestorePlan plan, RestoreResult result) {
     if (result.pause().equals(PauseState.NONE)) {
       return "";

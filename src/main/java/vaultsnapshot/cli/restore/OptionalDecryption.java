@@ -27,7 +27,10 @@ import vaultsnapshot.recovery.snapshot.unseal.SpareKeySource;
 import vaultsnapshot.recovery.snapshot.unseal.UnsealDialog;
 import vaultsnapshot.recovery.snapshot.unseal.UnsealNotice;
 
-/** Decrypts the snapshot and the current data for the plan of a plain restore, if the keys are available. Closing it erases the keys and deletes the temporary files. */
+/**
+ * Decrypts the snapshot and the current data for the plan of a plain restore, if the keys are
+ * available. Closing it erases the keys and deletes the temporary files.
+ */
 final class OptionalDecryption implements AutoCloseable {
   private final CommandContext context;
   private final Asking asking;

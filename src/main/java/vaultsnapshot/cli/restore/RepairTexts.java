@@ -37,7 +37,10 @@ record RepairTexts(
         + "If you restored because of an attack, review the plan of the 'recover' command above before you confirm. It also brings back these items' newer settings, which the attacker may have changed.\n";
   }
 
-  /** Returns the step that recreates removed namespaces, parents first, and recovers their keys. Only OpenBao has namespaces. */
+  /**
+   * Returns the step that recreates removed namespaces, parents first, and recovers their keys.
+   * Only OpenBao has namespaces.
+   */
   private String newNamespaces() {
     List<LostKey> keys = rotations.keys(Repair.IN_NEW_NAMESPACE);
     if (keys.isEmpty()) {
@@ -59,7 +62,10 @@ record RepairTexts(
                 shellWord(namespace.substring(slash + 1))));
   }
 
-  /** Suggests recovering trimmed or recreated transit keys under a second name, because the trim or recreation may be the reason for the restore. */
+  /**
+   * Suggests recovering trimmed or recreated transit keys under a second name, because the trim or
+   * recreation may be the reason for the restore.
+   */
   private String replacedVersions() {
     List<String> paths =
         rotations.keys(Repair.REPLACES_VERSIONS).stream().map(LostKey::path).toList();

@@ -217,7 +217,10 @@ public final class RestoreCommand implements Callable<Integer> {
     return move ? OldCluster.IS_GONE : OldCluster.UNKNOWN;
   }
 
-  /** Restores a snapshot with its own seal. Prompts for keys before other questions, as {@link #restoreRewritten} does. */
+  /**
+   * Restores a snapshot with its own seal. Prompts for keys before other questions, as {@link
+   * #restoreRewritten} does.
+   */
   private int restorePlain(
       SnapshotUnsealer unsealer,
       VaultSession cluster,
@@ -247,7 +250,8 @@ public final class RestoreCommand implements Callable<Integer> {
               damage.applyTo(unchanged, readable),
               readable);
       if (plan.replacement().report().leftOut().isEmpty() && damage.dropped().leases().isEmpty()) {
-        // The snapshot is sent unchanged, so free the temporary files: the backup or the server may need the disk space.
+        // The snapshot is sent unchanged, so free the temporary files: the backup or the server may
+        // need the disk space.
         decryption.release();
       }
       return askAndRestore(cluster, snapshot, plan, damage, /* needsSpareKey= */ false);
@@ -302,7 +306,10 @@ public final class RestoreCommand implements Callable<Integer> {
         new RewriteReport());
   }
 
-  /** Restores a snapshot that is rewritten for the target. Prompts for all keys before the questions whose answers are echoed on the screen. */
+  /**
+   * Restores a snapshot that is rewritten for the target. Prompts for all keys before the questions
+   * whose answers are echoed on the screen.
+   */
   private int restoreRewritten(
       SnapshotUnsealer unsealer,
       VaultSession cluster,
@@ -414,7 +421,8 @@ public final class RestoreCommand implements Callable<Integer> {
     Optional<String> stored = Optional.empty();
     RestoreResult result;
     try {
-      // Observe autopilot before the backup, because writes between the backup and the restore are lost for good.
+      // Observe autopilot before the backup, because writes between the backup and the restore are
+      // lost for good.
       TickGuard guard =
           TickGuard.observe(
               cluster,
@@ -435,7 +443,8 @@ public final class RestoreCommand implements Callable<Integer> {
       }
       throw failure;
     }
-    // Fit the lists without the repair commands, which can't be shortened and would crowd the lists out.
+    // Fit the lists without the repair commands, which can't be shortened and would crowd the lists
+    // out.
     Folding folding =
         folding(
             Folding.RESULT_LINES,

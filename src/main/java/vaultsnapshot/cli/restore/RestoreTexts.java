@@ -197,7 +197,10 @@ public final class RestoreTexts {
             + " in the snapshot.";
   }
 
-  /** Returns generic warnings about leases and tokens, for a plan that couldn't compare the snapshot with the current data. */
+  /**
+   * Returns generic warnings about leases and tokens, for a plan that couldn't compare the snapshot
+   * with the current data.
+   */
   private static String lostUnseen(TargetCluster target) {
     return (target.contents().hasNoEngines()
             ? ""
@@ -205,7 +208,10 @@ public final class RestoreTexts {
         + "Tokens and secret IDs that were revoked after the snapshot will be valid again.";
   }
 
-  /** Warns if neither the CLI nor the server checks for tampering. A forced restore skips the server's check, and a rewritten snapshot has new checksums. */
+  /**
+   * Warns if neither the CLI nor the server checks for tampering. A forced restore skips the
+   * server's check, and a rewritten snapshot has new checksums.
+   */
   private static String tampering(RestorePlan plan) {
     return !plan.impact().isAuthentic() && (plan.comparison().newCluster() || plan.isRewritten())
         ? "The snapshot wasn't checked for tampering, and the server won't check it either."
@@ -267,7 +273,10 @@ public final class RestoreTexts {
             .formatted(Printable.line(String.join(", ", plan.silentNodes())));
   }
 
-  /** Warns that the CLI can't unseal nodes that share an {@code api_addr}, because it can't choose which node gets the keys. */
+  /**
+   * Warns that the CLI can't unseal nodes that share an {@code api_addr}, because it can't choose
+   * which node gets the keys.
+   */
   private static String sharedAddress(RestorePlan plan) {
     List<Node> shared = plan.nodes().stream().filter(Node::sharesAddress).toList();
     if (shared.isEmpty() || !plan.isRewritten() || !plan.target().seal().isShamir()) {
@@ -277,7 +286,10 @@ public final class RestoreTexts {
         + shared.stream().map(NextSteps::name).collect(Collectors.joining(", "));
   }
 
-  /** Warns if neither --copy nor --move was given. The default is a move, which harms the source cluster if that is still running. */
+  /**
+   * Warns if neither --copy nor --move was given. The default is a move, which harms the source
+   * cluster if that is still running.
+   */
   private static String undecided(RestorePlan plan) {
     return plan.comparison().needsDecision(plan.oldCluster())
         ? "If the snapshot's source cluster is still running, add --copy. Without it, both clusters will manage the same database and cloud users, and this one will rotate or delete credentials that are still in use.\nIf the source cluster is gone, add --move."
@@ -310,13 +322,17 @@ public final class RestoreTexts {
             clusterName.map(" and CLUSTER_NAME (%s)"::formatted).orElse(""));
   }
 
-  /** Warns of general risks of restoring into another product or cluster, where the CLI can't list the affected items. */
+  /**
+   * Warns of general risks of restoring into another product or cluster, where the CLI can't list
+   * the affected items.
+   */
   private static String otherServer(ClusterComparison comparison, Replacement replacement) {
     if (replacement instanceof PlainRestore) {
       if (comparison.changesProduct()) {
         return "--new-cluster doesn't convert Vault's data for OpenBao, so some engines, keys and policies may not work. Use --move instead.";
       }
-      // The snapshot records the source cluster's active node. Standbys would contact it, and be told that they aren't members of that cluster.
+      // The snapshot records the source cluster's active node. Standbys would contact it, and be
+      // told that they aren't members of that cluster.
       return comparison.source() != ClusterComparison.Source.TARGET
               && !comparison.target().openBao()
               && comparison.target().addresses().size() > 1
@@ -346,12 +362,18 @@ public final class RestoreTexts {
         .formatted(origin);
   }
 
-  /** Returns the name of the snapshot's source cluster, or its node addresses if the snapshot has no S3 metadata. */
+  /**
+   * Returns the name of the snapshot's source cluster, or its node addresses if the snapshot has no
+   * S3 metadata.
+   */
   static String origin(SelectedSnapshot snapshot, ClusterComparison comparison) {
     return snapshot.cluster().orElse("nodes " + String.join(", ", comparison.meta().nodes()));
   }
 
-  /** Returns the unseal keys or seal configuration that the cluster will need after the restore, if they differ from its current ones. */
+  /**
+   * Returns the unseal keys or seal configuration that the cluster will need after the restore, if
+   * they differ from its current ones.
+   */
   private static String needed(ClusterComparison comparison) {
     return comparison.newCluster() && comparison.origin().seal().isShamir()
         ? ("The unseal keys that were valid when the snapshot was taken. " + newSeal(comparison))
@@ -359,7 +381,10 @@ public final class RestoreTexts {
         : newSeal(comparison);
   }
 
-  /** Repeats the plan's lasting warnings in the result, because nobody reviews the plan in a scripted run. */
+  /**
+   * Repeats the plan's lasting warnings in the result, because nobody reviews the plan in a
+   * scripted run.
+   */
   static String reminders(RestorePlan plan) {
     return row(
         "Warning",

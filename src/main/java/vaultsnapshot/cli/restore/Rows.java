@@ -9,7 +9,9 @@ import vaultsnapshot.cli.terminal.Folding;
 final class Rows {
   private Rows() {}
 
-  /** Returns a label with the texts stacked beside it, or an empty string if all texts are empty. */
+  /**
+   * Returns a label with the texts stacked beside it, or an empty string if all texts are empty.
+   */
   static String row(String label, String... texts) {
     String lines =
         Stream.of(texts).flatMap(String::lines).collect(Collectors.joining("\n" + " ".repeat(10)));

@@ -71,7 +71,10 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
     }
   }
 
-  /** Improves a configuration error by adding that {@code snapshot} isn't a local file, in case the user mistyped a file name. */
+  /**
+   * Improves a configuration error by adding that {@code snapshot} isn't a local file, in case the
+   * user mistyped a file name.
+   */
   public static InvalidInputException explain(InvalidInputException incomplete, String snapshot) {
     if (isVaultPath(snapshot)) {
       return notASnapshot(snapshot);

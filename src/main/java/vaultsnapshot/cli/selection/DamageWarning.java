@@ -55,7 +55,10 @@ public final class DamageWarning {
     return damage.hideIn(snapshot);
   }
 
-  /** Warns about damaged records in a fresh snapshot of the cluster, and returns a view that hides them. */
+  /**
+   * Warns about damaged records in a fresh snapshot of the cluster, and returns a view that hides
+   * them.
+   */
   public static OpenSnapshot checkCluster(CommandContext context, OpenSnapshot fresh)
       throws IOException {
     KnownDamage damage = KnownDamage.inCluster(fresh);

@@ -11,7 +11,11 @@ import vaultsnapshot.core.config.EventReader;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
 
-/** Detects an old snapshot that was copied to a newer name. Anyone who can write to the bucket can choose an object's name and metadata, but the sealed checksums cover the Raft index in the archive. */
+/**
+ * Detects an old snapshot that was copied to a newer name. Anyone who can write to the bucket can
+ * choose an object's name and metadata, but the sealed checksums cover the Raft index in the
+ * archive.
+ */
 public final class DoubtfulTime {
   /** Each checked snapshot costs one S3 request. */
   private static final int MAX_CHECKED = 50;
@@ -36,7 +40,8 @@ public final class DoubtfulTime {
     try {
       previous = findPrevious(stored.store().catalog(), time, stored.clusterId());
     } catch (BucketException failure) {
-      // Skip the check: the user may have only s3:GetObject on this snapshot, which is all that reading it requires.
+      // Skip the check: the user may have only s3:GetObject on this snapshot, which is all that
+      // reading it requires.
       return;
     }
     if (previous.isPresent() && previous.get().raftIndex() > raftIndex) {
@@ -47,7 +52,8 @@ public final class DoubtfulTime {
   }
 
   /**
-   * Finds the cluster's previous snapshot by its {@code taken-at} metadata, because a delayed event gives newer data an older name.
+   * Finds the cluster's previous snapshot by its {@code taken-at} metadata, because a delayed event
+   * gives newer data an older name.
    *
    * @param clusterId empty for a copy without metadata, which then matches any cluster
    */
@@ -78,7 +84,9 @@ public final class DoubtfulTime {
     return previous;
   }
 
-  /** Returns true if the S3 listing alone proves that the snapshot is older, which saves a request. */
+  /**
+   * Returns true if the S3 listing alone proves that the snapshot is older, which saves a request.
+   */
   private static boolean wasTakenBefore(ListedSnapshot listed, Instant time) {
     return listed.storedAt().plus(EventReader.FUTURE_TOLERANCE).isBefore(time)
         || listed.name().scheduledAt().plus(EventReader.MAX_DELAY).isBefore(time);

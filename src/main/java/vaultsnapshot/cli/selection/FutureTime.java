@@ -8,7 +8,10 @@ import java.time.temporal.ChronoUnit;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
 
-/** Detects a time argument in the future. Times are UTC, so this happens when users east of UTC type their local time. */
+/**
+ * Detects a time argument in the future. Times are UTC, so this happens when users east of UTC type
+ * their local time.
+ */
 public final class FutureTime {
   /** Clocks differ, and people round up. */
   private static final Duration TOLERANCE = Duration.ofMinutes(5);
@@ -25,7 +28,10 @@ public final class FutureTime {
     }
   }
 
-  /** Rejects a future time on a terminal. In a script, it only warns, and the newest snapshot is used. */
+  /**
+   * Rejects a future time on a terminal. In a script, it only warns, and the newest snapshot is
+   * used.
+   */
   static void check(CommandContext context, String argument) throws InvalidInputException {
     if (context.terminal()) {
       refuseAsStart(context, "Invalid arguments", argument);

@@ -83,7 +83,9 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
     };
   }
 
-  /** Shows S3's upload time, which an attacker can't choose, unlike the object's name and metadata. */
+  /**
+   * Shows S3's upload time, which an attacker can't choose, unlike the object's name and metadata.
+   */
   private static String describeStoring(SealedSnapshot.Source source) {
     if (source.storedAt().isEmpty()) {
       return "";

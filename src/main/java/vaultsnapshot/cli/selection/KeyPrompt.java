@@ -21,7 +21,10 @@ import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
  * for more after a mistake.
  */
 public record KeyPrompt(CommandContext context, KeyRequest request) {
-  /** A hint to convert a raw key to base64. Raw bytes can contain line breaks, so the prompt can't read them. */
+  /**
+   * A hint to convert a raw key to base64. Raw bytes can contain line breaks, so the prompt can't
+   * read them.
+   */
   private static final String RAW_STATIC_KEY =
       " If the server has the key as 32 raw bytes or characters, convert it with 'head -c 32 KEY_FILE | base64'.";
 
@@ -72,7 +75,10 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
     }
   }
 
-  /** Reads keys from piped input. Continues after wrong keys, which may be left over from an earlier prompt. Stops as soon as the keys work, because the next line can belong to a later prompt. */
+  /**
+   * Reads keys from piped input. Continues after wrong keys, which may be left over from an earlier
+   * prompt. Stops as soon as the keys work, because the next line can belong to a later prompt.
+   */
   private <T> Optional<T> readPiped(EnteredKeys keys, EnteredKeys.Opener<T> opener, boolean maySkip)
       throws IOException, InterruptedException {
     EnteredKeys.Problem clearest = EnteredKeys.Problem.NO_KEY;
@@ -89,7 +95,8 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
             : end.after(unreadable + tried);
       }
       boolean blank = isBlank(text);
-      // Give up at the first answer after wrong keys, because answers can be endless, as from yes(1).
+      // Give up at the first answer after wrong keys, because answers can be endless, as from
+      // yes(1).
       if (areWrong && ((blank && maySkip) || ScriptInput.isAnswer(text))) {
         throw new ExplainedException((tried + unreadable).strip());
       }
@@ -107,7 +114,8 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
           && !blank
           && !areWrong
           && problem.get().compareTo(clearest) >= 0) {
-        // Keep the most informative problem, so that the text which 'vault operator init' prints after its keys doesn't replace it.
+        // Keep the most informative problem, so that the text which 'vault operator init' prints
+        // after its keys doesn't replace it.
         clearest = problem.get();
         unreadable = "The key on line %d wasn't accepted. %s\n".formatted(line, explain(clearest));
       }

@@ -16,7 +16,10 @@ import vaultsnapshot.recovery.snapshot.unseal.EarlierKeys.OtherKey;
 import vaultsnapshot.recovery.snapshot.unseal.EarlierKeys.SameKey;
 import vaultsnapshot.recovery.snapshot.unseal.EarlierKeys.UnknownKey;
 
-/** Warns if a snapshot in the bucket has a different seal key than earlier snapshots, as found by {@link EarlierKeys}. */
+/**
+ * Warns if a snapshot in the bucket has a different seal key than earlier snapshots, as found by
+ * {@link EarlierKeys}.
+ */
 public final class SealKeyChange {
   private SealKeyChange() {}
 
@@ -25,7 +28,8 @@ public final class SealKeyChange {
       throws IOException, InterruptedException {
     KeyHistory history = compare(context, location, seal);
     Optional<String> warning = warning(history, seal);
-    // A 403 only gets a printed warning: a forger with write access to the bucket can't remove the user's permission to list it.
+    // A 403 only gets a printed warning: a forger with write access to the bucket can't remove the
+    // user's permission to list it.
     if (history instanceof NoListing(BucketException failure) && failure.status() == 403) {
       warning.ifPresent(context::warn);
       return Optional.empty();

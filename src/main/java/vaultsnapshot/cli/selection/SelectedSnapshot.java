@@ -47,7 +47,10 @@ public interface SelectedSnapshot extends AutoCloseable {
     return Optional.empty();
   }
 
-  /** Returns the version of the server that took the snapshot, if the S3 metadata has it. After a downgrade, the snapshot's data still shows the newer version. */
+  /**
+   * Returns the version of the server that took the snapshot, if the S3 metadata has it. After a
+   * downgrade, the snapshot's data still shows the newer version.
+   */
   default Optional<String> reportedVersion() {
     return Optional.empty();
   }

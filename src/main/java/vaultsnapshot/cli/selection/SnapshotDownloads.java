@@ -18,7 +18,10 @@ import vaultsnapshot.core.tasks.Task;
  * decrypts them, so a download never asks for keys.
  */
 public final class SnapshotDownloads implements AutoCloseable {
-  /** Prefetch only with this multiple of the snapshot's size free: the caller keeps up to three unpacked snapshots, and a fourth must not take their disk space. */
+  /**
+   * Prefetch only with this multiple of the snapshot's size free: the caller keeps up to three
+   * unpacked snapshots, and a fourth must not take their disk space.
+   */
   private static final int FREE_SPACE_FACTOR = 10;
 
   private final CommandContext context;
@@ -65,7 +68,8 @@ public final class SnapshotDownloads implements AutoCloseable {
         download.thread().close();
         throw damaged;
       } catch (IOException failure) {
-        // Retry without a parallel download, which frees disk space and bandwidth. Otherwise, the retry reports the same error.
+        // Retry without a parallel download, which frees disk space and bandwidth. Otherwise, the
+        // retry reports the same error.
         cancel();
       }
     }

@@ -39,7 +39,10 @@ public final class SnapshotSelector {
     }
   }
 
-  /** Shows the selected snapshot's local time, in case the user didn't realize that the argument is UTC. */
+  /**
+   * Shows the selected snapshot's local time, in case the user didn't realize that the argument is
+   * UTC.
+   */
   private static void showLocalTime(
       CommandContext context, String argument, SelectedSnapshot selected)
       throws InterruptedException {
@@ -142,7 +145,10 @@ public final class SnapshotSelector {
     return matches.getFirst();
   }
 
-  /** Returns the cutoff time if {@code argument} is 'newest', a date or a time. Returns nothing if it names a specific snapshot. */
+  /**
+   * Returns the cutoff time if {@code argument} is 'newest', a date or a time. Returns nothing if
+   * it names a specific snapshot.
+   */
   public static Optional<Instant> until(String argument) {
     return argument.equals(NEWEST) || argument.equals("latest")
         ? Optional.of(Instant.MAX)

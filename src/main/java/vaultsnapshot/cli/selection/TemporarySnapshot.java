@@ -85,7 +85,10 @@ public final class TemporarySnapshot implements AutoCloseable {
     return copy(context, selected, context.withoutNotes(), UnaryOperator.identity());
   }
 
-  /** Computes the hash and checks the time, as {@link #copyAndHash} does, by reading the original again. Does nothing if the hash is known. */
+  /**
+   * Computes the hash and checks the time, as {@link #copyAndHash} does, by reading the original
+   * again. Does nothing if the hash is known.
+   */
   public void hash(CommandContext context) throws IOException, InterruptedException {
     if (sha256.isEmpty()) {
       MessageDigest digest = Sha256.newDigest();
@@ -99,7 +102,10 @@ public final class TemporarySnapshot implements AutoCloseable {
     }
   }
 
-  /** Warns if the snapshot's data may be older than its name. Runs only for a snapshot that the command uses, not for each one that a search reads. */
+  /**
+   * Warns if the snapshot's data may be older than its name. Runs only for a snapshot that the
+   * command uses, not for each one that a search reads.
+   */
   private TemporarySnapshot checkTime(CommandContext context)
       throws IOException, InterruptedException {
     try {
@@ -179,14 +185,20 @@ public final class TemporarySnapshot implements AutoCloseable {
         : opened.takenAt();
   }
 
-  /** Returns the {@code CLUSTER_NAME} in the snapshot's S3 key, or nothing for a local file or another tool's snapshot. */
+  /**
+   * Returns the {@code CLUSTER_NAME} in the snapshot's S3 key, or nothing for a local file or
+   * another tool's snapshot.
+   */
   public Optional<String> clusterName() {
     return original instanceof SnapshotInBucket stored
         ? stored.name().map(SnapshotName::cluster)
         : Optional.empty();
   }
 
-  /** Returns whether the snapshot's S3 metadata has this cluster ID. It is always false for a local file. */
+  /**
+   * Returns whether the snapshot's S3 metadata has this cluster ID. It is always false for a local
+   * file.
+   */
   public boolean isFrom(Optional<String> cluster) {
     return cluster.isPresent() && cluster.equals(original.clusterId());
   }

@@ -15,7 +15,9 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Parses a UTC date or time, or an age such as {@code 2h}. A date means the beginning of the day. */
+/**
+ * Parses a UTC date or time, or an age such as {@code 2h}. A date means the beginning of the day.
+ */
 public record TimeConverter(InstantSource clock) implements ITypeConverter<Instant> {
   /** The accepted formats, for option help. */
   public static final String FORMS =
@@ -82,7 +84,10 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
         .minus(unit.multipliedBy(Long.parseLong(ago.group(1))));
   }
 
-  /** Parses a time of day as today in UTC. A future time is rejected: it could mean yesterday or another time zone. */
+  /**
+   * Parses a time of day as today in UTC. A future time is rejected: it could mean yesterday or
+   * another time zone.
+   */
   private Instant today(String text) {
     OffsetDateTime now = clock.instant().atOffset(ZoneOffset.UTC);
     Instant time = absolute(now.toLocalDate() + (text.charAt(1) == ':' ? "T0" : "T") + text);

@@ -9,7 +9,8 @@ import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotName;
 
 /**
- * The gap between the time that the user asked for and the earlier snapshot that it selected. Users know when something happened, but not when snapshots were taken.
+ * The gap between the time that the user asked for and the earlier snapshot that it selected. Users
+ * know when something happened, but not when snapshots were taken.
  *
  * @param snapshotTime that of the selected snapshot
  * @param next the first snapshot after the asked time, if there is one yet

@@ -37,7 +37,10 @@ record AccountDialog(CommandContext context, DeployTarget target) {
     };
   }
 
-  /** Warns of an unexpected AWS account or profile, and returns whether to continue. Scripts aren't prompted, because that would consume the answer meant for another question. */
+  /**
+   * Warns of an unexpected AWS account or profile, and returns whether to continue. Scripts aren't
+   * prompted, because that would consume the answer meant for another question.
+   */
   boolean confirmAccount(boolean dryRun) throws IOException, InterruptedException {
     if (target.mismatch().isEmpty() && target.overriddenProfile().isEmpty()) {
       return true;

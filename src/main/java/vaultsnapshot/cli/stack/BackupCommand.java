@@ -57,7 +57,10 @@ public final class BackupCommand implements Callable<Integer> {
         : stackOptions.search(context).stack();
   }
 
-  /** Runs a new stack's first backup audit. A failure doesn't change the exit code, or a script would repeat a backup that has succeeded. */
+  /**
+   * Runs a new stack's first backup audit. A failure doesn't change the exit code, or a script
+   * would repeat a backup that has succeeded.
+   */
   private void audit(StackBackup backup) {
     context.note(
         "The stack is new. Checking the newest snapshot's age and running the first backup audit, which verifies the stored snapshots.");

@@ -136,7 +136,10 @@ public final class SetupCommand implements Callable<Integer> {
     }
   }
 
-  /** Asks before copying VAULT_HEADERS into the secret. A personal gateway token expires, and backups would then stop. */
+  /**
+   * Asks before copying VAULT_HEADERS into the secret. A personal gateway token expires, and
+   * backups would then stop.
+   */
   private SetupPlan askAboutHeaders(SetupPlan plan, GatewayHeaders headers)
       throws IOException, InterruptedException {
     if (headers.isEmpty() || plan.hasHeaders()) {

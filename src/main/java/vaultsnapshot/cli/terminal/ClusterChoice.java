@@ -21,7 +21,11 @@ import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.SamConfig;
 import vaultsnapshot.stack.StackFinder;
 
-/** The option {@code --cluster}, and the CloudFormation stack that supplies a command's bucket. The stack is queried only if SNAPSHOT_BUCKET isn't set, because CloudFormation can be down in an outage. The stack never supplies Vault's address. */
+/**
+ * The option {@code --cluster}, and the CloudFormation stack that supplies a command's bucket. The
+ * stack is queried only if SNAPSHOT_BUCKET isn't set, because CloudFormation can be down in an
+ * outage. The stack never supplies Vault's address.
+ */
 public final class ClusterChoice {
   private static final String BUCKET = "SNAPSHOT_BUCKET";
   private static final String CLUSTER = "CLUSTER_NAME";
@@ -56,7 +60,10 @@ public final class ClusterChoice {
     return option;
   }
 
-  /** Returns the {@code --cluster} value for a suggested command. It includes a guessed cluster, because the suggested command may not guess. */
+  /**
+   * Returns the {@code --cluster} value for a suggested command. It includes a guessed cluster,
+   * because the suggested command may not guess.
+   */
   Optional<String> optionToSuggest() {
     return isGuessed ? stack.map(BackupStack::cluster) : option;
   }
@@ -98,7 +105,8 @@ public final class ClusterChoice {
     }
     if (given.text(BUCKET).isPresent()) {
       isDecided = true;
-      // Don't warn if CLUSTER_NAME is set too: the user has then chosen this cluster's bucket explicitly.
+      // Don't warn if CLUSTER_NAME is set too: the user has then chosen this cluster's bucket
+      // explicitly.
       if (option.isPresent() && variable.isEmpty()) {
         context.warn(
             ("Warning: Using the bucket %s, because SNAPSHOT_BUCKET is set. If the cluster %s"
@@ -179,7 +187,10 @@ public final class ClusterChoice {
     return stack.flatMap(found -> found.account().profile());
   }
 
-  /** Returns the stack's AWS profile and Region if this is the stack's bucket. Other buckets use the shell's settings. */
+  /**
+   * Returns the stack's AWS profile and Region if this is the stack's bucket. Other buckets use the
+   * shell's settings.
+   */
   public Optional<AwsAccount> accountOf(String bucket) {
     return stack.filter(found -> found.bucket().equals(bucket)).map(BackupStack::account);
   }

@@ -250,7 +250,10 @@ public record CommandContext(
     return VaultVariables.withBaoVariables(cluster.forWriting(variables));
   }
 
-  /** Like {@link #environment}, but if VAULT_TOKEN isn't set, adds the token from the last {@code vault login}. */
+  /**
+   * Like {@link #environment}, but if VAULT_TOKEN isn't set, adds the token from the last {@code
+   * vault login}.
+   */
   public Environment environmentWithToken() throws InvalidInputException {
     Environment environment = environment();
     if (environment.text("VAULT_TOKEN").isPresent()) {
@@ -261,7 +264,10 @@ public record CommandContext(
     return new Environment(all, environment.problems());
   }
 
-  /** Converts a file name to a path, and expands {@code ~/}, which no shell does at a prompt or in {@code --out=~/plan.json}. */
+  /**
+   * Converts a file name to a path, and expands {@code ~/}, which no shell does at a prompt or in
+   * {@code --out=~/plan.json}.
+   */
   public Path file(String name) {
     String home = variables.getOrDefault("HOME", "");
     return name.startsWith("~/")

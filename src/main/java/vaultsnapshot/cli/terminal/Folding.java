@@ -13,7 +13,10 @@ public record Folding(int limit) {
   /** Shows every entry. Used for pipes, and for {@code --all}. */
   public static final Folding NONE = new Folding(Integer.MAX_VALUE);
 
-  /** The lines for a plan on a 40-line screen. The rest is for the prompt, and for the lines that name the snapshots. */
+  /**
+   * The lines for a plan on a 40-line screen. The rest is for the prompt, and for the lines that
+   * name the snapshots.
+   */
   public static final int PLAN_LINES = 36;
 
   /** The lines for a result. The rest of the screen is for the progress of a pause or a restore. */
@@ -21,12 +24,18 @@ public record Folding(int limit) {
 
   private static final int MOST = 20;
 
-  /** Narrower terminals are treated as this wide and scroll, because even a plan's fixed text doesn't fit on them. */
+  /**
+   * Narrower terminals are treated as this wide and scroll, because even a plan's fixed text
+   * doesn't fit on them.
+   */
   private static final int MIN_WIDTH = 80;
 
   private static final int CHARACTERS_PER_ENTRY = 80;
 
-  /** Returns the folding that shows the most entries while the text still fits in the given number of lines. */
+  /**
+   * Returns the folding that shows the most entries while the text still fits in the given number
+   * of lines.
+   */
   public static Folding toFit(Layout layout, int lines, Function<Folding, String> text) {
     if (layout.isPlain()) {
       return NONE;

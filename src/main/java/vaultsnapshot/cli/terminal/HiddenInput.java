@@ -6,7 +6,10 @@ import vaultsnapshot.core.tasks.Task;
 
 /** Keeps the keys that a user types off the screen, and away from later prompts and the shell. */
 public final class HiddenInput {
-  /** A shell command that discards pending input until none arrives for 0.1 s. It fails if standard input isn't a terminal. */
+  /**
+   * A shell command that discards pending input until none arrives for 0.1 s. It fails if standard
+   * input isn't a terminal.
+   */
   private static final String DISCARD =
       "{ stty -icanon min 0 time 1 && cat >/dev/null && stty icanon min 1 time 0; }";
 
@@ -42,7 +45,8 @@ public final class HiddenInput {
       interrupted = true;
       throw interruption;
     } finally {
-      // After Ctrl-C, skip discarding input: a thread is still blocked reading a line, so no other process could read first.
+      // After Ctrl-C, skip discarding input: a thread is still blocked reading a line, so no other
+      // process could read first.
       run(interrupted ? "stty echo" : DISCARD + "; stty echo");
     }
   }

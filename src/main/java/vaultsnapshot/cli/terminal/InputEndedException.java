@@ -12,7 +12,10 @@ public final class InputEndedException extends ExplainedException {
     super(problems + end.getMessage(), end);
   }
 
-  /** Returns this error prefixed with the problems of earlier lines, which explain why more input was needed. */
+  /**
+   * Returns this error prefixed with the problems of earlier lines, which explain why more input
+   * was needed.
+   */
   public InputEndedException after(String problems) {
     return new InputEndedException(this, problems);
   }

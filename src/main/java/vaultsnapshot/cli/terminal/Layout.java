@@ -23,7 +23,10 @@ public record Layout(int width, Window window) {
 
   /** The size of a terminal. */
   public record Window(int rows, int columns) {
-    /** The size assumed for a terminal that doesn't report one. It is wide enough that lines aren't wrapped. */
+    /**
+     * The size assumed for a terminal that doesn't report one. It is wide enough that lines aren't
+     * wrapped.
+     */
     static final Window UNKNOWN = new Window(40, 10_000);
 
     /** Reads the output of {@code stty size}. */
@@ -122,7 +125,10 @@ public record Layout(int width, Window window) {
     return width == 0;
   }
 
-  /** Prints and wraps lines. If the caller gives no colour, a leading label such as "Warning" selects one. */
+  /**
+   * Prints and wraps lines. If the caller gives no colour, a leading label such as "Warning"
+   * selects one.
+   */
   void println(PrintStream stream, String text, Colour given) {
     if (isPlain()) {
       stream.println(text);

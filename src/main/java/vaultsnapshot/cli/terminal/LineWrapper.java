@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 final class LineWrapper {
   private static final int MIN_ROOM = 24;
 
-  /** Matches the start of a line that is never wrapped, and sets the hanging indent: indentation, a list marker, or a table's columns. A nine-letter label in a plan is followed by only one space. */
+  /**
+   * Matches the start of a line that is never wrapped, and sets the hanging indent: indentation, a
+   * list marker, or a table's columns. A nine-letter label in a plan is followed by only one space.
+   */
   private static final Pattern LEAD =
       Pattern.compile(".*  (?:- |\\d\\. )?+|- |\\d\\d?\\. |[A-Z][a-z]{8} (?=[A-Z])|");
 
@@ -59,7 +62,10 @@ final class LineWrapper {
     return text.append(line, end, line.length()).toString();
   }
 
-  /** Returns the length of the line's unwrapped start. Spaces inside a command or in quotes don't separate columns. */
+  /**
+   * Returns the length of the line's unwrapped start. Spaces inside a command or in quotes don't
+   * separate columns.
+   */
   private static int leadOf(String line) {
     int limit = line.length();
     Matcher word = WORD.matcher(line);

@@ -21,7 +21,10 @@ import vaultsnapshot.core.text.Printable;
 public final class LoginToken {
   private static final int MAX_BYTES = 64 * 1024;
 
-  /** Matches {@code token_helper} in the CLI's config file, which is HCL or JSON and can have no other setting. */
+  /**
+   * Matches {@code token_helper} in the CLI's config file, which is HCL or JSON and can have no
+   * other setting.
+   */
   private static final Pattern SETTING =
       Pattern.compile("(?m)^[ \\t{]*+\"?token_helper\"?\\s*+[=:]\\s*+\"([^\"\\n]++)\"");
 
@@ -34,7 +37,9 @@ public final class LoginToken {
     this.shell = new Environment(variables, new Problems());
   }
 
-  /** Returns the token, or an empty string. A helper can ask for a password, so it runs only once. */
+  /**
+   * Returns the token, or an empty string. A helper can ask for a password, so it runs only once.
+   */
   synchronized String find() throws InvalidInputException {
     if (token.isEmpty()) {
       token = Optional.of(search());
@@ -42,7 +47,10 @@ public final class LoginToken {
     return token.get();
   }
 
-  /** Prefers OpenBao's config only if BAO_ADDR is set without VAULT_ADDR, because {@code bao} reads both variables, but {@code vault} doesn't read BAO_ADDR. */
+  /**
+   * Prefers OpenBao's config only if BAO_ADDR is set without VAULT_ADDR, because {@code bao} reads
+   * both variables, but {@code vault} doesn't read BAO_ADDR.
+   */
   private String search() throws InvalidInputException {
     boolean usesBao = shell.text("VAULT_ADDR").isEmpty() && shell.text("BAO_ADDR").isPresent();
     Path vaultConfig = path(shell.text("VAULT_CONFIG_PATH").orElse("~/.vault"));
@@ -69,7 +77,10 @@ public final class LoginToken {
     return Path.of(name.startsWith("~/") ? home + name.substring(1) : name);
   }
 
-  /** Runs the token helper. Returns nothing if the config file names none: {@code ~/.vault} can also be an Ansible file. */
+  /**
+   * Runs the token helper. Returns nothing if the config file names none: {@code ~/.vault} can also
+   * be an Ansible file.
+   */
   private Optional<String> askHelper(Path config) throws InvalidInputException {
     Matcher setting = SETTING.matcher(BLOCK_COMMENT.matcher(read(config)).replaceAll(""));
     if (!setting.find()) {
@@ -96,7 +107,10 @@ public final class LoginToken {
             .formatted(Printable.line(program), problem, config));
   }
 
-  /** Passes only the first address to the helper. Helpers store a token per address, while this CLI accepts a list in VAULT_ADDR. */
+  /**
+   * Passes only the first address to the helper. Helpers store a token per address, while this CLI
+   * accepts a list in VAULT_ADDR.
+   */
   private Process start(String program) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(program, "get")

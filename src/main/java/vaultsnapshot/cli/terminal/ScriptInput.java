@@ -7,7 +7,11 @@ import java.io.PushbackInputStream;
 import java.nio.charset.StandardCharsets;
 import vaultsnapshot.core.tasks.Task;
 
-/** Standard input that lets keys be read before a yes/no answer that precedes them. Existing scripts send the answer before the cluster's own keys, but the CLI needs those keys to build the plan that it asks about. */
+/**
+ * Standard input that lets keys be read before a yes/no answer that precedes them. Existing scripts
+ * send the answer before the cluster's own keys, but the CLI needs those keys to build the plan
+ * that it asks about.
+ */
 public final class ScriptInput extends InputStream {
   /** Enough for "yes" in UTF-16 with whitespace, and much less than a key. */
   private static final int MAX_ANSWER_BYTES = 16;
@@ -21,7 +25,10 @@ public final class ScriptInput extends InputStream {
     this.in = new PushbackInputStream(in, 2 * MAX_ANSWER_BYTES);
   }
 
-  /** Runs a task that may read keys. A yes/no answer that precedes the keys is held back until the task ends. */
+  /**
+   * Runs a task that may read keys. A yes/no answer that precedes the keys is held back until the
+   * task ends.
+   */
   public <T> T withKeysFirst(Task<T> task) throws IOException, InterruptedException {
     expectsKeys = true;
     try {

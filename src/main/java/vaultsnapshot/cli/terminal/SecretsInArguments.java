@@ -31,12 +31,18 @@ public final class SecretsInArguments {
       Pattern.compile(
           "(?![A-Z][a-z]{3})((?<=[a-z])[A-Z\\d]|(?<=[A-Z])(\\d|[A-Z](?=[a-z]))|(?<=\\d)[A-Za-z])");
 
-  /** The most irregularities that a key-length stretch of a path may have, plus one per slash. A random key has about 19. */
+  /**
+   * The most irregularities that a key-length stretch of a path may have, plus one per slash. A
+   * random key has about 19.
+   */
   private static final int MAX_IRREGULARITIES = 4;
 
   private static final int KEY_LENGTH = 43;
 
-  /** The shortest slash-separated part of a secret that is hidden too, because a message may show just one segment of a path. */
+  /**
+   * The shortest slash-separated part of a secret that is hidden too, because a message may show
+   * just one segment of a path.
+   */
   private static final int MIN_PART = 4;
 
   private final List<Pattern> patterns = new ArrayList<>();

@@ -29,7 +29,8 @@ final class RecentChanges {
   private static final int PAGE_SNAPSHOTS = 6;
 
   /**
-   * A page reads snapshots until it finds a change, but at most this many, so that a mistyped path doesn't download the whole bucket.
+   * A page reads snapshots until it finds a change, but at most this many, so that a mistyped path
+   * doesn't download the whole bucket.
    */
   private static final int MAX_PAGE_SNAPSHOTS = 48;
 

@@ -219,7 +219,10 @@ record UndoPreparation(
             .formatted(times.offer(start), review, times.commands(start, outside)));
   }
 
-  /** Returns whether nothing changed between the snapshots just before and just after the end time, so that either gives the same plan. */
+  /**
+   * Returns whether nothing changed between the snapshots just before and just after the end time,
+   * so that either gives the same plan.
+   */
   private boolean isSameAsSelected(OpenSnapshot next, OpenSnapshot from, OpenSnapshot keys)
       throws IOException, InterruptedException {
     Scope scope = new Scope(FullPath.prefixOf(target.namespace()), "");

@@ -20,7 +20,10 @@ public interface ArchiveContent extends Closeable {
    */
   Optional<byte[]> readEntry() throws IOException;
 
-  /** Skips entries whose keys sort before {@code key}, as far as that is possible without reading them. */
+  /**
+   * Skips entries whose keys sort before {@code key}, as far as that is possible without reading
+   * them.
+   */
   default void skipTowards(byte[] key) {}
 
   /** Returns the content of {@code SHA256SUMS}. Read all entries first. */

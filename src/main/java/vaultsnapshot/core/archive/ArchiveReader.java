@@ -35,7 +35,8 @@ public final class ArchiveReader implements ArchiveContent {
   private byte @Nullable [] sealedSums;
 
   /**
-   * Opens an archive and reads its {@code meta.json}, without verifying checksums. Never closes the stream.
+   * Opens an archive and reads its {@code meta.json}, without verifying checksums. Never closes the
+   * stream.
    */
   public ArchiveReader(InputStream archive) throws IOException {
     this(new CompressedBytes(archive, (_, _) -> {}));
@@ -160,7 +161,9 @@ public final class ArchiveReader implements ArchiveContent {
     return length;
   }
 
-  /** Reads a varint: 7 bits per byte, lowest first, with the high bit set if another byte follows. */
+  /**
+   * Reads a varint: 7 bits per byte, lowest first, with the high bit set if another byte follows.
+   */
   private long readLength() throws IOException {
     long length = 0;
     for (int shift = 0; shift < Long.SIZE && state.remaining() > 0; shift += 7) {

@@ -90,7 +90,10 @@ public final class ArchiveVerifier {
     }
   }
 
-  /** Verifies the checksums and the rest of the archive after the entries. Returns descriptions of any unrecognized content. */
+  /**
+   * Verifies the checksums and the rest of the archive after the entries. Returns descriptions of
+   * any unrecognized content.
+   */
   static List<String> verifyEnd(ArchiveReader reader, Consumer<byte[]> onSealedSums)
       throws IOException {
     byte[] sums = reader.readSums();

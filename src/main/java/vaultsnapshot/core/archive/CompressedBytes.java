@@ -90,7 +90,8 @@ final class CompressedBytes {
       return true;
     }
     position = 0;
-    // Fill the buffer: a single read returns only one TLS record, which would cost a backup 5% more CPU time.
+    // Fill the buffer: a single read returns only one TLS record, which would cost a backup 5% more
+    // CPU time.
     limit = in.readNBytes(buffer, 0, buffer.length);
     sizeBytes += limit;
     onBytes.accept(buffer, limit);

@@ -3,7 +3,8 @@ package vaultsnapshot.core.archive;
 /** How many processor cores may verify an archive. */
 public enum Cores {
   /**
-   * For the Lambda functions. Lambda reports two cores but grants the CPU time of one, so more threads would only add overhead.
+   * For the Lambda functions. Lambda reports two cores but grants the CPU time of one, so more
+   * threads would only add overhead.
    */
   ONE,
 

@@ -35,7 +35,9 @@ public final class DamagedArchiveException extends ExplainedException {
     this.brokeOff = false;
   }
 
-  /** Returns the exception for a file that isn't a plain snapshot, but isn't necessarily damaged. */
+  /**
+   * Returns the exception for a file that isn't a plain snapshot, but isn't necessarily damaged.
+   */
   public static DamagedArchiveException ofOtherFile(String message) {
     return new DamagedArchiveException(message, false);
   }
@@ -76,12 +78,18 @@ public final class DamagedArchiveException extends ExplainedException {
     return completeBytes > 0 ? OptionalLong.of(completeBytes) : OptionalLong.empty();
   }
 
-  /** Returns this failure for a download from Vault, with a hint about auto-unseal if the archive is truncated. */
+  /**
+   * Returns this failure for a download from Vault, with a hint about auto-unseal if the archive is
+   * truncated.
+   */
   public DamagedArchiveException inDownload() {
     return brokeOff ? new DamagedArchiveException(problem + ". " + SEAL_HINT) : this;
   }
 
-  /** Rewords this failure for a fresh snapshot of the running cluster, to make clear that stored backups aren't affected. */
+  /**
+   * Rewords this failure for a fresh snapshot of the running cluster, to make clear that stored
+   * backups aren't affected.
+   */
   public ExplainedException ofRunningCluster() {
     return new ExplainedException(
         "This command needs a fresh snapshot of the running cluster, but the one that Vault sent is unusable: %s. Your existing backups aren't affected."

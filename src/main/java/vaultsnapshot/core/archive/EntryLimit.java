@@ -3,7 +3,10 @@ package vaultsnapshot.core.archive;
 import java.util.Locale;
 import vaultsnapshot.core.errors.ExplainedException;
 
-/** The size limit for a storage entry that is loaded into memory. Backups and verification never load a whole entry. */
+/**
+ * The size limit for a storage entry that is loaded into memory. Backups and verification never
+ * load a whole entry.
+ */
 public final class EntryLimit {
   /** Vault's default limit is 1 MiB, and operators raise it to a few MiB. */
   public static final int MAX_BYTES = 64 << 20;

@@ -5,8 +5,8 @@ import java.util.Arrays;
 
 /**
  * The first bytes of the Protobuf message {@code StorageEntry{1: key, 2: value}}. A field is
- * shorter if the entry is cut off or damaged. One instance is reused for all entries of an archive, because
- * there can be millions.
+ * shorter if the entry is cut off or damaged. One instance is reused for all entries of an archive,
+ * because there can be millions.
  */
 final class EntryStart {
   private final byte[] bytes;

@@ -1,14 +1,17 @@
 package vaultsnapshot.core.archive;
 
 /**
- * The size of a snapshot's long-lived data. It excludes tokens, leases, AppRole secret IDs and counters, which change constantly and can be most of a snapshot.
+ * The size of a snapshot's long-lived data. It excludes tokens, leases, AppRole secret IDs and
+ * counters, which change constantly and can be most of a snapshot.
  */
 public record LastingData(long entries, long bytes) {
   /** How many bytes at the start of an entry are needed to classify it. */
   static final int START_BYTES = 128;
 
   /**
-   * Returns whether the entry whose key is in this range is short-lived. It compares raw bytes, because with the C1 compiler, a String and a regex match for each entry would cost more than the checksums.
+   * Returns whether the entry whose key is in this range is short-lived. It compares raw bytes,
+   * because with the C1 compiler, a String and a regex match for each entry would cost more than
+   * the checksums.
    */
   static boolean isShortLived(byte[] key, int start, int end) {
     int root = Math.max(start, afterName(key, after(key, start, end, "namespaces/"), end));

@@ -19,7 +19,9 @@ public record SealEntries(
   public static final Pattern KMS_KEY =
       Pattern.compile("arn:[a-z0-9-]+:kms:[a-z0-9-]+:\\d+:key/[A-Za-z0-9-]+");
 
-  /** Removes the Region from a multi-Region key's ARN, so that all of its replicas compare equal. */
+  /**
+   * Removes the Region from a multi-Region key's ARN, so that all of its replicas compare equal.
+   */
   public static String withoutReplicaRegion(String arn) {
     return arn.replaceFirst("^(arn:[^:]+:kms:)[^:]+(?=:\\d+:key/mrk-)", "$1");
   }
@@ -42,7 +44,10 @@ public record SealEntries(
       }
     }
 
-    /** Extracts the KMS key's ARN, which the sealed checksums contain in plaintext. The byte after it is never a letter or a digit. */
+    /**
+     * Extracts the KMS key's ARN, which the sealed checksums contain in plaintext. The byte after
+     * it is never a letter or a digit.
+     */
     void addSealedSums(byte[] message) {
       kmsKeyArn =
           KMS_KEY

@@ -15,7 +15,10 @@ public final class SealLayout {
   /** OpenBao's multi-seal design stores each seal's records under this prefix. */
   private static final String SEVERAL_SEALS = "core/seals/";
 
-  /** Either of these records implies a stored root key. Only Shamir seals from before Vault 1.3 have neither, because their unseal keys are shares of the root key itself. */
+  /**
+   * Either of these records implies a stored root key. Only Shamir seals from before Vault 1.3 have
+   * neither, because their unseal keys are shares of the root key itself.
+   */
   private static final Set<String> NEED_ROOT_KEY =
       Set.of("core/shamir-kek", "core/recovery-config");
 
@@ -42,7 +45,8 @@ public final class SealLayout {
   }
 
   /**
-   * Describes the layout if it is unsupported. A multi-seal layout is unsupported even if the usual records exist too, because they can be stale.
+   * Describes the layout if it is unsupported. A multi-seal layout is unsupported even if the usual
+   * records exist too, because they can be stale.
    */
   public Optional<String> unknown() {
     if (hasSeveralSeals) {

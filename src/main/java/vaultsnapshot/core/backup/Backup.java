@@ -25,7 +25,10 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
 
 /** Takes one backup: downloads a snapshot from Vault, verifies it, and stores it in S3. */
 public final class Backup {
-  /** Longer than three Lambda attempts of 30 minutes each. If an older snapshot has no receipt, no running backup will still write it. */
+  /**
+   * Longer than three Lambda attempts of 30 minutes each. If an older snapshot has no receipt, no
+   * running backup will still write it.
+   */
   public static final Duration MAX_RUN_TIME = Duration.ofHours(2);
 
   private static final Duration MAX_COMPARISON_TIME = Duration.ofSeconds(60);
@@ -64,7 +67,8 @@ public final class Backup {
   }
 
   /**
-   * Returns whether the event's snapshot exists without a receipt. The backup audit then tells users to resend the event, which works even if the cluster has been rebuilt since.
+   * Returns whether the event's snapshot exists without a receipt. The backup audit then tells
+   * users to resend the event, which works even if the cluster has been rebuilt since.
    */
   private static boolean needsOnlyAReceipt(SnapshotName named, Run run)
       throws IOException, InterruptedException {

@@ -49,7 +49,8 @@ record ReceiptWriter(Run run) {
   }
 
   /**
-   * Stores the receipt. If that fails, an existing receipt for the same snapshot counts as success, because S3's response can be lost.
+   * Stores the receipt. If that fails, an existing receipt for the same snapshot counts as success,
+   * because S3's response can be lost.
    */
   private void put(Receipt receipt, SnapshotCatalog catalog)
       throws IOException, InterruptedException {

@@ -85,7 +85,9 @@ public final class Run {
     return new SnapshotName(dependencies.settings().storage().cluster(), time, request.label());
   }
 
-  /** Returns the snapshot name for the event's original time, if the event is more than a day old. */
+  /**
+   * Returns the snapshot name for the event's original time, if the event is more than a day old.
+   */
   Optional<SnapshotName> oldEvent() {
     return request.oldEventTime().map(this::name);
   }
@@ -130,7 +132,10 @@ public final class Run {
     result = newResult;
   }
 
-  /** Runs the transfer, or one phase of it, with retries. All phases share one attempt counter, which the receipt reports. */
+  /**
+   * Runs the transfer, or one phase of it, with retries. All phases share one attempt counter,
+   * which the receipt reports.
+   */
   <T> T attempt(Task<T> transfer) throws IOException, InterruptedException {
     return transferAttempts.run(transfer);
   }
@@ -208,7 +213,8 @@ public final class Run {
     try {
       return time("active-node", () -> retries(Retries.FOR_SEARCHES).run(vault::findActiveNode));
     } catch (VaultException failure) {
-      // Make the failure non-retryable: the search was already retried for longer than an election takes.
+      // Make the failure non-retryable: the search was already retried for longer than an election
+      // takes.
       throw new VaultException(failure.getMessage(), failure);
     }
   }

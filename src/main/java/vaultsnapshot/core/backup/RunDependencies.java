@@ -37,7 +37,10 @@ public record RunDependencies(
     InstantSource clock,
     Sleeper sleeper,
     Path temporaryDirectory) {
-  /** How long to wait for a rate limit quota. Short enough to report a persistent 429 within the setup check's time limit. */
+  /**
+   * How long to wait for a rate limit quota. Short enough to report a persistent 429 within the
+   * setup check's time limit.
+   */
   private static final Duration QUOTA_WAIT = Duration.ofSeconds(30);
 
   /** Returns a client for the cluster. The caller closes it. */

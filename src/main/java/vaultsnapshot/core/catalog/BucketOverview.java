@@ -7,7 +7,8 @@ import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.BucketException;
 
 /**
- * The snapshots under all top-level prefixes of a bucket. A shared bucket can be huge, so only the first page of each prefix is listed.
+ * The snapshots under all top-level prefixes of a bucket. A shared bucket can be huge, so only the
+ * first page of each prefix is listed.
  *
  * @param clusters the prefixes that contain this program's snapshots
  * @param foreignKeys snapshots that other tools stored
@@ -38,7 +39,10 @@ public record BucketOverview(List<String> clusters, List<String> foreignKeys, bo
         complete);
   }
 
-  /** Returns whether a key has a snapshot's file extension, optionally followed by those of compression or encryption. */
+  /**
+   * Returns whether a key has a snapshot's file extension, optionally followed by those of
+   * compression or encryption.
+   */
   private static boolean looksLikeSnapshot(String key) {
     return key.matches("(?s).*\\.snap(shot)?(" + PACKED + ")*");
   }

@@ -14,14 +14,16 @@ import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.tasks.Task;
 
 /**
- * The snapshots whose retention period has expired. Most get a tag that lets S3 delete them at the next midnight, but some are kept longer.
+ * The snapshots whose retention period has expired. Most get a tag that lets S3 delete them at the
+ * next midnight, but some are kept longer.
  */
 public record DueSnapshots(SnapshotCatalog catalog, SnapshotListing folder, RetentionDays days) {
   /** S3 can take two extra days to apply a lifecycle rule. */
   public static final Duration MAX_DELAY = Duration.ofDays(3);
 
   /**
-   * Returns the retention periods to apply. A shorter period applies only if the function already had it a day ago, which leaves time to correct a mistake.
+   * Returns the retention periods to apply. A shorter period applies only if the function already
+   * had it a day ago, which leaves time to correct a mistake.
    *
    * @return empty if the settings of today or a day ago are unknown
    */
@@ -30,7 +32,8 @@ public record DueSnapshots(SnapshotCatalog catalog, SnapshotListing folder, Rete
       throws IOException, InterruptedException {
     Optional<RetentionDays> today = catalog.bucket().settings().retentionDays();
     Instant dayAgo = now.minus(Duration.ofDays(1));
-    // CLI snapshots record no retention settings, so fall back to scheduled ones. Those aren't tried first, because the schedule may have stopped long ago.
+    // CLI snapshots record no retention settings, so fall back to scheduled ones. Those aren't
+    // tried first, because the schedule may have stopped long ago.
     for (List<ListedSnapshot> kind : List.of(folder.snapshots(), folder.scheduled())) {
       Optional<ListedSnapshot> old =
           kind.stream().filter(each -> !each.storedAt().isAfter(dayAgo)).findFirst();
@@ -45,7 +48,10 @@ public record DueSnapshots(SnapshotCatalog catalog, SnapshotListing folder, Rete
     return Optional.empty();
   }
 
-  /** Returns the snapshots whose retention period has expired by this time, most recently expired first. */
+  /**
+   * Returns the snapshots whose retention period has expired by this time, most recently expired
+   * first.
+   */
   public List<Stay> at(Instant time) {
     return Retention.of(folder.snapshots(), days).stream()
         .filter(stay -> !stay.end().isAfter(time))
@@ -54,7 +60,9 @@ public record DueSnapshots(SnapshotCatalog catalog, SnapshotListing folder, Rete
   }
 
   /**
-   * Returns when a backup may tag a snapshot for expiration. An existing tag or an adjacent cluster change can extend the retention period. Costs up to three S3 requests. If a snapshot can't be read, the longest period applies, because a failed read must never shorten retention.
+   * Returns when a backup may tag a snapshot for expiration. An existing tag or an adjacent cluster
+   * change can extend the retention period. Costs up to three S3 requests. If a snapshot can't be
+   * read, the longest period applies, because a failed read must never shorten retention.
    */
   public Instant end(Stay stay, Optional<String> tag) throws IOException, InterruptedException {
     return knownEnd(stay, tag).orElse(stay.atLeastLongest(days).end());
@@ -91,7 +99,8 @@ public record DueSnapshots(SnapshotCatalog catalog, SnapshotListing folder, Rete
       }
       oldestFirst.add(stored.get());
     }
-    // Ignore the older neighbor's cluster-change metadata, which refers to the snapshot before that neighbor.
+    // Ignore the older neighbor's cluster-change metadata, which refers to the snapshot before that
+    // neighbor.
     return Optional.of(
         oldestFirst.reversed().stream().limit(2).anyMatch(ObjectMetadata::afterChange)
             || IntStream.range(1, oldestFirst.size())

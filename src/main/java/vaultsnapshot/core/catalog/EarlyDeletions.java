@@ -15,10 +15,13 @@ import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.tasks.Task;
 
 /**
- * Finds snapshots that were deleted or overwritten before their retention period expired, and can still be undeleted.
+ * Finds snapshots that were deleted or overwritten before their retention period expired, and can
+ * still be undeleted.
  *
- * <p>An attacker can set tags, and can upload snapshots with any metadata, even to the replica bucket.
- * But nobody can change the metadata of a stored version. So tags are ignored, and a later snapshot can't shorten the retention period that a deleted one was stored with. Only RETENTION_DAYS can.
+ * <p>An attacker can set tags, and can upload snapshots with any metadata, even to the replica
+ * bucket. But nobody can change the metadata of a stored version. So tags are ignored, and a later
+ * snapshot can't shorten the retention period that a deleted one was stored with. Only
+ * RETENTION_DAYS can.
  */
 public record EarlyDeletions(SnapshotCatalog catalog) {
   /** The template's default. It applies if a deleted snapshot's own settings are unknown. */

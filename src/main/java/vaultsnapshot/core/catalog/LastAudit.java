@@ -12,8 +12,10 @@ import vaultsnapshot.core.text.RecordJson;
  * The part of the latest backup audit's record that the CLI reads.
  *
  * @param problems each with its subject and its remedy
- * @param copy the replication status; absent if the stack had no replica, or if the audit function is an older version
- * @param toolVersion the audit function's version; absent in records that the earliest version wrote
+ * @param copy the replication status; absent if the stack had no replica, or if the audit function
+ *     is an older version
+ * @param toolVersion the audit function's version; absent in records that the earliest version
+ *     wrote
  */
 public record LastAudit(
     Instant finishedAt,
@@ -24,10 +26,16 @@ public record LastAudit(
   /** With 100,000 snapshots, a record has about 15 MB. */
   public static final int MAX_BYTES = 64 << 20;
 
-  /** The prefix of a defect message for a damaged snapshot. Don't reword it, because stored audit records contain it. */
+  /**
+   * The prefix of a defect message for a damaged snapshot. Don't reword it, because stored audit
+   * records contain it.
+   */
   public static final String DAMAGED = "The snapshot is damaged";
 
-  /** The prefix of a defect message for a failed read from S3. Don't reword it, because stored audit records contain it. */
+  /**
+   * The prefix of a defect message for a failed read from S3. Don't reword it, because stored audit
+   * records contain it.
+   */
   public static final String UNREADABLE = "The audit couldn't read the snapshot";
 
   /**

@@ -16,7 +16,10 @@ import vaultsnapshot.core.s3.BucketObject;
 public record ListedSnapshot(
     SnapshotName name, Instant storedAt, long sizeBytes, String storageClass, boolean hasReceipt) {
 
-  /** Says why the snapshot can't be read now. Sends a request only if objects of its storage class can be archived. */
+  /**
+   * Says why the snapshot can't be read now. Sends a request only if objects of its storage class
+   * can be archived.
+   */
   public Optional<String> whyNotReadable(SnapshotCatalog catalog)
       throws BucketException, InterruptedException {
     if (!BucketObject.mayBeArchived(storageClass)) {
@@ -34,7 +37,8 @@ public record ListedSnapshot(
   }
 
   /**
-   * Whether the name contains a later time than the one at which the object was stored. A normal backup never does that, but a machine with a wrong clock or a manual copy can.
+   * Whether the name contains a later time than the one at which the object was stored. A normal
+   * backup never does that, but a machine with a wrong clock or a manual copy can.
    */
   public boolean isMisdated() {
     return name.scheduledAt().isAfter(storedAt.plus(EventReader.FUTURE_TOLERANCE));

@@ -27,7 +27,8 @@ public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> notes) {
   private static final Duration MAX_START = Duration.ofMinutes(5);
 
   /**
-   * Returns the newest snapshot taken by the given time, if any. Passing the exact time in a snapshot's name selects that snapshot, unless Lambda delivered its event late.
+   * Returns the newest snapshot taken by the given time, if any. Passing the exact time in a
+   * snapshot's name selects that snapshot, unless Lambda delivered its event late.
    */
   public Optional<SnapshotName> find(Instant until) throws IOException, InterruptedException {
     List<SnapshotName> candidates =

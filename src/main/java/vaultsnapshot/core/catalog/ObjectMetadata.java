@@ -80,7 +80,9 @@ public final class ObjectMetadata {
   }
 
   /**
-   * Returns whether two consecutive snapshots come from different clusters, or from before and after a rebuild. The newer one lacks the cluster-change metadata if its backup couldn't read the older one.
+   * Returns whether two consecutive snapshots come from different clusters, or from before and
+   * after a rebuild. The newer one lacks the cluster-change metadata if its backup couldn't read
+   * the older one.
    */
   static boolean showChange(BucketObject older, BucketObject newer) {
     // After a late event, the snapshot with the earlier name has the later data.
@@ -136,7 +138,8 @@ public final class ObjectMetadata {
   }
 
   /**
-   * Returns the reason if a later cluster ID or Raft index indicates a different or rebuilt cluster. A restore into a running cluster increases the index, so it isn't detected.
+   * Returns the reason if a later cluster ID or Raft index indicates a different or rebuilt
+   * cluster. A restore into a running cluster increases the index, so it isn't detected.
    */
   private static Optional<String> findChange(
       BucketObject before, Optional<String> id, Optional<Long> index) {

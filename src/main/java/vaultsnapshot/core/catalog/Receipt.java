@@ -168,7 +168,8 @@ public record Receipt(
 
   /**
    * Returns by how many percent this snapshot is smaller than the previous one, in bytes or in
-   * entries, whichever is more. If both receipts record the size of the long-lived data, only that is compared.
+   * entries, whichever is more. If both receipts record the size of the long-lived data, only that
+   * is compared.
    */
   public long sizeDropPercent(Receipt previous) {
     if (content.lasting.isPresent() && previous.content.lasting.isPresent()) {

@@ -10,7 +10,8 @@ import vaultsnapshot.core.s3.BucketObject;
  * Whether S3 still copies new snapshots to the replica bucket.
  *
  * @param replica the ARN of that bucket
- * @param expectedSince a time at which replication was already turned on. S3 doesn't replicate snapshots that were stored before it was enabled
+ * @param expectedSince a time at which replication was already turned on. S3 doesn't replicate
+ *     snapshots that were stored before it was enabled
  */
 public record ReplicaCopy(String replica, Instant expectedSince, State state) {
   /** S3 copies most objects within 15 minutes, but large ones can take hours. */

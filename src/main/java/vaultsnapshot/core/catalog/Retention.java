@@ -13,7 +13,9 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.config.RetentionDays;
 
 /**
- * Calculates how long each snapshot is retained. The first snapshot of a day, week or month is kept as that period's snapshot. If the period's first day has none, the last earlier snapshot is kept instead, so a gap in the backups needs no special rule.
+ * Calculates how long each snapshot is retained. The first snapshot of a day, week or month is kept
+ * as that period's snapshot. If the period's first day has none, the last earlier snapshot is kept
+ * instead, so a gap in the backups needs no special rule.
  */
 public final class Retention {
   /** The number of scheduled snapshots, and of manual ones, that never expire. */
@@ -38,7 +40,10 @@ public final class Retention {
       return snapshot.name();
     }
 
-    /** Extends the retention to the longest tier's period, for a snapshot whose data no later snapshot contains. */
+    /**
+     * Extends the retention to the longest tier's period, for a snapshot whose data no later
+     * snapshot contains.
+     */
     Stay atLeastLongest(RetentionDays days) {
       return atLeast(snapshot.storedAt().plus(Duration.ofDays(days.longest())));
     }
@@ -48,7 +53,8 @@ public final class Retention {
     }
 
     /**
-     * Returns the tag that lets the snapshot expire. The tag's lifecycle rule is already due when the tag is set, because no snapshot is retained for less than that rule's days.
+     * Returns the tag that lets the snapshot expire. The tag's lifecycle rule is already due when
+     * the tag is set, because no snapshot is retained for less than that rule's days.
      */
     public String expiryTag() {
       return (name().manual() ? Tier.MANUAL : Tier.HOURLY).tagValue();
@@ -96,7 +102,8 @@ public final class Retention {
    */
   private static Stay scheduled(
       LocalDate dayBefore, ListedSnapshot snapshot, ListedSnapshot next, RetentionDays days) {
-    // The hourly period starts at the next snapshot, because until then this one is the latest backup.
+    // The hourly period starts at the next snapshot, because until then this one is the latest
+    // backup.
     Stay hourly = Stay.forDays(snapshot, Tier.HOURLY, next.storedAt(), days);
     return Stream.of(Tier.DAILY, Tier.WEEKLY, Tier.MONTHLY)
         .flatMap(tier ->
@@ -109,7 +116,8 @@ public final class Retention {
   private static Optional<Instant> represented(
       Tier tier, LocalDate dayBefore, ListedSnapshot snapshot, ListedSnapshot next) {
     LocalDate day = day(snapshot, 0);
-    // When daylight saving time begins, two daily backups can be 23 hours apart, on the same day in UTC.
+    // When daylight saving time begins, two daily backups can be 23 hours apart, on the same day in
+    // UTC.
     LocalDate missing = tier.periodStart(day(next, tier == Tier.DAILY ? 23 : 24));
     if (missing.isAfter(day)) {
       return Optional.of(missing.atStartOfDay().toInstant(ZoneOffset.UTC));

@@ -14,7 +14,8 @@ public final class RetentionTag {
   private RetentionTag() {}
 
   /**
-   * Returns when a snapshot with this tag may expire: after the tier's period for a tier name, at the end of the date for {@code until-2028-01-31}, and never for any other value.
+   * Returns when a snapshot with this tag may expire: after the tier's period for a tier name, at
+   * the end of the date for {@code until-2028-01-31}, and never for any other value.
    */
   public static Instant end(String value, Instant storedAt, RetentionDays days) {
     for (Tier tier : Tier.values()) {

@@ -12,7 +12,8 @@ import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.s3.BucketException;
 
 /**
- * Tags the snapshots whose retention period has expired, so that S3 deletes them at the next midnight.
+ * Tags the snapshots whose retention period has expired, so that S3 deletes them at the next
+ * midnight.
  *
  * <p>A listing doesn't contain tags, and reading each costs a request. So a run reads only some,
  * and the cost of a backup doesn't grow with the bucket.
@@ -48,7 +49,8 @@ public final class RetentionTagger {
     DueSnapshots due = new DueSnapshots(catalog, folder, days);
     List<Stay> overdue = new ArrayList<>(due.at(now.minus(DueSnapshots.MAX_DELAY)));
     List<Stay> all = due.at(now);
-    // Start with the most recently expired: earlier runs have tagged everything older than a tagged snapshot, unless S3 refused.
+    // Start with the most recently expired: earlier runs have tagged everything older than a tagged
+    // snapshot, unless S3 refused.
     tag(all.subList(0, all.size() - overdue.size()), due, now);
     // Shuffle, so that snapshots that are kept on purpose can't block the others forever.
     Collections.shuffle(overdue, new Random(now.getEpochSecond()));
@@ -83,7 +85,9 @@ public final class RetentionTagger {
   }
 
   /**
-   * Tags the backup audit's records for expiration, except the newest record and the oldest object, which is a marker. The audit function has no permission to tag, because it could then expire snapshots.
+   * Tags the backup audit's records for expiration, except the newest record and the oldest object,
+   * which is a marker. The audit function has no permission to tag, because it could then expire
+   * snapshots.
    */
   private void tagAuditRecords(List<String> oldestFirst) throws IOException, InterruptedException {
     for (int i = oldestFirst.size() - 2; i > 0; i--) {

@@ -15,13 +15,15 @@ public record SharedFolder(SnapshotCatalog catalog) {
   private static final int MAX_CHECKED = 50;
 
   /**
-   * Returns a message if the clusters of the newest snapshots alternate. After a rebuild followed by a restore of the old data, only one cluster ID reappears, which isn't reported.
+   * Returns a message if the clusters of the newest snapshots alternate. After a rebuild followed
+   * by a restore of the old data, only one cluster ID reappears, which isn't reported.
    */
   public Optional<String> findProblem() throws IOException, InterruptedException {
     Map<String, String> clusters = new TreeMap<>();
     String previousId = "";
     Set<String> cameBack = new HashSet<>();
-    // Skip the backups taken before a restore: with a wrong CLUSTER_NAME, a restore stores one snapshot of another cluster here.
+    // Skip the backups taken before a restore: with a wrong CLUSTER_NAME, a restore stores one
+    // snapshot of another cluster here.
     List<ListedSnapshot> snapshots =
         catalog.list().stream().filter(listed -> !listed.name().beforeRestore()).toList();
     for (ListedSnapshot listed : snapshots.subList(0, Math.min(MAX_CHECKED, snapshots.size()))) {

@@ -35,7 +35,10 @@ import vaultsnapshot.core.tasks.BoundedCall;
 public record SnapshotCatalog(Bucket bucket) {
   private static final String AUDIT_FOLDER = "audit/";
 
-  /** Matches only the backup audit's records, because Vault's audit logs can be under the same prefix. */
+  /**
+   * Matches only the backup audit's records, because Vault's audit logs can be under the same
+   * prefix.
+   */
   private static final String AUDIT_RECORD = AUDIT_FOLDER + "\\d{8}T\\d{6}Z-\\d{3}\\.json";
 
   private static final Comparator<ListedSnapshot> NEWEST_FIRST =
@@ -138,8 +141,8 @@ public record SnapshotCatalog(Bucket bucket) {
   }
 
   /**
-   * Opens one S3 object version for reading. If the connection breaks, the reader continues from the same
-   * byte.
+   * Opens one S3 object version for reading. If the connection breaks, the reader continues from
+   * the same byte.
    *
    * @throws vaultsnapshot.core.s3.BucketException if the version is archived or was replaced
    */
@@ -232,8 +235,8 @@ public record SnapshotCatalog(Bucket bucket) {
   }
 
   /**
-   * Returns a snapshot name for testing permissions. Its key is like those of snapshots, so that the same
-   * policy statements apply.
+   * Returns a snapshot name for testing permissions. Its key is like those of snapshots, so that
+   * the same policy statements apply.
    */
   public SnapshotName testName() {
     return new SnapshotName(bucket.settings().cluster(), Instant.EPOCH, Optional.of("check"));
@@ -245,7 +248,8 @@ public record SnapshotCatalog(Bucket bucket) {
   }
 
   /**
-   * Returns the name for a key, or nothing if it isn't a key of this cluster's snapshots. The prefix and {@code .snap} are optional.
+   * Returns the name for a key, or nothing if it isn't a key of this cluster's snapshots. The
+   * prefix and {@code .snap} are optional.
    */
   public Optional<SnapshotName> name(String key) {
     String suffix = key.endsWith(".snap") ? "" : ".snap";

@@ -76,7 +76,8 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
       return Optional.empty();
     }
     BucketObject stored = found.get();
-    // Some S3-compatible stores don't support tags, and read-only credentials often can't read them.
+    // Some S3-compatible stores don't support tags, and read-only credentials often can't read
+    // them.
     Optional<String> tag =
         Task.unlessRefused(() -> catalog.retention(listed.name())).orElse(Optional.of("?"));
     Instant end =

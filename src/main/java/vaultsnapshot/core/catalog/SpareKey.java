@@ -16,8 +16,8 @@ import vaultsnapshot.core.text.RecordJson;
  *
  * @param createdAt in ISO 8601. Kept as a string, because its exact bytes are authenticated
  * @param threshold how many recovery keys are needed
- * @param kmsCiphertext a ciphertext from the KMS key, in base64, for testing whether KMS
- *     really is unavailable
+ * @param kmsCiphertext a ciphertext from the KMS key, in base64, for testing whether KMS really is
+ *     unavailable
  * @param rootKeyEntrySha256 the hash of the stored root key. A rekey changes it
  * @param recoveryKeyEntrySha256 the hash of the stored recovery key. New recovery keys change it
  * @param salt for the key that is derived from the recovery keys, in base64

@@ -8,9 +8,15 @@ import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.BucketException;
 
-/** The spare keys under a cluster's S3 prefix. They never expire, because old snapshots need old spare keys. */
+/**
+ * The spare keys under a cluster's S3 prefix. They never expire, because old snapshots need old
+ * spare keys.
+ */
 public record SpareKeyFolder(Bucket bucket) {
-  /** Returns the S3 prefix of the spare keys. template.yaml prevents both functions from writing under it. */
+  /**
+   * Returns the S3 prefix of the spare keys. template.yaml prevents both functions from writing
+   * under it.
+   */
   public String prefix() {
     return bucket.settings().keyPrefix() + "spare-keys/";
   }

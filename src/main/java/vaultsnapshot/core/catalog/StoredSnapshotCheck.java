@@ -92,7 +92,8 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
     } catch (InvalidInputException unreadable) {
       return new ReceiptLookup(Optional.empty(), Optional.of(unreadable.getMessage()));
     } catch (BucketException failure) {
-      // Users often retrieve a snapshot from an archive storage class, but leave its receipt archived.
+      // Users often retrieve a snapshot from an archive storage class, but leave its receipt
+      // archived.
       if (!(failure.getCause() instanceof InvalidObjectStateException)) {
         throw failure;
       }

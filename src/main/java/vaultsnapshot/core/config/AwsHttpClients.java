@@ -15,7 +15,9 @@ public final class AwsHttpClients {
   }
 
   /**
-   * Applies the proxy variables here, because the SDK matches only exact host names in {@code NO_PROXY}. As in the SDK, {@code HTTP_PROXY} also applies to HTTPS if {@code HTTPS_PROXY} isn't set.
+   * Applies the proxy variables here, because the SDK matches only exact host names in {@code
+   * NO_PROXY}. As in the SDK, {@code HTTP_PROXY} also applies to HTTPS if {@code HTTPS_PROXY} isn't
+   * set.
    */
   static Apache5HttpClient.Builder builder(Map<String, String> variables) {
     Environment environment = new Environment(variables, new Problems());

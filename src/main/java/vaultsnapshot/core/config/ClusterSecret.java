@@ -8,8 +8,8 @@ import java.util.function.UnaryOperator;
 import vaultsnapshot.core.errors.Problems;
 
 /**
- * The content of a cluster's Secrets Manager secret: how to connect and log in. {@code docs/reference/secret.md}
- * explains the fields.
+ * The content of a cluster's Secrets Manager secret: how to connect and log in. {@code
+ * docs/reference/secret.md} explains the fields.
  *
  * @param caCertificates the cluster's private CAs; empty if public CAs signed its certificates
  * @param ignoredKeys the names of extra keys, in a form that is safe to log

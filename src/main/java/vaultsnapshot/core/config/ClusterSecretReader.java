@@ -28,13 +28,17 @@ final class ClusterSecretReader {
   private static final String METHODS = "token, approle, userpass, ldap, cert, aws or jwt";
   private static final String HEADER_TEXT = "[!-~]+";
 
-  /** Obsolete keys that older secrets may still contain, and that are ignored. The address comes from VAULT_ADDR. */
+  /**
+   * Obsolete keys that older secrets may still contain, and that are ignored. The address comes
+   * from VAULT_ADDR.
+   */
   private static final Set<String> FORMER_KEYS = Set.of("address", "namespace");
 
   private static final Set<String> LISTS = Set.of(letters("allowed_hosts"), letters("ca_cert"));
 
   /**
-   * The secret's values by normalized key, because users also write {@code roleId} or {@code ROLE_ID}.
+   * The secret's values by normalized key, because users also write {@code roleId} or {@code
+   * ROLE_ID}.
    */
   private final JsonObject json = new JsonObject();
 
@@ -232,7 +236,8 @@ final class ClusterSecretReader {
   }
 
   /**
-   * Returns the password with its leading and trailing spaces, which may be part of it. Removes trailing line breaks, which come from files and command output.
+   * Returns the password with its leading and trailing spaces, which may be part of it. Removes
+   * trailing line breaks, which come from files and command output.
    */
   private Secret password(String method) {
     required("password", method);

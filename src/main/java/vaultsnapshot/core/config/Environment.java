@@ -31,7 +31,8 @@ public record Environment(Map<String, String> variables, Problems problems) {
   }
 
   /**
-   * Reports a variable's value as invalid. The message quotes the value, so don't use this for secrets.
+   * Reports a variable's value as invalid. The message quotes the value, so don't use this for
+   * secrets.
    *
    * @param advice continues the sentence after the value
    */

@@ -12,7 +12,8 @@ import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Json;
 
 /**
- * Parses an event into AWS's event class. That class silently drops unknown keys, so this parser first moves them into {@code detail} or rejects them.
+ * Parses an event into AWS's event class. That class silently drops unknown keys, so this parser
+ * first moves them into {@code detail} or rejects them.
  *
  * @param detailKeys the keys that may also appear outside of {@code detail}
  * @param acceptsPipelines whether custom sources, Step Functions and Terraform may send the event
@@ -42,7 +43,10 @@ record EventParser(
 
   private static final Set<String> SCHEDULES = Set.of("aws.events", "aws.scheduler");
 
-  /** Matches AWS event sources, which are rejected: with an S3 notification or a Lambda destination, each backup would trigger the next. */
+  /**
+   * Matches AWS event sources, which are rejected: with an S3 notification or a Lambda destination,
+   * each backup would trigger the next.
+   */
   private static final Pattern AWS_SOURCE = Pattern.compile("(?is)lambda|aws[.:].*");
 
   record Parsed(ScheduledEvent event, boolean fromPipeline) {}

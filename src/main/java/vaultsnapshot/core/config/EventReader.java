@@ -22,15 +22,18 @@ public final class EventReader {
   private static final String LABEL = "label";
   private static final String ACTION = "action";
 
-  /** An obsolete key that is accepted and ignored. An early version required it to back up a rebuilt cluster. */
+  /**
+   * An obsolete key that is accepted and ignored. An early version required it to back up a rebuilt
+   * cluster.
+   */
   private static final String FORMER_KEY = "acceptRebuild";
 
   /** The clocks of EventBridge and of this machine may differ. */
   public static final Duration FUTURE_TOLERANCE = Duration.ofMinutes(5);
 
   /**
-   * Lambda delivers events up to six hours late. An event older than this limit was therefore sent manually, such as the
-   * console's test event, whose time is in 1970.
+   * Lambda delivers events up to six hours late. An event older than this limit was therefore sent
+   * manually, such as the console's test event, whose time is in 1970.
    */
   public static final Duration MAX_DELAY = Duration.ofDays(1);
 

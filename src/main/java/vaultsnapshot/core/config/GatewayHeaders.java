@@ -23,13 +23,17 @@ public record GatewayHeaders(Map<String, Secret> byName) {
       Pattern.compile(
           "(?i)X-Vault-.*|Host|Connection|Expect|Content-Length|(Accept|Transfer)-Encoding");
 
-  /** Shorter values aren't redacted, because redacting a value such as "1" would make messages unreadable. */
+  /**
+   * Shorter values aren't redacted, because redacting a value such as "1" would make messages
+   * unreadable.
+   */
   private static final int MIN_SECRET_LENGTH = 4;
 
   private static final Pattern TOKEN_IN_VALUE = Pattern.compile("[^\\s;,=\"]{12,}");
 
   /**
-   * Reads the format of {@code VAULT_HEADERS}. Use the result only if {@code problems} is empty. Error messages quote neither names nor values, because users may swap the two.
+   * Reads the format of {@code VAULT_HEADERS}. Use the result only if {@code problems} is empty.
+   * Error messages quote neither names nor values, because users may swap the two.
    */
   static GatewayHeaders read(String subject, String text, Problems problems) {
     Optional<JsonObject> json = Json.handWritten(text);
@@ -68,7 +72,10 @@ public record GatewayHeaders(Map<String, Secret> byName) {
     return byName.isEmpty();
   }
 
-  /** Returns the strings to redact from messages: each header value, and the token in a value like "Bearer TOKEN". */
+  /**
+   * Returns the strings to redact from messages: each header value, and the token in a value like
+   * "Bearer TOKEN".
+   */
   public List<Secret> secrets() {
     return byName.values().stream()
         .map(Secret::value)

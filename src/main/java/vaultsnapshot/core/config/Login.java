@@ -4,8 +4,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The credentials for a Vault cluster, with one record for each auth method. {@code mount} is the path of the auth
- * method, without {@code auth/}.
+ * The credentials for a Vault cluster, with one record for each auth method. {@code mount} is the
+ * path of the auth method, without {@code auth/}.
  *
  * <p>{@link ClusterSecretReader} reads a method's keys, and {@code LoginApi} sends its request.
  */

@@ -11,7 +11,10 @@ public final class SamLocal {
     return environment.text("AWS_SAM_LOCAL").isPresent();
   }
 
-  /** Adds a hint about env.json if a local run has invalid settings. Call this after reading all settings. */
+  /**
+   * Adds a hint about env.json if a local run has invalid settings. Call this after reading all
+   * settings.
+   */
   public static void addAdvice(Environment environment) {
     if (isUsed(environment) && !environment.problems().found().isEmpty()) {
       environment

@@ -21,7 +21,8 @@ public record Settings(
     return new Settings(
         VaultAddressParser.read(environment),
         ProxySettings.read(environment),
-        // A local run only has the template's default retention. Don't record that in the snapshot, because later backups would read it.
+        // A local run only has the template's default retention. Don't record that in the snapshot,
+        // because later backups would read it.
         samLocal
             ? StorageSettings.read(environment).withoutRetentionDays()
             : StorageSettings.read(environment),

@@ -6,8 +6,7 @@ import java.util.regex.Pattern;
 /**
  * The bucket for the snapshots.
  *
- * @param cluster the name of the cluster, which is also its S3 prefix; empty for the
- *     whole bucket
+ * @param cluster the name of the cluster, which is also its S3 prefix; empty for the whole bucket
  * @param parentFolder the prefix above the cluster's, with a trailing slash. Only stacks of an
  *     early version have one
  * @param pathStyle whether S3 URLs contain the bucket in their path. Local S3 servers need this
@@ -30,7 +29,10 @@ public record StorageSettings(
   private static final String BUCKET = "SNAPSHOT_BUCKET";
   private static final String CLUSTER = "CLUSTER_NAME";
 
-  /** Creates settings for the CLI, which doesn't know the stack's KMS key, administrators or retention. */
+  /**
+   * Creates settings for the CLI, which doesn't know the stack's KMS key, administrators or
+   * retention.
+   */
   public StorageSettings(String bucket, String cluster, boolean pathStyle) {
     this(bucket, cluster, Optional.empty(), pathStyle, Optional.empty(), false, Optional.empty());
   }
@@ -95,7 +97,9 @@ public record StorageSettings(
     return "s3://" + bucket + "/" + fullKey(key);
   }
 
-  /** Prepends the parent prefix, if there is one. Only requests to S3 and printed commands need it. */
+  /**
+   * Prepends the parent prefix, if there is one. Only requests to S3 and printed commands need it.
+   */
   public String fullKey(String key) {
     return parentFolder.orElse("") + key;
   }

@@ -8,7 +8,10 @@ import java.nio.charset.Charset;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 
-/** Decodes text in the encodings that editors and Windows shells use. The text must begin with an ASCII character. */
+/**
+ * Decodes text in the encodings that editors and Windows shells use. The text must begin with an
+ * ASCII character.
+ */
 public final class TextDecoder {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
 
@@ -24,13 +27,17 @@ public final class TextDecoder {
     return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
   }
 
-  /** Returns whether the bytes decode without loss. Searching for U+FFFD wouldn't work, because valid text can contain it too. */
+  /**
+   * Returns whether the bytes decode without loss. Searching for U+FFFD wouldn't work, because
+   * valid text can contain it too.
+   */
   public static boolean isValid(byte[] bytes) {
     return Arrays.equals(new String(bytes, charset(bytes)).getBytes(charset(bytes)), bytes);
   }
 
   /**
-   * Repairs text that the AWS CLI read from a file. The AWS CLI keeps byte order marks, and on Windows it decodes every file as Windows-1252.
+   * Repairs text that the AWS CLI read from a file. The AWS CLI keeps byte order marks, and on
+   * Windows it decodes every file as Windows-1252.
    */
   static String repair(String text) {
     boolean misread = MISREAD_MARK.matcher(text).matches();

@@ -22,12 +22,16 @@ public final class VaultAddressParser {
   private static final Pattern HOST_AND_PORT =
       Pattern.compile("(\\[[0-9A-Fa-f:.]+]|[A-Za-z0-9._-]+)(?::(\\d{0,5}))?");
 
-  /** Matches the host name without resolving it, because a DNS server must not decide which host is local. */
+  /**
+   * Matches the host name without resolving it, because a DNS server must not decide which host is
+   * local.
+   */
   private static final Pattern LOOPBACK =
       Pattern.compile("localhost|127\\.\\d{1,3}\\.\\d{1,3}\\.\\d{1,3}|\\[::1]|\\[0:0:0:0:0:0:0:1]");
 
   /**
-   * Allows the same characters as template.yaml. Rejects the segments "." and "..", which a server would resolve.
+   * Allows the same characters as template.yaml. Rejects the segments "." and "..", which a server
+   * would resolve.
    */
   private static final Pattern PATH = Pattern.compile("(?:/(?!\\.\\.?(?:/|$))[\\w.~-]++)*+");
 

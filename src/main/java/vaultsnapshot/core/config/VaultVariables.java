@@ -69,7 +69,9 @@ public final class VaultVariables {
     return environment.required("VAULT_TOKEN", "your token, or run 'vault login'");
   }
 
-  /** Returns the Vault namespace from {@code VAULT_NAMESPACE}. It is empty for the root namespace. */
+  /**
+   * Returns the Vault namespace from {@code VAULT_NAMESPACE}. It is empty for the root namespace.
+   */
   public static String namespace(Environment environment) {
     String path = environment.text("VAULT_NAMESPACE").orElse("").replaceAll("^/+|/+$", "");
     return path.equals("root") ? "" : path;

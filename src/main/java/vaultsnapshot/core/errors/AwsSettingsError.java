@@ -23,7 +23,10 @@ public final class AwsSettingsError {
                         .formatted(Failures.sentence(failure))));
   }
 
-  /** Returns whether the SDK failed before sending a request. Otherwise, it would have recorded an attempt count. Timeouts and interruptions have their own exception classes. */
+  /**
+   * Returns whether the SDK failed before sending a request. Otherwise, it would have recorded an
+   * attempt count. Timeouts and interruptions have their own exception classes.
+   */
   private static boolean nothingWasSent(SdkException failure) {
     return failure.getClass() == SdkClientException.class
         && Failures.chain(failure).stream()

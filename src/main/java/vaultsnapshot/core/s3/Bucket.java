@@ -94,7 +94,8 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
   }
 
   /**
-   * Returns the current version of an object, or nothing if it doesn't exist. S3 also returns 404 if the bucket doesn't exist.
+   * Returns the current version of an object, or nothing if it doesn't exist. S3 also returns 404
+   * if the bucket doesn't exist.
    */
   public Optional<BucketObject> head(String key) throws BucketException, InterruptedException {
     HeadObjectRequest request =
@@ -138,8 +139,8 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
   }
 
   /**
-   * Sends a GET for the same object. It needs the same permissions, and only its response has a body
-   * in which S3 can give a reason.
+   * Sends a GET for the same object. It needs the same permissions, and only its response has a
+   * body in which S3 can give a reason.
    */
   private BucketException explainByGet(String key, BucketException refused)
       throws InterruptedException {
@@ -170,7 +171,10 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
     return text(key, MAX_TEXT_BYTES);
   }
 
-  /** Returns an object as text, or nothing if it doesn't exist. Fails if it exceeds {@code maxBytes}. */
+  /**
+   * Returns an object as text, or nothing if it doesn't exist. Fails if it exceeds {@code
+   * maxBytes}.
+   */
   public Optional<String> text(String key, int maxBytes)
       throws BucketException, InterruptedException {
     Optional<ResponseInputStream<GetObjectResponse>> found = find(get(key).build(), s3::getObject);
@@ -253,7 +257,9 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
     return objects;
   }
 
-  /** Lists the deleted and overwritten objects of this cluster whose original version still exists. */
+  /**
+   * Lists the deleted and overwritten objects of this cluster whose original version still exists.
+   */
   public List<DeletedObject> listDeleted() throws BucketException, InterruptedException {
     ListObjectVersionsRequest.Builder request =
         ListObjectVersionsRequest.builder()
@@ -416,7 +422,8 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
   }
 
   /**
-   * Sends a part and compares S3's checksum. Each attempt has its own timeout, because an upload can hang.
+   * Sends a part and compares S3's checksum. Each attempt has its own timeout, because an upload
+   * can hang.
    */
   CompletedPart sendPart(String key, String uploadId, int number, byte[] buffer, int length)
       throws BucketException, InterruptedException {

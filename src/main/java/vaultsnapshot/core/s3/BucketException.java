@@ -16,7 +16,8 @@ public class BucketException extends ExplainedException {
   }
 
   /**
-   * Returns a transient failure that outlasted the SDK's own retries. Retrying an upload then means sending all parts again.
+   * Returns a transient failure that outlasted the SDK's own retries. Retrying an upload then means
+   * sending all parts again.
    */
   static BucketException temporary(String message) {
     return new BucketException(message, true, null);

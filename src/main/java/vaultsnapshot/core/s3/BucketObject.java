@@ -109,7 +109,8 @@ public record BucketObject(
   }
 
   private String restoreCommand(StorageSettings settings) {
-    // Intelligent-Tiering moves the object out of the archive instead of making a temporary copy, so it rejects Days.
+    // Intelligent-Tiering moves the object out of the archive instead of making a temporary copy,
+    // so it rejects Days.
     String request = storageClass.equals(INTELLIGENT_TIERING) ? "'{}'" : "Days=7";
     return "aws s3api restore-object --bucket %s --key %s --restore-request %s"
         .formatted(bucket, Printable.shellWord(settings.fullKey(key)), request);

@@ -73,7 +73,10 @@ public final class ResumingObjectReader extends BulkReadInputStream {
     return -1;
   }
 
-  /** Rejects a page that a proxy sent instead of the object, which would otherwise be reported as a damaged snapshot. */
+  /**
+   * Rejects a page that a proxy sent instead of the object, which would otherwise be reported as a
+   * damaged snapshot.
+   */
   private void requireObject(GetObjectResponse response) throws IOException {
     if (response.eTag() == null
         && response.contentRange() == null

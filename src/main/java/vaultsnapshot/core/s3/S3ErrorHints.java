@@ -88,7 +88,9 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
     return "SNAPSHOT_BUCKET ('" + settings.bucket() + "')";
   }
 
-  /** Suggests a proxy as the cause if the request ID is missing, because every S3 response has one. */
+  /**
+   * Suggests a proxy as the cause if the request ID is missing, because every S3 response has one.
+   */
   private static String proxyHint(AwsServiceException error) {
     return error.requestId() == null
         ? ". The response has no S3 request ID, so it may have come from a proxy. Check HTTPS_PROXY and NO_PROXY too"

@@ -98,8 +98,8 @@ public final class SnapshotUpload extends OutputStream {
   /**
    * Makes the snapshot visible under its key, if S3 has received exactly the verified bytes.
    *
-   * <p>If S3's response is lost, or says that the key exists, this method looks the object up. Size,
-   * checksum and run id show whether this upload stored it.
+   * <p>If S3's response is lost, or says that the key exists, this method looks the object up.
+   * Size, checksum and run id show whether this upload stored it.
    *
    * @param crc32c the CRC32C of the complete snapshot
    * @param deadline for the commit and the lookup together

@@ -1,8 +1,8 @@
 package vaultsnapshot.core.s3;
 
 /**
- * S3 didn't respond to a commit, or the lookup after a failed commit failed too. The snapshot may be
- * stored, so the upload isn't aborted.
+ * S3 didn't respond to a commit, or the lookup after a failed commit failed too. The snapshot may
+ * be stored, so the upload isn't aborted.
  */
 public final class UnclearCommitException extends BucketException {
   UnclearCommitException(BucketException commit) {

@@ -12,7 +12,8 @@ import vaultsnapshot.core.tasks.Task;
 
 /**
  * Writes to another stream on a thread of its own, so that the caller can go on. If that stream
- * fails, so does a later write, or {@link #flush}. No thread is started for less than one buffer of data.
+ * fails, so does a later write, or {@link #flush}. No thread is started for less than one buffer of
+ * data.
  */
 public final class BackgroundOutputStream extends OutputStream {
   static final int PIECE_BYTES = 256 << 10;
@@ -88,7 +89,9 @@ public final class BackgroundOutputStream extends OutputStream {
     out.flush();
   }
 
-  /** Stops the thread, and waits for it to exit. Call {@link #flush} first, or bytes can be missing. */
+  /**
+   * Stops the thread, and waits for it to exit. Call {@link #flush} first, or bytes can be missing.
+   */
   @Override
   public void close() {
     thread.shutdownNow();

@@ -29,14 +29,17 @@ import vaultsnapshot.core.text.Amounts;
  * Stores what is written to it in a temporary file, which you can read several times. Closing it
  * deletes the file.
  *
- * <p>Only the file's owner can read it. On Unix, the JDK unlinks a DELETE_ON_CLOSE file
- * as soon as it is open, so even a killed process leaves no file.
+ * <p>Only the file's owner can read it. On Unix, the JDK unlinks a DELETE_ON_CLOSE file as soon as
+ * it is open, so even a killed process leaves no file.
  */
 public final class StagedFile extends OutputStream {
   /** Free space that is left for other files in the directory. */
   private static final long RESERVE_BYTES = 16L << 20;
 
-  /** Free space is checked at least once per this many bytes, but not for every write, because the check is slower than a small write. */
+  /**
+   * Free space is checked at least once per this many bytes, but not for every write, because the
+   * check is slower than a small write.
+   */
   private static final long MAX_UNCHECKED_BYTES = RESERVE_BYTES / 2;
 
   private final Path directory;

@@ -30,7 +30,8 @@ public final class BoundedCall {
       throw tooLate();
     }
     FutureTask<T> task = new FutureTask<>(call);
-    // A platform thread, because hashing never blocks. On a single core, a virtual thread would starve all others, such as the uploads.
+    // A platform thread, because hashing never blocks. On a single core, a virtual thread would
+    // starve all others, such as the uploads.
     Thread thread = Thread.ofPlatform().daemon().name("bounded-call").start(task);
     boolean ended = false;
     try {

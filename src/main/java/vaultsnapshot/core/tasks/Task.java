@@ -13,8 +13,8 @@ public interface Task<T> {
   T run() throws IOException, InterruptedException;
 
   /**
-   * Returns nothing if the task fails with a non-retryable error, for example because a permission is
-   * missing. Transient failures are rethrown.
+   * Returns nothing if the task fails with a non-retryable error, for example because a permission
+   * is missing. Transient failures are rethrown.
    */
   static <T> Optional<T> unlessRefused(Task<T> task) throws IOException, InterruptedException {
     try {

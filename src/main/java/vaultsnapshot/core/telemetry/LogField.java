@@ -6,7 +6,10 @@ import com.google.gson.JsonPrimitive;
 public record LogField(String name, JsonPrimitive value) {
   static final String EXPLANATION = "explanation";
 
-  /** Returns a field that explains a log event to users. The event's own message can't be reworded, because log filters match it. */
+  /**
+   * Returns a field that explains a log event to users. The event's own message can't be reworded,
+   * because log filters match it.
+   */
   public static LogField explanation(String text) {
     return field(EXPLANATION, text);
   }

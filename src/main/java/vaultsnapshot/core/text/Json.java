@@ -61,8 +61,8 @@ public final class Json {
   }
 
   /**
-   * Builds an object from alternating names and values. A value is JSON, a string, a number, a boolean,
-   * or a list of these. JSON isn't copied. An empty {@link Optional} leaves out its name.
+   * Builds an object from alternating names and values. A value is JSON, a string, a number, a
+   * boolean, or a list of these. JSON isn't copied. An empty {@link Optional} leaves out its name.
    */
   public static JsonObject of(Object... namesAndValues) {
     JsonObject object = new JsonObject();
@@ -96,7 +96,10 @@ public final class Json {
     return object(text, STRICT).or(() -> objectWithLongNumbers(text));
   }
 
-  /** Parses JSON with numbers that are too long for Gson, by substituting placeholder strings and restoring the numbers afterwards. */
+  /**
+   * Parses JSON with numbers that are too long for Gson, by substituting placeholder strings and
+   * restoring the numbers afterwards.
+   */
   private static Optional<JsonObject> objectWithLongNumbers(String text) {
     String mark = UUID.randomUUID().toString();
     Map<String, JsonPrimitive> numbers = new HashMap<>();
@@ -132,7 +135,10 @@ public final class Json {
     return element;
   }
 
-  /** Compares JSON values, including every digit of their numbers. Gson's {@code equals} compares only the first 16 or so. */
+  /**
+   * Compares JSON values, including every digit of their numbers. Gson's {@code equals} compares
+   * only the first 16 or so.
+   */
   public static boolean isIdentical(JsonElement one, JsonElement other) {
     return switch (one) {
       case JsonObject object ->

@@ -44,9 +44,9 @@ public final class Printable {
   }
 
   /**
-   * Quotes an argument for a command that users paste into a shell, where {@code $(...)} in a name must
-   * not run. The word never has a quote inside, so it also stays one word in a JSON log line, whose
-   * backslashes are doubled, and in shells that don't know {@code $'...'}.
+   * Quotes an argument for a command that users paste into a shell, where {@code $(...)} in a name
+   * must not run. The word never has a quote inside, so it also stays one word in a JSON log line,
+   * whose backslashes are doubled, and in shells that don't know {@code $'...'}.
    */
   public static String shellWord(String text) {
     if (SHELL_WORD.matcher(text).matches()) {

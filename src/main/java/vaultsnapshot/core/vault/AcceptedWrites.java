@@ -4,7 +4,8 @@ import java.io.IOException;
 import vaultsnapshot.core.tasks.IoRunnable;
 
 /**
- * Tracks whether Vault accepted any write of a task that sends several. If the task fails, its exception describes only the last request.
+ * Tracks whether Vault accepted any write of a task that sends several. If the task fails, its
+ * exception describes only the last request.
  */
 public final class AcceptedWrites {
   private static final ThreadLocal<AcceptedWrites> WATCHING = new ThreadLocal<>();

@@ -73,11 +73,13 @@ public record DataApi(
   }
 
   /**
-   * Returns whether the server is OpenBao. OpenBao's versions start at 2, and its health response has no {@code enterprise} field.
+   * Returns whether the server is OpenBao. OpenBao's versions start at 2, and its health response
+   * has no {@code enterprise} field.
    */
   public boolean isOpenBao() throws VaultException, InterruptedException {
     VaultRequest request = VaultRequest.of(VaultOperation.PRODUCT);
-    // Ignore the HTTP status, which only reports the node's state, such as 474 for a standby that has missed a heartbeat.
+    // Ignore the HTTP status, which only reports the node's state, such as 474 for a standby that
+    // has missed a heartbeat.
     JsonObject health =
         send(request)
             .json()

@@ -23,7 +23,8 @@ import vaultsnapshot.core.vault.login.VaultToken;
  */
 public record RaftApi(RequestSender sender, URI node, VaultToken token) {
   /**
-   * The size of an archive's tail, which contains its checksums. A server restores nothing without them, but OpenBao does restore an archive that lacks only its last few bytes.
+   * The size of an archive's tail, which contains its checksums. A server restores nothing without
+   * them, but OpenBao does restore an archive that lacks only its last few bytes.
    */
   public static final int END_BYTES = 8_192;
 

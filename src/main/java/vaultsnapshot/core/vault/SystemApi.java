@@ -21,7 +21,10 @@ import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.core.vault.http.VaultRequest;
 import vaultsnapshot.core.vault.http.VaultResponse;
 
-/** Vault's API for a single node, such as seal status, init, unseal and Raft join. These calls need no token. */
+/**
+ * Vault's API for a single node, such as seal status, init, unseal and Raft join. These calls need
+ * no token.
+ */
 public record SystemApi(RequestSender sender) {
 
   /** Reads whether a node is initialized and sealed. The node can be outside the cluster. */
@@ -34,7 +37,10 @@ public record SystemApi(RequestSender sender) {
     return new NodeStatusReader(sender).clusterSeal(address);
   }
 
-  /** Returns whether a node is sealed, even if its configured seal type differs from the one in its storage. */
+  /**
+   * Returns whether a node is sealed, even if its configured seal type differs from the one in its
+   * storage.
+   */
   public boolean isSealed(URI node) throws VaultException, InterruptedException {
     VaultResponse response = sender.send(node, VaultRequest.of(VaultOperation.SEAL_STATUS));
     // Only the error message identifies a seal type mismatch.
@@ -54,7 +60,8 @@ public record SystemApi(RequestSender sender) {
   public void ping(URI node, int bytes) throws VaultException, InterruptedException {
     VaultRequest request = VaultRequest.of(VaultOperation.SEAL_STATUS);
     if (bytes > 0) {
-      // Use random bytes, because a VPN could compress a repeating pattern, but can't compress a snapshot.
+      // Use random bytes, because a VPN could compress a repeating pattern, but can't compress a
+      // snapshot.
       byte[] random = new byte[bytes * 3 / 4];
       ThreadLocalRandom.current().nextBytes(random);
       request = request.withBody(Json.of("padding", Base64.getEncoder().encodeToString(random)));

@@ -38,7 +38,10 @@ import vaultsnapshot.core.vault.login.VaultToken;
  * from other threads, and {@link #data} returns calls for several threads.
  */
 public final class VaultClient implements AutoCloseable {
-  /** Enough probes to detect a load balancer that picks one of three nodes at random, with 99.9% probability. */
+  /**
+   * Enough probes to detect a load balancer that picks one of three nodes at random, with 99.9%
+   * probability.
+   */
   private static final int PROBES_OF_BALANCER = 7;
 
   private final RequestSender sender;
@@ -88,7 +91,10 @@ public final class VaultClient implements AutoCloseable {
     return new VaultClient(sender.until(deadline), awsSigner);
   }
 
-  /** Returns the same client with another wait for rate limit quotas. By default, a client doesn't wait. */
+  /**
+   * Returns the same client with another wait for rate limit quotas. By default, a client doesn't
+   * wait.
+   */
   public VaultClient with(RateLimitWait wait) {
     return new VaultClient(sender.with(wait), awsSigner);
   }
@@ -123,7 +129,9 @@ public final class VaultClient implements AutoCloseable {
     return findActiveNode(List.of());
   }
 
-  /** Finds the active node among the configured addresses and the trusted hosts in {@code others}. */
+  /**
+   * Finds the active node among the configured addresses and the trusted hosts in {@code others}.
+   */
   public ActiveNode findActiveNode(List<URI> others) throws VaultException, InterruptedException {
     sender.transport().closeIdleConnections();
     Set<URI> addresses = new LinkedHashSet<>(addresses());
@@ -161,7 +169,8 @@ public final class VaultClient implements AutoCloseable {
       }
       return false;
     } catch (VaultException.CannotServe otherNode) {
-      // Don't retry: that would hide a load balancer that routes each request separately, and a pause could then lose writes.
+      // Don't retry: that would hide a load balancer that routes each request separately, and a
+      // pause could then lose writes.
       return true;
     }
   }
@@ -171,7 +180,10 @@ public final class VaultClient implements AutoCloseable {
     return sender.trustedHosts().contains(node);
   }
 
-  /** Returns the address at which to reach a node, adding the configured path prefix if the node reports a gateway's address. */
+  /**
+   * Returns the address at which to reach a node, adding the configured path prefix if the node
+   * reports a gateway's address.
+   */
   public URI locate(URI reported) {
     return sender.trustedHosts().locate(reported).getFirst();
   }

@@ -97,7 +97,10 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     return new DataApi(vault.sender(), node.address(), token, namespace);
   }
 
-  /** Returns the response's {@code data}, or empty if the path doesn't exist or Vault denies the request. */
+  /**
+   * Returns the response's {@code data}, or empty if the path doesn't exist or Vault denies the
+   * request.
+   */
   public Optional<JsonObject> read(VaultOperation operation)
       throws VaultException, InterruptedException {
     VaultResponse response = send(operation);
@@ -105,8 +108,8 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
   }
 
   /**
-   * Returns the method and path of each in-flight request on the node, by its ID. Returns
-   * nothing before Vault 1.10, or if the token may not see them.
+   * Returns the method and path of each in-flight request on the node, by its ID. Returns nothing
+   * before Vault 1.10, or if the token may not see them.
    */
   public Optional<Map<String, String>> runningRequests()
       throws VaultException, InterruptedException {
@@ -221,7 +224,8 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
   }
 
   /**
-   * Revokes a token that comes from a login. Renews a token that the user supplied, so that it doesn't expire before the next backup. Works even if this thread was interrupted.
+   * Revokes a token that comes from a login. Renews a token that the user supplied, so that it
+   * doesn't expire before the next backup. Works even if this thread was interrupted.
    */
   public RevocationResult end() throws InterruptedException {
     boolean wasInterrupted = Thread.interrupted();
@@ -259,7 +263,10 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     }
   }
 
-  /** Revokes the token. After a failure, retries at the current active node, because the leader may have changed. */
+  /**
+   * Revokes the token. After a failure, retries at the current active node, because the leader may
+   * have changed.
+   */
   private RevocationResult revoke() throws InterruptedException {
     Instant now = Instant.now();
     Duration half = Duration.between(now, vault.sender().deadline()).dividedBy(2);

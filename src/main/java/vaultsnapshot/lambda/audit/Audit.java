@@ -30,7 +30,8 @@ import vaultsnapshot.lambda.check.BucketCheck;
 import vaultsnapshot.lambda.check.SetupReport;
 
 /**
- * Checks that no snapshot is missing or damaged, and that the bucket's settings protect the snapshots. It changes nothing, but stores a record for the next audit.
+ * Checks that no snapshot is missing or damaged, and that the bucket's settings protect the
+ * snapshots. It changes nothing, but stores a record for the next audit.
  */
 public final class Audit {
   /** S3 can take two extra days to apply a lifecycle rule of one day. */
@@ -91,7 +92,8 @@ public final class Audit {
   }
 
   /**
-   * Like {@link #run()}, but stores nothing. A local test run's record would mark problems as known, so the next real audit would send no alert.
+   * Like {@link #run()}, but stores nothing. A local test run's record would mark problems as
+   * known, so the next real audit would send no alert.
    */
   public AuditReport runWithoutRecord() throws IOException, InterruptedException {
     return run(false);
@@ -224,7 +226,8 @@ public final class Audit {
     if (replica.isEmpty()) {
       return;
     }
-    // S3 doesn't say when replication was turned on, so use the time of the first audit that saw this replica.
+    // S3 doesn't say when replication was turned on, so use the time of the first audit that saw
+    // this replica.
     Instant since =
         previous
             .flatMap(AuditRecord::copy)
@@ -260,7 +263,10 @@ public final class Audit {
     }
   }
 
-  /** Reports unrecognized content under the cluster's prefix. Under the snapshot's key, it would count as a new problem every day. */
+  /**
+   * Reports unrecognized content under the cluster's prefix. Under the snapshot's key, it would
+   * count as a new problem every day.
+   */
   private void reportUnknown(List<String> content) {
     if (!content.isEmpty()) {
       problems.add(

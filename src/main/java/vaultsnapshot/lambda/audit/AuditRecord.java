@@ -16,8 +16,8 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 
 /**
- * The state that one backup audit saves for the next. It is stored as JSON, because a listing shows what exists,
- * but not what should exist. Commands read a part of it as {@link LastAudit}.
+ * The state that one backup audit saves for the next. It is stored as JSON, because a listing shows
+ * what exists, but not what should exist. Commands read a part of it as {@link LastAudit}.
  *
  * @param snapshots all snapshots that existed
  * @param losses deletions that can still be undone

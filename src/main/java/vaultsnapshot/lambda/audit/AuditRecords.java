@@ -15,7 +15,10 @@ import vaultsnapshot.core.errors.ExplainedException;
  * overwriting. Backups tag older records, so that they expire.
  */
 record AuditRecords(SnapshotCatalog catalog, SnapshotListing folder) {
-  /** How long to keep retrying an unreadable record before starting a new history. By then, S3 may have permanently erased the deleted snapshots that the record could reveal. */
+  /**
+   * How long to keep retrying an unreadable record before starting a new history. By then, S3 may
+   * have permanently erased the deleted snapshots that the record could reveal.
+   */
   private static final Duration MAX_WAIT = Duration.ofDays(7);
 
   /**
@@ -56,13 +59,17 @@ record AuditRecords(SnapshotCatalog catalog, SnapshotListing folder) {
   }
 
   /**
-   * Returns whether the whole prefix was deleted. The records are then gone too, but S3 still has a delete marker for the marker object.
+   * Returns whether the whole prefix was deleted. The records are then gone too, but S3 still has a
+   * delete marker for the marker object.
    */
   private boolean wereDeleted() throws IOException, InterruptedException {
     return keys().isEmpty() && catalog.bucket().isDeleted(mark());
   }
 
-  /** Returns whether the newest record is older than the limit. If all records were deleted, it was older than every snapshot that exists now. */
+  /**
+   * Returns whether the newest record is older than the limit. If all records were deleted, it was
+   * older than every snapshot that exists now.
+   */
   private boolean isOlderThan(Instant limit) {
     return keys().isEmpty()
         ? folder.snapshots().stream().anyMatch(listed -> !listed.storedAt().isAfter(limit))
@@ -85,7 +92,10 @@ record AuditRecords(SnapshotCatalog catalog, SnapshotListing folder) {
     return folder.auditRecords();
   }
 
-  /** Returns the key of a marker object that never expires, so its deletion reveals that the records were deleted. */
+  /**
+   * Returns the key of a marker object that never expires, so its deletion reveals that the records
+   * were deleted.
+   */
   private String mark() {
     return catalog.auditRecordKey(Instant.EPOCH);
   }

@@ -26,10 +26,14 @@ import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
 
 /**
- * Reads stored snapshots and verifies them, least recently verified first. So if an audit runs out of time, the next one continues.
+ * Reads stored snapshots and verifies them, least recently verified first. So if an audit runs out
+ * of time, the next one continues.
  */
 final class ReadBack {
-  /** The prefix of the defect message for a snapshot that is too large to read within one audit. Older records use the same prefix. */
+  /**
+   * The prefix of the defect message for a snapshot that is too large to read within one audit.
+   * Older records use the same prefix.
+   */
   static final String TOO_LARGE = "The backup audit can't verify snapshots of this size";
 
   static final String TOO_SLOW =
@@ -38,7 +42,10 @@ final class ReadBack {
 
   private static final Duration INTERVAL = Duration.ofDays(30);
 
-  /** The maximum number of due snapshots that one audit reads. With the default settings, daily audits get through all snapshots older than the interval within a week. */
+  /**
+   * The maximum number of due snapshots that one audit reads. With the default settings, daily
+   * audits get through all snapshots older than the interval within a week.
+   */
   private static final int MAX_COUNT = 3;
 
   private final Log log;
@@ -159,7 +166,8 @@ final class ReadBack {
     SnapshotName name = candidate.listed().name();
     Optional<BucketObject> version = catalog.find(name);
     if (version.isEmpty()) {
-      // The snapshot expired during the audit, or the 404 came from a gateway. Keep any damage that was found earlier.
+      // The snapshot expired during the audit, or the 404 came from a gateway. Keep any damage that
+      // was found earlier.
       return candidate.audited().defect().filter(known -> known.startsWith(LastAudit.DAMAGED));
     }
     SealEntries.Collector seal = new SealEntries.Collector();

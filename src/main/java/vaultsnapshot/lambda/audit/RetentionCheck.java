@@ -38,7 +38,10 @@ record RetentionCheck(
     Optional<AuditRecord> previous,
     Instant now,
     ProblemList problems) {
-  /** How long a deletion is reported. S3 keeps deleted snapshots for seven days, and then erases them permanently. */
+  /**
+   * How long a deletion is reported. S3 keeps deleted snapshots for seven days, and then erases
+   * them permanently.
+   */
   private static final Duration REPORTED = Duration.ofDays(7);
 
   /** Checking one expiring snapshot costs up to five S3 requests. */
@@ -163,7 +166,8 @@ record RetentionCheck(
       String key = each.name().key();
       tags.put(key, each.expiryTag());
       if (tags.size() <= MAX_DUE) {
-        // If the tag can't be read, keep the previously recorded one, so that a kept snapshot isn't recorded as expiring.
+        // If the tag can't be read, keep the previously recorded one, so that a kept snapshot isn't
+        // recorded as expiring.
         knownTag(key).ifPresent(tag -> tags.put(key, tag));
         problems.check(key, () -> tags.put(key, checkTag(due, each)));
       }
@@ -191,7 +195,8 @@ record RetentionCheck(
       return tag.or(() -> knownTag(stay.name().key())).orElse(stay.expiryTag());
     }
     Instant end = known.get();
-    // Allow backups a few days to catch up on tagging after an outage or a change of the retention settings.
+    // Allow backups a few days to catch up on tagging after an outage or a change of the retention
+    // settings.
     Instant limit = folder.newestTimeUpTo(folder.newestTime().minus(DueSnapshots.MAX_DELAY));
     if (end.isBefore(limit)
         && DueSnapshots.days(catalog, folder, limit).orElse(days).equals(days)) {

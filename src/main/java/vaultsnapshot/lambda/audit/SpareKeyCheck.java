@@ -30,7 +30,10 @@ import vaultsnapshot.lambda.audit.AuditRecord.AuditedSpareKey;
  * can write or tag objects under that prefix.
  */
 final class SpareKeyCheck {
-  /** How long a missing spare key is reported. The warning must stop eventually, because users also delete spare keys on purpose. */
+  /**
+   * How long a missing spare key is reported. The warning must stop eventually, because users also
+   * delete spare keys on purpose.
+   */
   private static final Duration REPORT_LOSS = Duration.ofDays(30);
 
   private static final String PURPOSE =
@@ -123,7 +126,10 @@ final class SpareKeyCheck {
     return Printable.shellWord(folder.bucket().settings().fullKey(key));
   }
 
-  /** Reports a problem if no spare key matches the newest snapshot's KMS key, root key and recovery keys. */
+  /**
+   * Reports a problem if no spare key matches the newest snapshot's KMS key, root key and recovery
+   * keys.
+   */
   void checkFit(SealEntries newest) {
     // A cluster that no longer uses the AWS KMS seal needs no spare key.
     if (intact.isEmpty() || newest.kmsKeyArn().isEmpty()) {

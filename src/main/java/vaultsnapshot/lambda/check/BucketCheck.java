@@ -110,7 +110,8 @@ public record BucketCheck(Bucket bucket) {
       Optional<Integer> found = shortest(own, LifecycleRule::expirationDays);
       Optional<Integer> expected = days.map(tier::days).or(() -> found);
       if (found.isEmpty()) {
-        // Only these two rules are required, because only earlier versions set the other tiers' tags.
+        // Only these two rules are required, because only earlier versions set the other tiers'
+        // tags.
         if (tier == Tier.HOURLY || tier == Tier.MANUAL) {
           differences.add("no rule expires " + tier.tagValue() + " snapshots");
         }

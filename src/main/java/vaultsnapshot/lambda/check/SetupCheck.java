@@ -195,7 +195,8 @@ public final class SetupCheck {
   }
 
   /**
-   * Tests that the bucket rejects overwrites by uploading the newest receipt again, unchanged. The function couldn't delete a separate test object.
+   * Tests that the bucket rejects overwrites by uploading the newest receipt again, unchanged. The
+   * function couldn't delete a separate test object.
    */
   private void checkOverwriting(Bucket bucket, Optional<ListedSnapshot> newest)
       throws InterruptedException {
@@ -221,7 +222,10 @@ public final class SetupCheck {
     }
   }
 
-  /** Warns if S3 doesn't use the stack's KMS key. CloudFormation can't change the encryption of a bucket that the stack didn't create. */
+  /**
+   * Warns if S3 doesn't use the stack's KMS key. CloudFormation can't change the encryption of a
+   * bucket that the stack didn't create.
+   */
   private void checkEncryption(Optional<String> keyArn) {
     Optional<String> expected = dependencies.settings().storage().kmsKeyArn();
     if (expected.isPresent() && !expected.equals(keyArn)) {

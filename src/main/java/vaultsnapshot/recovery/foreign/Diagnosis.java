@@ -12,7 +12,8 @@ import vaultsnapshot.recovery.foreign.Format.Kind;
  *
  * @param layers describes each layer, the outermost first
  * @param kind the kind of the innermost layer
- * @param filters the commands of a shell pipeline that extracts the content; empty if there is no such pipeline
+ * @param filters the commands of a shell pipeline that extracts the content; empty if there is no
+ *     such pipeline
  * @param advice what to do if there is no pipeline
  */
 record Diagnosis(List<String> layers, Kind kind, Optional<List<String>> filters, String advice) {
@@ -43,7 +44,10 @@ record Diagnosis(List<String> layers, Kind kind, Optional<List<String>> filters,
     return new Diagnosis(layers, kind, filters.map(rest -> join(List.of(programs), rest)), advice);
   }
 
-  /** Replaces the pipeline with advice to unpack manually, for archives in which tar or unzip might not extract the right content. */
+  /**
+   * Replaces the pipeline with advice to unpack manually, for archives in which tar or unzip might
+   * not extract the right content.
+   */
   Diagnosis byHand() {
     return filters.isEmpty()
         ? this

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
 /**
- * The file formats that users mistake for a snapshot, identified by their first bytes. The first matching constant wins. In the patterns, each character is one byte.
+ * The file formats that users mistake for a snapshot, identified by their first bytes. The first
+ * matching constant wins. In the patterns, each character is one byte.
  */
 enum Format {
   TERMINAL(
@@ -56,14 +57,16 @@ enum Format {
       Kind.UNUSABLE,
       "Vault can't restore it. If you have the node's whole data directory, follow"
           + " docs/outage/quorum-lost.md."),
-  // Without --pinentry-mode loopback, gpg can't ask for a passphrase while it reads from standard input.
+  // Without --pinentry-mode loopback, gpg can't ask for a passphrase while it reads from standard
+  // input.
   GPG(
       "-----BEGIN PGP MESSAGE|(\\x84.|\\x85..|\\xc1..?)[\\x03\\x06]|[\\x8c\\xc3].[\\x04-\\x06]",
       "data encrypted with gpg",
       Kind.ENCRYPTED,
       "",
       "gpg --pinentry-mode loopback --decrypt"),
-  // No command can be suggested, because the file records neither the cipher nor the key derivation function.
+  // No command can be suggested, because the file records neither the cipher nor the key derivation
+  // function.
   OPENSSL(
       "Salted__",
       "data encrypted with 'openssl enc'",
@@ -112,7 +115,10 @@ enum Format {
       "If your backup script encrypted or compressed it, decrypt or decompress it first."
           + " Otherwise, it is damaged or isn't a snapshot.");
 
-  /** How many bytes to inspect: enough for a snapshot's {@code meta.json}, which is under 8 KiB, and the start of the next member. */
+  /**
+   * How many bytes to inspect: enough for a snapshot's {@code meta.json}, which is under 8 KiB, and
+   * the start of the next member.
+   */
   static final int START_BYTES = 16 << 10;
 
   static final String FOUR_FILES =
@@ -129,7 +135,9 @@ enum Format {
   private static final Pattern REPACKED_IN_GZIP =
       Pattern.compile("\\x1f\\x8b|(?!meta\\.json\\x00).{257}ustar", Pattern.DOTALL);
 
-  /** Categories in ascending priority. In an archive, the member with the highest one is reported. */
+  /**
+   * Categories in ascending priority. In an archive, the member with the highest one is reported.
+   */
   enum Kind {
     /** The file couldn't be unpacked. */
     BROKEN,
@@ -149,7 +157,10 @@ enum Format {
   final Kind kind;
   final String advice;
 
-  /** The shell command that decodes this format from stdin to stdout. Only for formats that this code can't open. */
+  /**
+   * The shell command that decodes this format from stdin to stdout. Only for formats that this
+   * code can't open.
+   */
   final String filter;
 
   Format(String signature, String description, Kind kind) {
@@ -177,7 +188,8 @@ enum Format {
   }
 
   /**
-   * Returns whether a file's outer layer is a common way to repackage a snapshot. Scripts rely on a different exit code for these formats, whatever is inside.
+   * Returns whether a file's outer layer is a common way to repackage a snapshot. Scripts rely on a
+   * different exit code for these formats, whatever is inside.
    */
   static boolean isRepacked(byte[] start) {
     return switch (of(start)) {
@@ -203,7 +215,9 @@ enum Format {
     return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 
-  /** Decompresses as much of a file's start as possible, which is nothing if it isn't a gzip file. */
+  /**
+   * Decompresses as much of a file's start as possible, which is nothing if it isn't a gzip file.
+   */
   private static byte[] gunzip(byte[] start) {
     ByteArrayOutputStream content = new ByteArrayOutputStream();
     try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(start))) {

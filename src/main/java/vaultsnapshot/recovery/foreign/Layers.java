@@ -20,7 +20,9 @@ import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.recovery.foreign.Format.Kind;
 
 /**
- * Unpacks a file's nested formats as the suggested command would, and verifies the snapshot inside. A command is therefore suggested only if everything readable in the file is intact. Nothing is written to disk.
+ * Unpacks a file's nested formats as the suggested command would, and verifies the snapshot inside.
+ * A command is therefore suggested only if everything readable in the file is intact. Nothing is
+ * written to disk.
  *
  * @param newFolder an unused directory name for the suggested command
  */
@@ -90,7 +92,10 @@ record Layers(String newFolder) {
     }
   }
 
-  /** Returns whether a failure comes from an interruption or the file's source, such as S3, instead of its content. */
+  /**
+   * Returns whether a failure comes from an interruption or the file's source, such as S3, instead
+   * of its content.
+   */
   private static boolean isOutage(IOException failure) {
     return failure instanceof InterruptedIOException
         || failure instanceof ClosedChannelException

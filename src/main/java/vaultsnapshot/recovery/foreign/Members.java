@@ -17,14 +17,20 @@ import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.foreign.Format.Kind;
 
-/** Finds the snapshot among the files of an archive. The archive can also contain an unpacked snapshot's four files. */
+/**
+ * Finds the snapshot among the files of an archive. The archive can also contain an unpacked
+ * snapshot's four files.
+ */
 final class Members {
   private static final List<String> FOUR_FILES =
       List.of("meta.json", "state.bin", "SHA256SUMS", "SHA256SUMS.sealed");
 
   private static final int MAX_SUMS_BYTES = 8 << 10;
 
-  /** Matches names that are safe to pass to tar and unzip: without a leading dash, wildcards, escapes or path traversal. */
+  /**
+   * Matches names that are safe to pass to tar and unzip: without a leading dash, wildcards,
+   * escapes or path traversal.
+   */
   private static final Pattern PLAIN_NAME = Pattern.compile("(?!-|.*\\.\\./)[ -~&&[^*?\\[\\\\]]+");
 
   private final Examiner examiner;

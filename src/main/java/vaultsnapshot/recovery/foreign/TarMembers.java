@@ -10,7 +10,9 @@ import java.util.regex.Pattern;
 import vaultsnapshot.core.archive.TarHeader;
 import vaultsnapshot.core.stream.BulkReadInputStream;
 
-/** Reads the files of any tar archive. Reading from this stream returns the current file's content. */
+/**
+ * Reads the files of any tar archive. Reading from this stream returns the current file's content.
+ */
 final class TarMembers extends BulkReadInputStream {
   private static final char GNU_LONG_NAME = 'L';
   private static final int MAX_NAME_BYTES = 8 << 10;

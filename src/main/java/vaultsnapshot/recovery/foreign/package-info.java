@@ -1,6 +1,6 @@
 /**
- * Identifies a file that isn't a plain snapshot, and suggests how to extract the snapshot from it. Start
- * reading at {@code ForeignFile}.
+ * Identifies a file that isn't a plain snapshot, and suggests how to extract the snapshot from it.
+ * Start reading at {@code ForeignFile}.
  */
 @NullMarked
 package vaultsnapshot.recovery.foreign;

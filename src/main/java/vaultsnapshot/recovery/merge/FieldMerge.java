@@ -27,9 +27,10 @@ import vaultsnapshot.recovery.snapshot.items.Fields;
  *   <tr><td>changed it<td>something else<td>a conflict: it stays
  * </table>
  *
- * <p>Only a few fields are merged independently. All others are merged as one unit. A pause writes records without the
- * server's checks, and two valid sets of settings can give a dangerous mixture: an AppRole with its
- * old, empty list of networks and a later {@code bind_secret_id=false} lets anybody in.
+ * <p>Only a few fields are merged independently. All others are merged as one unit. A pause writes
+ * records without the server's checks, and two valid sets of settings can give a dangerous mixture:
+ * an AppRole with its old, empty list of networks and a later {@code bind_secret_id=false} lets
+ * anybody in.
  */
 public final class FieldMerge {
   /** The field with the data of a KV secret. */

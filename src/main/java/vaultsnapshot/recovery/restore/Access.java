@@ -20,7 +20,8 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 
 /**
- * How the operator can log in after a restore. A self-initialized cluster has neither a root token nor recovery keys to keep.
+ * How the operator can log in after a restore. A self-initialized cluster has neither a root token
+ * nor recovery keys to keep.
  *
  * @param keepsRootTokens whether the target has root tokens, and they stay valid
  * @param carriedOver the target's root tokens that the snapshot doesn't have, the oldest first
@@ -108,7 +109,10 @@ public record Access(
     return !token.isBatch() && token.createdAt().isAfter(time);
   }
 
-  /** Returns whether one of these leases belongs to the token. A lease has only its token's hash, so this compares the accessor in the token's record. */
+  /**
+   * Returns whether one of these leases belongs to the token. A lease has only its token's hash, so
+   * this compares the accessor in the token's record.
+   */
   private static boolean isAmong(TokenStatus token, List<Lease> leases, Decrypted data)
       throws IOException {
     Set<String> keys =
@@ -132,7 +136,10 @@ public record Access(
     return shares > 0;
   }
 
-  /** Lists the ways to log in after the restore. Only auth methods in the root namespace count, because only they can issue an administrator's token. */
+  /**
+   * Lists the ways to log in after the restore. Only auth methods in the root namespace count,
+   * because only they can issue an administrator's token.
+   */
   private static List<String> logins(OpenSnapshot snapshot) throws IOException {
     List<String> logins = new ArrayList<>();
     for (Mount mount : snapshot.namespace("").mounts()) {

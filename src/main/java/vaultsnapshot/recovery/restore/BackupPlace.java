@@ -8,7 +8,10 @@ import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 
-/** Where the pre-restore backup is stored. Under another cluster's S3 prefix, it would become that cluster's newest snapshot and trigger an alarm. */
+/**
+ * Where the pre-restore backup is stored. Under another cluster's S3 prefix, it would become that
+ * cluster's newest snapshot and trigger an alarm.
+ */
 public enum BackupPlace {
   NONE,
   LOCAL_FILE,

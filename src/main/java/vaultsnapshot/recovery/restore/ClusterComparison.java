@@ -49,7 +49,10 @@ public record ClusterComparison(
         : Source.TARGET;
   }
 
-  /** Returns whether {@code CLUSTER_NAME} is accepted as the confirmation instead of the host name. It only names an S3 prefix, so it is accepted only if the target took the snapshot or is empty. */
+  /**
+   * Returns whether {@code CLUSTER_NAME} is accepted as the confirmation instead of the host name.
+   * It only names an S3 prefix, so it is accepted only if the target took the snapshot or is empty.
+   */
   public boolean acceptsClusterName() {
     return source() == Source.TARGET || target.contents().isEmpty();
   }
@@ -63,12 +66,18 @@ public record ClusterComparison(
     return stored.reporting(reportedVersion.orElse(""));
   }
 
-  /** Returns whether the user has yet to say if the source cluster is still running ({@code --copy} or {@code --move}). */
+  /**
+   * Returns whether the user has yet to say if the source cluster is still running ({@code --copy}
+   * or {@code --move}).
+   */
   public boolean needsDecision(OldCluster oldCluster) {
     return oldCluster == OldCluster.UNKNOWN && !newCluster && source() != Source.TARGET;
   }
 
-  /** Returns whether the restore can't continue without {@code --copy} or {@code --move}, so that a script must pass one. */
+  /**
+   * Returns whether the restore can't continue without {@code --copy} or {@code --move}, so that a
+   * script must pass one.
+   */
   public boolean requiresDecision(OldCluster oldCluster) {
     return needsRewriting() && needsDecision(oldCluster);
   }
@@ -78,7 +87,9 @@ public record ClusterComparison(
     return target.openBao() != origin.isOpenBao();
   }
 
-  /** Returns whether the snapshot has a different seal type or external seal key than the target. */
+  /**
+   * Returns whether the snapshot has a different seal type or external seal key than the target.
+   */
   public boolean changesKey() {
     return !target.seal().hasKeyOf(origin.seal());
   }
@@ -119,7 +130,11 @@ public record ClusterComparison(
     }
   }
 
-  /** Refuses {@code --copy} into the cluster that took the snapshot. On Kubernetes, a real copy has the same node addresses and engines, so only the cluster ID in the decrypted snapshot tells them apart. */
+  /**
+   * Refuses {@code --copy} into the cluster that took the snapshot. On Kubernetes, a real copy has
+   * the same node addresses and engines, so only the cluster ID in the decrypted snapshot tells
+   * them apart.
+   */
   public void requireOtherCluster(OpenSnapshot snapshot, OldCluster oldCluster) throws IOException {
     if (oldCluster != OldCluster.RUNS) {
       return;

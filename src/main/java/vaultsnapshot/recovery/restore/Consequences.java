@@ -13,9 +13,11 @@ import vaultsnapshot.recovery.snapshot.Lease;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /**
- * How a restore affects what it can't revert: external databases, existing ciphertexts and clients. It contains no secrets.
+ * How a restore affects what it can't revert: external databases, existing ciphertexts and clients.
+ * It contains no secrets.
  *
- * @param items empty if the snapshot wasn't compared with the current data. The other components then reflect only the snapshot
+ * @param items empty if the snapshot wasn't compared with the current data. The other components
+ *     then reflect only the snapshot
  * @param mayUnsealOthers whether the snapshot has a transit key, which can be another Vault's seal
  */
 public record Consequences(

@@ -17,7 +17,10 @@ import vaultsnapshot.recovery.snapshot.edit.Plugin;
 final class DeclaredInCluster {
   private DeclaredInCluster() {}
 
-  /** Reads the declarations from a fresh snapshot, or else through the API. Returns nothing if the API denies the token. */
+  /**
+   * Reads the declarations from a fresh snapshot, or else through the API. Returns nothing if the
+   * API denies the token.
+   */
   static Optional<Declarations> read(
       DataApi api, TargetCluster target, Optional<OpenSnapshot> current)
       throws IOException, InterruptedException {
@@ -30,7 +33,10 @@ final class DeclaredInCluster {
     return Task.unlessRefused(() -> new Declarations(devices(api), plugins(api)));
   }
 
-  /** Combines two endpoints: only the sanitized configuration shows which audit devices are declared, and only {@code sys/audit} shows their options. */
+  /**
+   * Combines two endpoints: only the sanitized configuration shows which audit devices are
+   * declared, and only {@code sys/audit} shows their options.
+   */
   private static List<JsonObject> devices(DataApi api) throws IOException, InterruptedException {
     List<JsonObject> declared =
         Json.objects(api.read("sys/config/state/sanitized").orElse(Json.of()), "audits");

@@ -4,7 +4,8 @@ import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /**
- * The decrypted snapshots that are available for planning a restore. A plain restore needs no keys, so either one can be missing.
+ * The decrypted snapshots that are available for planning a restore. A plain restore needs no keys,
+ * so either one can be missing.
  *
  * @param current a fresh snapshot of the target
  * @param problem why something is missing that the plan could use

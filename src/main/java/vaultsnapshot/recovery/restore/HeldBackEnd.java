@@ -7,7 +7,10 @@ import vaultsnapshot.core.stream.BulkReadInputStream;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.vault.RaftApi;
 
-/** Streams an archive, and runs a callback before it releases the last bytes. Vault doesn't restore an archive until it has them. */
+/**
+ * Streams an archive, and runs a callback before it releases the last bytes. Vault doesn't restore
+ * an archive until it has them.
+ */
 final class HeldBackEnd extends BulkReadInputStream {
   private final InputStream archive;
   private final IoRunnable beforeEnd;

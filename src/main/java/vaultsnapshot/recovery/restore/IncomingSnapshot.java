@@ -31,7 +31,8 @@ public sealed interface IncomingSnapshot {
   }
 
   /**
-   * A snapshot that was rewritten for the server: by {@code restore}, in a pause, or by {@code open}. It has the server's own seal and nodes.
+   * A snapshot that was rewritten for the server: by {@code restore}, in a pause, or by {@code
+   * open}. It has the server's own seal and nodes.
    *
    * @param fresh a complete snapshot that the server has just sent
    */

@@ -85,7 +85,9 @@ public record InstalledServer(Path program, ServerVersion version) {
         .findFirst();
   }
 
-  /** Runs the program's {@code version} command. Returns nothing if it is neither Vault nor OpenBao. */
+  /**
+   * Runs the program's {@code version} command. Returns nothing if it is neither Vault nor OpenBao.
+   */
   private static Optional<InstalledServer> identify(Path program)
       throws IOException, InterruptedException {
     ProcessBuilder builder =

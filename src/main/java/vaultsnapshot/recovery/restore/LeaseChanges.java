@@ -22,7 +22,8 @@ import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 /**
  * What a restore does to tokens and leases.
  *
- * @param expiring the tokens and leases that have expired in the snapshot, or belong to an expired token
+ * @param expiring the tokens and leases that have expired in the snapshot, or belong to an expired
+ *     token
  * @param forgotten the tokens and leases that the snapshot doesn't have
  * @param revived the tokens that were revoked or used up since the snapshot
  * @param revivedRootTokens the same for root tokens without a lease, by their times of creation
@@ -58,7 +59,8 @@ public record LeaseChanges(
             expiring.add(old);
           }
         });
-    // Only tokens become valid again. A dynamic secret's lease is restored too, but its database or cloud user isn't.
+    // Only tokens become valid again. A dynamic secret's lease is restored too, but its database or
+    // cloud user isn't.
     List<Lease> revived =
         unmatched.values().stream().filter(old -> old.isToken() && !ending.contains(old)).toList();
     return new LeaseChanges(expiring, forgotten, revived, rootTokens);
@@ -70,7 +72,10 @@ public record LeaseChanges(
     return leases;
   }
 
-  /** Returns the leases that expire right after the restore. When a token expires, Vault also revokes its child tokens and all their leases. */
+  /**
+   * Returns the leases that expire right after the restore. When a token expires, Vault also
+   * revokes its child tokens and all their leases.
+   */
   private static Set<Lease> endingAtOnce(OpenSnapshot snapshot, Collection<Lease> all, Instant now)
       throws IOException {
     Deque<String> pending = new ArrayDeque<>();
@@ -92,7 +97,10 @@ public record LeaseChanges(
     return ending;
   }
 
-  /** Maps each token to its child tokens and leases. All are identified by the last segment of their storage keys. */
+  /**
+   * Maps each token to its child tokens and leases. All are identified by the last segment of their
+   * storage keys.
+   */
   private static Map<String, List<String>> ownedByTokens(OpenSnapshot snapshot) throws IOException {
     List<String> indexes = new ArrayList<>();
     for (String path : snapshot.readableNamespaces()) {
@@ -104,7 +112,8 @@ public record LeaseChanges(
         indexes,
         (key, content) -> {
           String owner = storedName(key.substring(0, key.lastIndexOf('/')));
-          // In the lease index, the storage key has only a hash of the lease ID. The record's content is the ID itself.
+          // In the lease index, the storage key has only a hash of the lease ID. The record's
+          // content is the ID itself.
           String member = key.contains("sys/expire/") ? new String(content.read(), UTF_8) : key;
           owned.computeIfAbsent(owner, _ -> new ArrayList<>()).add(storedName(member));
         });

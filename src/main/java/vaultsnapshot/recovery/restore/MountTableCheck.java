@@ -11,11 +11,17 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
 
-/** Checks that the mount table fits in one of Vault's storage entries. Vault accepts a snapshot with a larger table, but if it must rewrite the table at startup, no node becomes active. */
+/**
+ * Checks that the mount table fits in one of Vault's storage entries. Vault accepts a snapshot with
+ * a larger table, but if it must rewrite the table at startup, no node becomes active.
+ */
 final class MountTableCheck {
   private static final long DEFAULT_LIMIT_BYTES = 1 << 20;
 
-  /** Leaves a margin, because Vault adds its own mounts and fields to the table, and compresses it differently. */
+  /**
+   * Leaves a margin, because Vault adds its own mounts and fields to the table, and compresses it
+   * differently.
+   */
   private static final double SAFE_SHARE = 0.9;
 
   private MountTableCheck() {}
@@ -46,7 +52,10 @@ final class MountTableCheck {
     return Optional.of(new TargetWarning.LargeMountTable(table.bytes(), limit));
   }
 
-  /** Reads Raft's {@code max_entry_size}. Returns nothing if the token can't read the configuration, or Vault doesn't show the setting. */
+  /**
+   * Reads Raft's {@code max_entry_size}. Returns nothing if the token can't read the configuration,
+   * or Vault doesn't show the setting.
+   */
   private static Optional<Long> readLimit(VaultSession cluster) throws InterruptedException {
     JsonObject configuration;
     try {

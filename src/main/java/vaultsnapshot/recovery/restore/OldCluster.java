@@ -8,7 +8,10 @@ public enum OldCluster {
   RUNS,
   /** The snapshot's cluster no longer runs, so the restore is a move. */
   IS_GONE,
-  /** The user didn't say. The restore treats the source cluster as gone, because existing scripts rely on that. */
+  /**
+   * The user didn't say. The restore treats the source cluster as gone, because existing scripts
+   * rely on that.
+   */
   UNKNOWN;
 
   public SnapshotRewriter.Purpose purpose() {

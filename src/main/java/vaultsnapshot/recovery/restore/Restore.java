@@ -63,7 +63,10 @@ public final class Restore {
   private final Consumer<Stage> progress;
   private final Polling polling;
 
-  /** A marker that is written to the token's cubbyhole before the restore. When it is gone, the snapshot has been applied. */
+  /**
+   * A marker that is written to the token's cubbyhole before the restore. When it is gone, the
+   * snapshot has been applied.
+   */
   private final String mark = UUID.randomUUID().toString();
 
   /** Volatile, because the HTTP client reads the snapshot on another thread. */
@@ -116,7 +119,8 @@ public final class Restore {
 
   /**
    * Returns the nodes that need a restart, in the right order. Until then, OpenBao's standbys use
-   * the previous policies and mounts. The active node comes last: once restarted, the others use the restored keys for cluster traffic, and can't reach a node that has the previous keys.
+   * the previous policies and mounts. The active node comes last: once restarted, the others use
+   * the restored keys for cluster traffic, and can't reach a node that has the previous keys.
    */
   public List<URI> nodesToRestart() {
     return target.standbys().isEmpty()
@@ -124,7 +128,10 @@ public final class Restore {
         : target.addresses().stream().filter(node -> !isKnownAsUnsealed(node)).toList();
   }
 
-  /** An address that several nodes share doesn't count, because a load balancer's response doesn't show which node was unsealed. */
+  /**
+   * An address that several nodes share doesn't count, because a load balancer's response doesn't
+   * show which node was unsealed.
+   */
   private boolean isKnownAsUnsealed(URI node) {
     return unsealed.contains(node) && Collections.frequency(target.addresses(), node) == 1;
   }
@@ -181,7 +188,10 @@ public final class Restore {
     }
   }
 
-  /** Waits until the snapshot is applied. From outside, a deadlocked node looks like a busy one, so the error sends the user to the node's log. */
+  /**
+   * Waits until the snapshot is applied. From outside, a deadlocked node looks like a busy one, so
+   * the error sends the user to the node's log.
+   */
   private void awaitCompletion(boolean marked) throws IOException, InterruptedException {
     Instant latestStart = polling.clock().instant().plus(START_TIMEOUT);
     Task<Boolean> finished = () -> hasFinished(marked, latestStart);
@@ -294,7 +304,10 @@ public final class Restore {
     return false;
   }
 
-  /** Returns what to look for in the node's log. From outside, a node that was killed after a deadlock looks like one that failed on its own. */
+  /**
+   * Returns what to look for in the node's log. From outside, a node that was killed after a
+   * deadlock looks like one that failed on its own.
+   */
   private String logAdvice(String otherCauses) {
     return target.openBao()
         ? "Find the cause in the node's log, such as %s, and fix it.".formatted(otherCauses)
@@ -307,7 +320,10 @@ public final class Restore {
     return check().vault().system().leaderAddress(active.address());
   }
 
-  /** Checks the active node for the marker. Persistent errors end the wait: a node whose audit device fails is active, but rejects every request. */
+  /**
+   * Checks the active node for the marker. Persistent errors end the wait: a node whose audit
+   * device fails is active, but rejects every request.
+   */
   private boolean activeNodeIsMarked() throws IOException, InterruptedException {
     try {
       return isMarked(active);
@@ -330,7 +346,10 @@ public final class Restore {
     }
   }
 
-  /** Reads the marker from the active node, because a lagging OpenBao standby lacks it too. The restore invalidates the session's pin to that node, so this pins it again. */
+  /**
+   * Reads the marker from the active node, because a lagging OpenBao standby lacks it too. The
+   * restore invalidates the session's pin to that node, so this pins it again.
+   */
   private boolean isMarked(ActiveNode node) throws VaultException, InterruptedException {
     VaultSession session = check().at(node);
     return (toReceiver.isPinned() ? session.pinned() : session).raft().isMarked(mark);
@@ -340,7 +359,10 @@ public final class Restore {
     return check().vault().system().isSealed(node);
   }
 
-  /** Returns a session with a short timeout for one poll, because nodes don't respond while they apply the snapshot. */
+  /**
+   * Returns a session with a short timeout for one poll, because nodes don't respond while they
+   * apply the snapshot.
+   */
   private VaultSession check() {
     return cluster.within(CHECK_TIMEOUT);
   }
@@ -394,7 +416,8 @@ public final class Restore {
       }
       return true;
     } catch (VaultException silent) {
-      // The other nodes may be enough for a quorum, and the result lists the nodes that weren't unsealed.
+      // The other nodes may be enough for a quorum, and the result lists the nodes that weren't
+      // unsealed.
       return false;
     }
   }

@@ -101,7 +101,10 @@ public record RestoreDamage(
     return new PlainRestore(plain.incoming(), archive::open, archive.sizeBytes(), plain.report());
   }
 
-  /** Removes the damaged policies from the result's failures, because the user accepted them with the plan. */
+  /**
+   * Removes the damaged policies from the result's failures, because the user accepted them with
+   * the plan.
+   */
   public RestoreResult acceptIn(RestoreResult result) {
     Set<String> paths =
         inSnapshot().records().stream().map(DamagedRecord::path).collect(Collectors.toSet());

@@ -11,7 +11,9 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.Declarations;
 
 /**
- * Compares a snapshot with what may have changed since it was taken: the servers' configuration files, external systems and clients. Most checks need the unseal keys. A check that can't run never stops the restore.
+ * Compares a snapshot with what may have changed since it was taken: the servers' configuration
+ * files, external systems and clients. Most checks need the unseal keys. A check that can't run
+ * never stops the restore.
  *
  * @param replacement what the cluster gets. It fits the configuration file, if that was checked
  * @param declared empty if the command couldn't read them
@@ -99,7 +101,10 @@ public record RestoreImpact(
     return consequences.filter(Consequences::isCompared).isPresent();
   }
 
-  /** Returns whether the snapshot may conflict with the audit devices or plugins in the configuration file, which would keep every node from becoming active. */
+  /**
+   * Returns whether the snapshot may conflict with the audit devices or plugins in the
+   * configuration file, which would keep every node from becoming active.
+   */
   public boolean mayContradictDeclarations() {
     return !fitsDeclarations && declared.filter(Declarations::isEmpty).isEmpty();
   }

@@ -26,7 +26,8 @@ public enum RestoreMethod {
     if (comparison.newCluster() || comparison.source() == ClusterComparison.Source.TARGET) {
       return PLAIN;
     }
-    // A cluster with the same KMS key would accept the snapshot unchanged, but lose its root tokens. That is the fallback for users without permission to use the key.
+    // A cluster with the same KMS key would accept the snapshot unchanged, but lose its root
+    // tokens. That is the fallback for users without permission to use the key.
     return mayUseKey.test(comparison.origin().seal()) ? REWRITTEN : PLAIN;
   }
 

@@ -45,7 +45,11 @@ public record RestorePlan(
     RestoreImpact impact,
     Link link) {
 
-  /** How long to retry rate-limited requests after the restore. The token may not exist in the restored data, and then can't read the quotas. Only waiting distinguishes a restored pause from an ordinary rate limit, and the user must learn of a pause soon. */
+  /**
+   * How long to retry rate-limited requests after the restore. The token may not exist in the
+   * restored data, and then can't read the quotas. Only waiting distinguishes a restored pause from
+   * an ordinary rate limit, and the user must learn of a pause soon.
+   */
   private static final Duration QUOTA_WAIT = Duration.ofSeconds(5);
 
   /** Runs the pre-restore checks against the cluster, and builds the plan. */
@@ -82,7 +86,10 @@ public record RestorePlan(
         comparison, oldCluster, warnings, needs, sealable, nodes, silent, impact, link);
   }
 
-  /** Lists the plugins that each node needs. Without keys, a snapshot reveals only their names and versions, so the file names come from the cluster's catalog. */
+  /**
+   * Lists the plugins that each node needs. Without keys, a snapshot reveals only their names and
+   * versions, so the file names come from the cluster's catalog.
+   */
   private static List<String> neededPlugins(VaultSession cluster, ClusterComparison comparison)
       throws IOException, InterruptedException {
     List<String> needs = new ArrayList<>();
@@ -99,7 +106,10 @@ public record RestorePlan(
     return needs.stream().distinct().toList();
   }
 
-  /** Describes the audit devices that each node needs. Without keys, the cluster's current devices are the best guess. */
+  /**
+   * Describes the audit devices that each node needs. Without keys, the cluster's current devices
+   * are the best guess.
+   */
   private static Optional<String> neededDevices(VaultSession cluster, ClusterComparison comparison)
       throws IOException, InterruptedException {
     Optional<JsonObject> devices =

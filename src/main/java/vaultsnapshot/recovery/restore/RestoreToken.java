@@ -34,7 +34,11 @@ public final class RestoreToken {
     }
   }
 
-  /** Checks whether a control group caused an aborted upload. A control group responds before the archive is read, so its response is lost, and its wrapping token looks like a client's write. Repeating the request with an empty body reveals that response, and can't restore anything. */
+  /**
+   * Checks whether a control group caused an aborted upload. A control group responds before the
+   * archive is read, so its response is lost, and its wrapping token looks like a client's write.
+   * Repeating the request with an empty body reveals that response, and can't restore anything.
+   */
   static void requireNoControlGroup(VaultSession activeNode, boolean force)
       throws VaultException, InterruptedException {
     try {

@@ -35,7 +35,8 @@ final class RestoredAccess {
   }
 
   /**
-   * Returns the access changes, starting with the items that the restore recreates and ending with those that it removes.
+   * Returns the access changes, starting with the items that the restore recreates and ending with
+   * those that it removes.
    *
    * @param diff from the snapshot to the current data
    */
@@ -95,7 +96,10 @@ final class RestoredAccess {
     return steps;
   }
 
-  /** Lists the policies, members and groups of a recreated entity or group. The diff has no fields for a deleted identity, so they are read from the snapshot. */
+  /**
+   * Lists the policies, members and groups of a recreated entity or group. The diff has no fields
+   * for a deleted identity, so they are read from the snapshot.
+   */
   private List<String> linksOf(ChangedItem item) throws IOException {
     String folder = item.source().folder();
     IdentityStore store =

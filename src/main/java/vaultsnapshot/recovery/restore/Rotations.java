@@ -10,7 +10,8 @@ import vaultsnapshot.recovery.restore.SharedSecrets.Password;
 import vaultsnapshot.recovery.restore.SharedSecrets.StoredKey;
 
 /**
- * The keys and passwords that a restore reverts, although existing ciphertexts and external systems still depend on the current ones. Each list is sorted by path.
+ * The keys and passwords that a restore reverts, although existing ciphertexts and external systems
+ * still depend on the current ones. Each list is sorted by path.
  *
  * @param passwords the items whose password is reverted to an older one
  * @param due the static roles whose password Vault changes as soon as it has the snapshot
@@ -108,7 +109,10 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
     return missing;
   }
 
-  /** Returns whether the snapshot's key has this version. Versions below {@code min_decryption_version} are only in the key's archive, so they are assumed to match. */
+  /**
+   * Returns whether the snapshot's key has this version. Versions below {@code
+   * min_decryption_version} are only in the key's archive, so they are assumed to match.
+   */
   private static boolean has(StoredKey old, StoredKey key, long version) {
     String stored = old.versions().get(version);
     return stored == null
@@ -116,7 +120,10 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
         : stored.equals(key.versions().get(version));
   }
 
-  /** Returns whether the restore reverts the password to an older one. When rolling back an earlier restore, the snapshot has the newer password instead. */
+  /**
+   * Returns whether the restore reverts the password to an older one. When rolling back an earlier
+   * restore, the snapshot has the newer password instead.
+   */
   private static boolean isReplacedBy(Password old, Password current) {
     boolean isNewer =
         old.rotatedAt().flatMap(then -> current.rotatedAt().map(then::isAfter)).orElse(false);
@@ -140,7 +147,10 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
     return keys.stream().filter(key -> key.repair() == repair).toList();
   }
 
-  /** Returns the paths that a single {@code recover} can copy from the pre-restore backup without losing anything. */
+  /**
+   * Returns the paths that a single {@code recover} can copy from the pre-restore backup without
+   * losing anything.
+   */
   public List<String> pathsToRecover() {
     return Stream.concat(keys(Repair.SAFE).stream().map(LostKey::pathToRecover), passwords.stream())
         .distinct()

@@ -25,7 +25,8 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
  * What a restore does to the secret IDs of AppRoles.
  *
  * @param revived the secret IDs that were destroyed or used up since the snapshot
- * @param needed the roles whose clients may have no secret ID for their next login: it has a use limit, or is newer than the snapshot
+ * @param needed the roles whose clients may have no secret ID for their next login: it has a use
+ *     limit, or is newer than the snapshot
  */
 public record SecretIds(List<SecretId> revived, NavigableSet<String> needed) {
   /**

@@ -13,10 +13,15 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import vaultsnapshot.core.errors.ExplainedException;
 
-/** A Vault or OpenBao process with a new directory that only its owner can read. A watchdog shell kills the server and deletes the directory when the CLI closes the server or exits for any reason. */
+/**
+ * A Vault or OpenBao process with a new directory that only its owner can read. A watchdog shell
+ * kills the server and deletes the directory when the CLI closes the server or exits for any
+ * reason.
+ */
 final class ServerProcess implements AutoCloseable {
   /**
-   * The watchdog script. The server writes each snapshot that it receives to TMPDIR, so TMPDIR is inside the private directory too.
+   * The watchdog script. The server writes each snapshot that it receives to TMPDIR, so TMPDIR is
+   * inside the private directory too.
    *
    * <p>The arguments are the server binary and the directory. The first line of standard input is
    * the configuration. Afterwards, standard input stays open until the CLI closes it or exits.

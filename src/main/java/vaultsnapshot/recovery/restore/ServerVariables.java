@@ -22,7 +22,10 @@ public final class ServerVariables {
             "VAULT_ADDR", address, "VAULT_TOKEN", token, "BAO_ADDR", address, "BAO_TOKEN", token);
   }
 
-  /** Returns the user's environment, with the Vault connection variables replaced by those of the temporary server. */
+  /**
+   * Returns the user's environment, with the Vault connection variables replaced by those of the
+   * temporary server.
+   */
   public Map<String, String> replaceIn(Map<String, String> own) {
     Map<String, String> all = new HashMap<>(own);
     all.keySet().removeIf(name -> CONNECTION.matcher(name).matches());

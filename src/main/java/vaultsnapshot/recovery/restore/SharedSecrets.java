@@ -40,7 +40,10 @@ record SharedSecrets(
     Map<String, Password> passwords,
     Set<String> mounts,
     Set<String> namespaces) {
-  /** Matches the timestamps among an item's credential fields. They can change while the password stays the same. */
+  /**
+   * Matches the timestamps among an item's credential fields. They can change while the password
+   * stays the same.
+   */
   private static final Pattern TIMES = Pattern.compile(".*(rotation|password_last_set)");
 
   /**
@@ -70,7 +73,8 @@ record SharedSecrets(
         }
       }
     }
-    // Read only config* of auth methods, whose other credentials belong to clients, and of PKI, which has many certificates.
+    // Read only config* of auth methods, whose other credentials belong to clients, and of PKI,
+    // which has many certificates.
     List<String> prefixes =
         mounts.entrySet().stream()
             .map(each ->
@@ -104,7 +108,8 @@ record SharedSecrets(
   private void add(Mount mount, RecordName name, Content<byte[]> content, Instant takenAt)
       throws IOException {
     if (name.type().isRotatedPassword()) {
-      // The AWS and Active Directory engines store rotated credentials in a separate record from the role.
+      // The AWS and Active Directory engines store rotated credentials in a separate record from
+      // the role.
       String role = name.mountPath() + name.name().replaceFirst("creds/", "roles/");
       passwords.put(
           name.key(),

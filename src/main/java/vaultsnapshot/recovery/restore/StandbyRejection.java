@@ -15,7 +15,10 @@ import vaultsnapshot.core.vault.http.VaultException;
 final class StandbyRejection {
   private static final Duration CLOSING_TIME = Duration.ofSeconds(1);
 
-  /** A later failure isn't attributed to a standby. This is below the default http_read_timeout, which would also cut off every retry. */
+  /**
+   * A later failure isn't attributed to a standby. This is below the default http_read_timeout,
+   * which would also cut off every retry.
+   */
   private static final Duration MAX_REJECTION_DELAY = Duration.ofSeconds(20);
 
   private StandbyRejection() {}

@@ -54,7 +54,10 @@ public final class TargetCheck {
         .requireIfKnown("update", PermissionCheck.SNAPSHOT + (force ? "-force" : ""));
   }
 
-  /** Makes sure that the upload reaches OpenBao's active node. An OpenBao standby accepts a snapshot and seals itself, while a Vault standby redirects. */
+  /**
+   * Makes sure that the upload reaches OpenBao's active node. An OpenBao standby accepts a snapshot
+   * and seals itself, while a Vault standby redirects.
+   */
   private static void requireOnlyActiveNode(VaultSession cluster, TargetCluster target)
       throws IOException, InterruptedException {
     if (target.openBao()) {
@@ -68,7 +71,8 @@ public final class TargetCheck {
     if (!target.version().isOlderThan(snapshot)) {
       return Optional.empty();
     }
-    // Only warn: scripts rely on plain restores into older servers. Also, after a downgrade, all of a cluster's snapshots show the newer version, including those that the older version took.
+    // Only warn: scripts rely on plain restores into older servers. Also, after a downgrade, all of
+    // a cluster's snapshots show the newer version, including those that the older version took.
     if (incoming instanceof IncomingSnapshot.Unchanged
         || !target.newestVersion().isOlderThan(snapshot)) {
       return Optional.of(new TargetWarning.NewerSnapshot(snapshot, target.version()));
@@ -91,7 +95,10 @@ public final class TargetCheck {
         : Optional.empty();
   }
 
-  /** Warns if the restore changes which nodes vote. OpenBao stores its list of non-voters in the snapshot's data, and lets all other nodes vote. */
+  /**
+   * Warns if the restore changes which nodes vote. OpenBao stores its list of non-voters in the
+   * snapshot's data, and lets all other nodes vote.
+   */
   private static Optional<TargetWarning> checkNonVoters(
       TargetCluster target, IncomingSnapshot incoming) {
     if (!(incoming instanceof IncomingSnapshot.Unchanged plain)) {
@@ -107,12 +114,16 @@ public final class TargetCheck {
         : Optional.of(new TargetWarning.OtherNonVoters(changed));
   }
 
-  /** Checks that the seal works. A cluster keeps serving requests while its auto-unseal service is down, but can't verify or decrypt a snapshot. */
+  /**
+   * Checks that the seal works. A cluster keeps serving requests while its auto-unseal service is
+   * down, but can't verify or decrypt a snapshot.
+   */
   private static void requireWorkingSeal(
       VaultSession cluster, TargetCluster target, IncomingSnapshot incoming)
       throws IOException, InterruptedException {
     if (incoming instanceof IncomingSnapshot.MadeForTarget made) {
-      // The fresh snapshot proves the server's access to the seal. Test the user's, who may have permission only to decrypt.
+      // The fresh snapshot proves the server's access to the seal. Test the user's, who may have
+      // permission only to decrypt.
       made.fresh().seal(new byte[1]);
     } else if (incoming instanceof IncomingSnapshot.Unchanged plain
         && !plain.sealHasWorked()
@@ -121,7 +132,10 @@ public final class TargetCheck {
     }
   }
 
-  /** Tests the seal by downloading a snapshot, whose checksums the server must seal. No quicker request uses the seal. */
+  /**
+   * Tests the seal by downloading a snapshot, whose checksums the server must seal. No quicker
+   * request uses the seal.
+   */
   private static void trySeal(VaultSession cluster) throws IOException, InterruptedException {
     try {
       cluster.downloadTo(OutputStream.nullOutputStream(), _ -> {});
@@ -141,7 +155,8 @@ public final class TargetCheck {
       return Optional.empty();
     }
     Seal old = plain.comparison().origin().seal();
-    // A node that hasn't restarted since a key rotation still has its own root key encrypted with the old key version.
+    // A node that hasn't restarted since a key rotation still has its own root key encrypted with
+    // the old key version.
     boolean canTry = target.seal().hasKeyOf(old) && plain.services().hasTransitSettings(old);
     if (!canTry && !target.seal().hasOtherVersionThan(old)) {
       return Optional.empty();
@@ -150,7 +165,8 @@ public final class TargetCheck {
     if (refusal.isEmpty()) {
       return Optional.empty();
     }
-    // A failed decryption is conclusive only if the user's credentials work for the current key version. With --new-cluster, the seal key can still be changed afterwards.
+    // A failed decryption is conclusive only if the user's credentials work for the current key
+    // version. With --new-cluster, the seal key can still be changed afterwards.
     if (!plain.comparison().newCluster() && plain.services().opens(target.seal())) {
       throw new ExplainedException(
           "This snapshot isn't safe to restore: the cluster's auto-unseal key can't decrypt it, so the cluster would stay sealed after its next restart. The cluster was not changed. Cause: "

@@ -16,7 +16,10 @@ public sealed interface TargetWarning {
   /** The target runs a newer version than any that the CLI was tested with. */
   record UntestedServer(ServerVersion server) implements TargetWarning {}
 
-  /** The target's version is tested, but the snapshot comes from a newer version than any tested one. */
+  /**
+   * The target's version is tested, but the snapshot comes from a newer version than any tested
+   * one.
+   */
   record UntestedSnapshot(ServerVersion snapshot) implements TargetWarning {}
 
   /**

@@ -79,7 +79,8 @@ public final class TemporaryServer implements AutoCloseable {
     List<Integer> ports = findFreePorts();
     URI address = URI.create("http://127.0.0.1:" + ports.getFirst());
     Path ownFolder = folder.toAbsolutePath().resolve("vault-snapshot-" + UUID.randomUUID());
-    // The random cluster name identifies this server. It differs from the directory's name, which other users can see, unlike the configuration.
+    // The random cluster name identifies this server. It differs from the directory's name, which
+    // other users can see, unlike the configuration.
     String name = UUID.randomUUID().toString();
     JsonObject configuration = configuration(ownFolder, ports, server.version().openBao());
     configuration.addProperty("cluster_name", name);
@@ -122,7 +123,8 @@ public final class TemporaryServer implements AutoCloseable {
     String nodes = "127.0.0.1:" + ports.getLast();
     JsonObject raft =
         Json.of("path", folder + "/data", "node_id", "temporary", "performance_multiplier", "1");
-    // Vault stores the whole mount table in one entry, and the source cluster may have had a higher limit.
+    // Vault stores the whole mount table in one entry, and the source cluster may have had a higher
+    // limit.
     raft.addProperty("max_entry_size", Integer.toString(MAX_ENTRY_BYTES));
     // Vault deadlocks if autopilot runs just as a restore begins. A single node doesn't need it.
     raft.addProperty("autopilot_update_interval", "24h");
@@ -160,7 +162,8 @@ public final class TemporaryServer implements AutoCloseable {
   }
 
   /**
-   * Loads a snapshot without the parts that could contact external systems, and returns a report of what was left out.
+   * Loads a snapshot without the parts that could contact external systems, and returns a report of
+   * what was left out.
    *
    * @param version the server that took the snapshot
    */
@@ -179,7 +182,8 @@ public final class TemporaryServer implements AutoCloseable {
         rewritten.run(
             new Restore(cluster, target, Link.LOCAL, _ -> {}, Polling.REAL_TIME), () -> {});
         DataApi api = cluster.data("");
-        // Delete any quotas left by a pause. Their original rates don't matter on a temporary server.
+        // Delete any quotas left by a pause. Their original rates don't matter on a temporary
+        // server.
         for (String limit : PauseState.afterRestore(api).stuckLimits()) {
           api.delete(limit);
         }

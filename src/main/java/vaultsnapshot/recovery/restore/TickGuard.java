@@ -28,7 +28,10 @@ public final class TickGuard {
   /** Allows only for the 0.1 s by which the observation can be late, and for a short transfer. */
   private static final Margins NARROW = new Margins(Duration.ofMillis(400), Duration.ofMillis(50));
 
-  /** Caps the latency margin, so that each period keeps a window for the last bytes, however slow the link is. */
+  /**
+   * Caps the latency margin, so that each period keeps a window for the last bytes, however slow
+   * the link is.
+   */
   private static final Duration MAX_LATENCY = Duration.ofMillis(1_200);
 
   private final Optional<Instant> tick;
@@ -62,7 +65,10 @@ public final class TickGuard {
     return new TickGuard(tick, link, time);
   }
 
-  /** Waits until it is safe to send the last bytes, at most 0.7 s on a fast link. This leaves time for a few requests before they are sent. */
+  /**
+   * Waits until it is safe to send the last bytes, at most 0.7 s on a fast link. This leaves time
+   * for a few requests before they are sent.
+   */
   public void await() throws InterruptedException {
     // Observing the tick and sending the last bytes take two round trips, and a pause's checks
     // three.
@@ -83,7 +89,10 @@ public final class TickGuard {
     }
   }
 
-  /** Returns how long to wait until autopilot's stop would fall outside the margins around a tick. It is negative if no wait is needed. */
+  /**
+   * Returns how long to wait until autopilot's stop would fall outside the margins around a tick.
+   * It is negative if no wait is needed.
+   */
   private Duration delay(Margins margins) {
     if (tick.isEmpty()) {
       return Duration.ZERO;

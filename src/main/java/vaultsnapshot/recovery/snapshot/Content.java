@@ -2,7 +2,10 @@ package vaultsnapshot.recovery.snapshot;
 
 import java.io.IOException;
 
-/** The content of a storage entry. It is decrypted and parsed lazily, so that one unreadable entry doesn't stop the others from being read. */
+/**
+ * The content of a storage entry. It is decrypted and parsed lazily, so that one unreadable entry
+ * doesn't stop the others from being read.
+ */
 @FunctionalInterface
 public interface Content<T> {
   T read() throws IOException;

@@ -3,11 +3,17 @@ package vaultsnapshot.recovery.snapshot;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lists a path's parent prefixes, so that callers can look them up instead of testing every candidate prefix. */
+/**
+ * Lists a path's parent prefixes, so that callers can look them up instead of testing every
+ * candidate prefix.
+ */
 public final class Folders {
   private Folders() {}
 
-  /** Returns the path, and then each of its parent prefixes: {@code a/b/c}, {@code a/b/}, {@code a/}. */
+  /**
+   * Returns the path, and then each of its parent prefixes: {@code a/b/c}, {@code a/b/}, {@code
+   * a/}.
+   */
   public static List<String> upFrom(String path) {
     List<String> all = new ArrayList<>(List.of(path));
     int slash = path.lastIndexOf('/', path.length() - 2);

@@ -2,7 +2,10 @@ package vaultsnapshot.recovery.snapshot;
 
 import java.util.List;
 
-/** The Vault path of an item, a prefix or a mount, including its namespace. Prefixes and mounts end with a slash. */
+/**
+ * The Vault path of an item, a prefix or a mount, including its namespace. Prefixes and mounts end
+ * with a slash.
+ */
 public record FullPath(String text) implements Comparable<FullPath> {
   /**
    * Returns the full path for a path that is relative to a namespace.

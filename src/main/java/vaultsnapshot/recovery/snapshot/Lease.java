@@ -4,7 +4,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The lease of a dynamic secret or of a token. It contains no secret, but its strings are user-supplied.
+ * The lease of a dynamic secret or of a token. It contains no secret, but its strings are
+ * user-supplied.
  *
  * @param namespace with a slash at its end; empty for the root namespace
  * @param id what {@code vault lease lookup} and {@code revoke} accept in that namespace. A token's
@@ -29,7 +30,9 @@ public record Lease(
     return namespace + id.substring(0, Math.max(0, id.lastIndexOf('/')));
   }
 
-  /** Returns the label by which leases are grouped, such as {@code auth/approle/login (role web)}. */
+  /**
+   * Returns the label by which leases are grouped, such as {@code auth/approle/login (role web)}.
+   */
   public String role() {
     return path() + loginRole.map(name -> " (role " + name + ")").orElse("");
   }

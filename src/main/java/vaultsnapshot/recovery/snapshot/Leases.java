@@ -19,7 +19,10 @@ public final class Leases {
 
   private Leases() {}
 
-  /** Passes each lease to the receiver, in archive order, skipping namespaces that have their own unseal keys. Batch tokens aren't stored, and the initial root token has no lease. */
+  /**
+   * Passes each lease to the receiver, in archive order, skipping namespaces that have their own
+   * unseal keys. Batch tokens aren't stored, and the initial root token has no lease.
+   */
   public static void forEach(OpenSnapshot snapshot, Consumer<Lease> receiver) throws IOException {
     Map<String, String> namespaces = new HashMap<>(Map.of(FOLDER, ""));
     Namespace.folders(snapshot)

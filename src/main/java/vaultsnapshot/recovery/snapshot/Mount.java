@@ -26,11 +26,17 @@ public record Mount(String table, JsonObject description) {
 
   private static final Set<String> UNSET = Set.of("null", "0", "false", "\"\"", "[]", "{}");
 
-  /** The mount types that Vault and OpenBao both have, although their plugin catalogs don't list them. */
+  /**
+   * The mount types that Vault and OpenBao both have, although their plugin catalogs don't list
+   * them.
+   */
   private static final Set<String> BUILT_IN =
       Set.of("system", "cubbyhole", "identity", "token", "generic", "database");
 
-  /** The mount types that never connect to external systems. {@code cert} isn't one, because it downloads CRLs. */
+  /**
+   * The mount types that never connect to external systems. {@code cert} isn't one, because it
+   * downloads CRLs.
+   */
   private static final Set<String> SELF_CONTAINED =
       Set.of(
           "kv",
@@ -47,7 +53,8 @@ public record Mount(String table, JsonObject description) {
           "approle");
 
   /**
-   * Reads a mount from the mount table stored at {@code key}. Its JSON is kept whole, because it is written to other snapshots.
+   * Reads a mount from the mount table stored at {@code key}. Its JSON is kept whole, because it is
+   * written to other snapshots.
    *
    * @throws ExplainedException if it lacks a field that the methods here need
    */
@@ -82,7 +89,10 @@ public record Mount(String table, JsonObject description) {
     return new Mount(table, moved);
   }
 
-  /** Returns whether the server creates this mount in every namespace, as it does {@code sys/} and {@code auth/token/}. */
+  /**
+   * Returns whether the server creates this mount in every namespace, as it does {@code sys/} and
+   * {@code auth/token/}.
+   */
   public boolean isPermanent() {
     return !hasUserData() || rootType().equals("token");
   }
@@ -133,28 +143,43 @@ public record Mount(String table, JsonObject description) {
     return table.endsWith("auth");
   }
 
-  /** Returns whether every server supports this mount type, even if its plugin catalog doesn't list it. */
+  /**
+   * Returns whether every server supports this mount type, even if its plugin catalog doesn't list
+   * it.
+   */
   public boolean isBuiltIn() {
     return BUILT_IN.contains(rootType());
   }
 
-  /** Returns the type without the {@code ns_} prefix, which some built-in mounts have inside a namespace. */
+  /**
+   * Returns the type without the {@code ns_} prefix, which some built-in mounts have inside a
+   * namespace.
+   */
   public String rootType() {
     return type().startsWith("ns_") ? type().substring("ns_".length()) : type();
   }
 
-  /** Returns false for internal mounts such as {@code sys/} and {@code identity/}, which each server creates itself. */
+  /**
+   * Returns false for internal mounts such as {@code sys/} and {@code identity/}, which each server
+   * creates itself.
+   */
   public boolean hasUserData() {
     // Vault 2.0 Community has an agent registry, but no way to use it.
     return !Set.of("system", "identity", "cubbyhole", "agent_registry").contains(rootType());
   }
 
-  /** Returns whether the mount is tainted. Vault taints a mount before removing it, and it stays tainted if its leases can't be revoked. */
+  /**
+   * Returns whether the mount is tainted. Vault taints a mount before removing it, and it stays
+   * tainted if its leases can't be revoked.
+   */
   public boolean isHalfRemoved() {
     return Json.flag(description, "tainted").orElse(false);
   }
 
-  /** Returns a pattern for the storage keys that a newly enabled, empty mount of this type already has. */
+  /**
+   * Returns a pattern for the storage keys that a newly enabled, empty mount of this type already
+   * has.
+   */
   Pattern initialEntries() {
     return Pattern.compile(
         switch (kindOf(description)) {
@@ -206,7 +231,8 @@ public record Mount(String table, JsonObject description) {
   }
 
   /**
-   * Returns whether a storage entry makes the server change external systems on its own: a static role, whose password it rotates, or a write-ahead log (WAL) entry.
+   * Returns whether a storage entry makes the server change external systems on its own: a static
+   * role, whose password it rotates, or a write-ahead log (WAL) entry.
    *
    * @param key the storage key, relative to the mount's prefix
    */

@@ -12,7 +12,8 @@ import vaultsnapshot.core.text.Json;
 /**
  * The mount tables of a namespace in a snapshot, which list its secrets engines and auth methods.
  *
- * <p>HashiCorp Vault stores each table as one entry. OpenBao stores one entry per mount, under the table's name, and also reads Vault's format.
+ * <p>HashiCorp Vault stores each table as one entry. OpenBao stores one entry per mount, under the
+ * table's name, and also reads Vault's format.
  *
  * @param folder the namespace's storage prefix; empty for the root namespace
  */

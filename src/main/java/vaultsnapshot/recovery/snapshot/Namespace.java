@@ -25,7 +25,10 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 public final class Namespace {
   public static final String LIST = "core/namespaces/";
 
-  /** OpenBao stores workflows outside the {@code sys/} storage prefix, although their API paths are under {@code sys/}. */
+  /**
+   * OpenBao stores workflows outside the {@code sys/} storage prefix, although their API paths are
+   * under {@code sys/}.
+   */
   public static final String WORKFLOWS = "workflows/";
 
   private final OpenSnapshot snapshot;
@@ -70,7 +73,10 @@ public final class Namespace {
     return new Namespace(snapshot, path, folder);
   }
 
-  /** Returns each namespace's storage prefix by path, except for the descendants of a namespace with its own unseal keys. */
+  /**
+   * Returns each namespace's storage prefix by path, except for the descendants of a namespace with
+   * its own unseal keys.
+   */
   public static Map<String, String> folders(OpenSnapshot snapshot) throws IOException {
     return snapshot.namespaceFolders().of(snapshot);
   }
@@ -104,7 +110,10 @@ public final class Namespace {
         || hasLostOwnKeys(snapshot, folder);
   }
 
-  /** Detects a half-deleted namespace that had its own keyring: OpenBao deletes the keyring before the records that it encrypts. */
+  /**
+   * Detects a half-deleted namespace that had its own keyring: OpenBao deletes the keyring before
+   * the records that it encrypts.
+   */
   private static boolean hasLostOwnKeys(OpenSnapshot snapshot, String folder) {
     for (String key : snapshot.keys(folder + "core/mounts")) {
       if (snapshot.keyring().canDecrypt(key, Objects.requireNonNull(snapshot.entries().get(key)))) {
@@ -115,7 +124,10 @@ public final class Namespace {
         .anyMatch(key -> (key + "/").endsWith("core/" + folder) && isBeingDeleted(snapshot, key));
   }
 
-  /** Returns whether a namespace is tainted, given the storage key of its record in its parent's {@link #LIST}. */
+  /**
+   * Returns whether a namespace is tainted, given the storage key of its record in its parent's
+   * {@link #LIST}.
+   */
   public static boolean isBeingDeleted(OpenSnapshot snapshot, String key) {
     try {
       return snapshot.json(key).flatMap(stored -> Json.flag(stored, "tainted")).orElse(false);
@@ -190,7 +202,10 @@ public final class Namespace {
     return read(folderOf(mount), keys);
   }
 
-  /** Throws if the mount was being disabled or moved when the snapshot was taken. See {@link #whyIncomplete}. */
+  /**
+   * Throws if the mount was being disabled or moved when the snapshot was taken. See {@link
+   * #whyIncomplete}.
+   */
   public void requireComplete(Mount mount) throws MissingFromSnapshotException {
     Optional<String> reason = whyIncomplete(mount);
     if (reason.isPresent()) {
@@ -198,7 +213,10 @@ public final class Namespace {
     }
   }
 
-  /** Returns an error message if the mount was being disabled or moved, which removes its entries one by one. Check this before you treat the mount's entries as complete. */
+  /**
+   * Returns an error message if the mount was being disabled or moved, which removes its entries
+   * one by one. Check this before you treat the mount's entries as complete.
+   */
   public Optional<String> whyIncomplete(Mount mount) {
     if (!mount.isHalfRemoved() && !isAlsoInAnotherNamespace(mount)) {
       return Optional.empty();

@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Caches the storage prefixes of a snapshot's namespaces, because every lookup would otherwise decrypt all namespace records. */
+/**
+ * Caches the storage prefixes of a snapshot's namespaces, because every lookup would otherwise
+ * decrypt all namespace records.
+ */
 public final class NamespaceFolders {
   private @Nullable Map<String, String> byPath;
 

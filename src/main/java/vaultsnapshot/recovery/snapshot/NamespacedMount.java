@@ -41,7 +41,9 @@ public record NamespacedMount(String namespace, Mount entry) {
     return entry.uuid();
   }
 
-  /** Returns the mount accessor, by which aliases, MFA enforcements and policies refer to the mount. */
+  /**
+   * Returns the mount accessor, by which aliases, MFA enforcements and policies refer to the mount.
+   */
   public String accessor() {
     return Json.text(entry.description(), "accessor").orElse("");
   }

@@ -14,7 +14,8 @@ import vaultsnapshot.recovery.snapshot.storage.Keyring;
 /**
  * Checks the sealed checksums of a snapshot that is opened with its cluster's current keys.
  *
- * <p>A forger can remove entries and change the unencrypted ones, which identify the seal. A seal key is therefore trusted only if the current snapshot shows that it belongs to the cluster.
+ * <p>A forger can remove entries and change the unencrypted ones, which identify the seal. A seal
+ * key is therefore trusted only if the current snapshot shows that it belongs to the cluster.
  *
  * @param opened the older snapshot with the current keyring
  * @param external the keys outside the cluster, such as those in KMS
@@ -25,7 +26,10 @@ record OlderSnapshotCheck(
   /** The combined unseal keys, encrypted with the keyring. Each rekey replaces them. */
   private static final String SHAMIR_KEY = "core/shamir-kek";
 
-  /** The root key, encrypted with the keyring. Before Vault 1.3, the root key was the combined unseal keys. */
+  /**
+   * The root key, encrypted with the keyring. Before Vault 1.3, the root key was the combined
+   * unseal keys.
+   */
   private static final String ROOT_KEY_COPY = "core/master";
 
   /**
@@ -61,7 +65,8 @@ record OlderSnapshotCheck(
     if (ofRootKey.isShamir() || isPresent(ofRootKey) || !ofRootKey.hasKeyOf(ofChecksums)) {
       throw SealedChecksums.changed();
     }
-    // A cluster that migrated to a Shamir seal stores no copy of the combined key, so a matching copy rules out a migration.
+    // A cluster that migrated to a Shamir seal stores no copy of the combined key, so a matching
+    // copy rules out a migration.
     boolean neverMigrated =
         current.content(SHAMIR_KEY).filter(k -> Arrays.equals(k, current.sealKey())).isPresent();
     try {
@@ -69,7 +74,8 @@ record OlderSnapshotCheck(
         return true;
       }
     } catch (UnavailableKeyException deletedOrDenied) {
-      // After a restore into a new cluster, a spare key can prove that the seal key belonged to the cluster.
+      // After a restore into a new cluster, a spare key can prove that the seal key belonged to the
+      // cluster.
       if (neverMigrated && ofRootKey.allowsSpareKey()) {
         throw deletedOrDenied;
       }
@@ -95,7 +101,10 @@ record OlderSnapshotCheck(
     return fits;
   }
 
-  /** Checks the snapshot with the seal key that it names. A forger can own a KMS key too, so that key must also decrypt a keyring of this cluster. */
+  /**
+   * Checks the snapshot with the seal key that it names. A forger can own a KMS key too, so that
+   * key must also decrypt a keyring of this cluster.
+   */
   private boolean isSealedWithFormerKey() throws IOException {
     if (!older.checksums().message().needsService()) {
       return false;
@@ -106,7 +115,8 @@ record OlderSnapshotCheck(
       }
       return true;
     } catch (WrongKeyException notItsKey) {
-      // A transit ciphertext doesn't identify its key, so the user may just have configured a different one.
+      // A transit ciphertext doesn't identify its key, so the user may just have configured a
+      // different one.
       return false;
     }
   }

@@ -93,7 +93,10 @@ public record OpenSnapshot(
         isAuthentic);
   }
 
-  /** Returns whether the keyring provably has every encryption key that this snapshot uses. A keyring taken from a newer snapshot can lack some after a rollback. */
+  /**
+   * Returns whether the keyring provably has every encryption key that this snapshot uses. A
+   * keyring taken from a newer snapshot can lack some after a rollback.
+   */
   public boolean hasNewestKey() {
     // A server encrypts its copy of the root key again after each rotation.
     String copy = entries.containsKey("core/root-key") ? "core/root-key" : "core/master";
@@ -130,7 +133,8 @@ public record OpenSnapshot(
   }
 
   /**
-   * Returns the leading part of a path that names namespaces, with a trailing slash, or an empty string.
+   * Returns the leading part of a path that names namespaces, with a trailing slash, or an empty
+   * string.
    *
    * @param base the namespace in which the user has typed the path, as for {@link #namespace}
    */
@@ -143,7 +147,10 @@ public record OpenSnapshot(
         .orElse("");
   }
 
-  /** Returns the namespace paths that {@link #namespace} accepts, including the root namespace's empty path. */
+  /**
+   * Returns the namespace paths that {@link #namespace} accepts, including the root namespace's
+   * empty path.
+   */
   public List<String> readableNamespaces() throws IOException {
     return Stream.concat(
             Stream.of(""),
@@ -162,7 +169,10 @@ public record OpenSnapshot(
     return cluster().flatMap(cluster -> Json.text(cluster, "id"));
   }
 
-  /** Returns a view that reads its records from another archive. Closing the view or this snapshot erases the keys of both. */
+  /**
+   * Returns a view that reads its records from another archive. Closing the view or this snapshot
+   * erases the keys of both.
+   */
   public OpenSnapshot reading(SealedSnapshot.Archive other) {
     return new OpenSnapshot(
         other,
@@ -226,7 +236,10 @@ public record OpenSnapshot(
     void accept(String key, Content<byte[]> content) throws IOException;
   }
 
-  /** Visits each record whose storage key begins with one of the prefixes, in one pass over the archive. */
+  /**
+   * Visits each record whose storage key begins with one of the prefixes, in one pass over the
+   * archive.
+   */
   public void scan(Collection<String> prefixes, Visitor visitor) throws IOException {
     if (prefixes.isEmpty()) {
       return;

@@ -14,7 +14,8 @@ public final class RevokedTokens {
   private RevokedTokens() {}
 
   /**
-   * Counts the revoked tokens. Decrypts only the leases that are missing from the later snapshot, because there can be millions of others.
+   * Counts the revoked tokens. Decrypts only the leases that are missing from the later snapshot,
+   * because there can be millions of others.
    *
    * @param namespace only its tokens and those of the namespaces below it count
    */

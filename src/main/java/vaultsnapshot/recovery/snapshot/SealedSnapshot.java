@@ -159,12 +159,18 @@ public final class SealedSnapshot {
     return checksums;
   }
 
-  /** Returns the seal that encrypted the checksums. It equals {@link #seal}, unless the seal's key changed while the server was running. */
+  /**
+   * Returns the seal that encrypted the checksums. It equals {@link #seal}, unless the seal's key
+   * changed while the server was running.
+   */
   Seal sealOfChecksums() throws IOException {
     return Seal.of(sealType(), checksums.message());
   }
 
-  /** Returns the seal-encrypted root key. Falls back to the sealed checksums, because clusters from before Vault 1.3 store no root key until their first rekey. */
+  /**
+   * Returns the seal-encrypted root key. Falls back to the sealed checksums, because clusters from
+   * before Vault 1.3 store no root key until their first rekey.
+   */
   SealedMessage rootKeyMessage() {
     return new SealedMessage(entries.getOrDefault(ROOT_KEY, checksums.message().bytes()));
   }

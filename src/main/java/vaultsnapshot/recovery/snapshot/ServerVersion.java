@@ -41,7 +41,10 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
     return new ServerVersion(isOpenBao(snapshot.entries().keySet()), number);
   }
 
-  /** Returns the newest version that a cluster ever ran, judging by its storage keys in {@code core/}. */
+  /**
+   * Returns the newest version that a cluster ever ran, judging by its storage keys in {@code
+   * core/}.
+   */
   static ServerVersion newest(Set<String> keys) {
     return new ServerVersion(
         isOpenBao(keys),
@@ -60,7 +63,10 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
     return keys.contains(OPENBAO_KEY) || !MountTables.haveVaultsForm(keys);
   }
 
-  /** Detects OpenBao 2.0, which uses Vault 1.14's storage format: the version is 2.0, but the entries that Vault 2.0 writes are missing. */
+  /**
+   * Detects OpenBao 2.0, which uses Vault 1.14's storage format: the version is 2.0, but the
+   * entries that Vault 2.0 writes are missing.
+   */
   static boolean isOpenBao20(Set<String> keys) {
     return !hasOpenBaosForm(keys)
         && !keys.contains(VAULT_AUTOPILOT)
@@ -68,7 +74,10 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
         && keys.stream().anyMatch(key -> key.startsWith(VERSIONS + "2.0."));
   }
 
-  /** Returns the same product with the version that a server reported, or this version if the string isn't a version number. */
+  /**
+   * Returns the same product with the version that a server reported, or this version if the string
+   * isn't a version number.
+   */
   public ServerVersion reporting(String version) {
     if (!version.matches("\\d+(\\.\\d+)+([-+].+)?")) {
       return this;
@@ -76,7 +85,10 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
     return new ServerVersion(openBao, Optional.of(Version.parse(version)));
   }
 
-  /** Returns whether this is an older version of the same product, which may be unable to read the other version's data. */
+  /**
+   * Returns whether this is an older version of the same product, which may be unable to read the
+   * other version's data.
+   */
   public boolean isOlderThan(ServerVersion other) {
     // Only servers before Vault 1.9 store no number.
     return other.openBao == openBao

@@ -45,7 +45,10 @@ public final class SnapshotMounts {
     return Collections.unmodifiableList(all);
   }
 
-  /** Returns the mount that a path belongs to. A mount's own path matches even without its trailing slash. */
+  /**
+   * Returns the mount that a path belongs to. A mount's own path matches even without its trailing
+   * slash.
+   */
   public Optional<NamespacedMount> owning(String path) {
     return Folders.upFrom(path + "/").stream()
         .map(byPath::get)
@@ -85,14 +88,19 @@ public final class SnapshotMounts {
     return home(mount).folderOf(mount.entry());
   }
 
-  /** Returns the storage prefixes that hold a mount's items. Token roles and MFA are stored under {@code sys/}. */
+  /**
+   * Returns the storage prefixes that hold a mount's items. Token roles and MFA are stored under
+   * {@code sys/}.
+   */
   public List<String> storesOf(NamespacedMount mount) {
     return mount.entry().rootType().matches("token|identity")
         ? List.of(folderOf(mount), folderOf(system(mount.namespace())))
         : List.of(folderOf(mount));
   }
 
-  /** Returns the storage prefixes of OpenBao's workflows, which are outside every mount's prefix. */
+  /**
+   * Returns the storage prefixes of OpenBao's workflows, which are outside every mount's prefix.
+   */
   public List<String> workflowFolders() {
     return readable.values().stream().map(home -> home.folder() + Namespace.WORKFLOWS).toList();
   }

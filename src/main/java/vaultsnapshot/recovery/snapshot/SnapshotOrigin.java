@@ -14,7 +14,10 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
-/** Collects what a snapshot reveals about its cluster without decryption, such as the seal, product and version. {@link vaultsnapshot.core.archive.ArchiveVerifier} feeds it the entries. */
+/**
+ * Collects what a snapshot reveals about its cluster without decryption, such as the seal, product
+ * and version. {@link vaultsnapshot.core.archive.ArchiveVerifier} feeds it the entries.
+ */
 public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
   private static final String ENGINES = "logical/";
 
@@ -51,7 +54,8 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
       while (reader.next("core/")) {
         origin.accept(reader.key(), reader.value());
       }
-      // Policies are near the archive's end, so read that far only to tell Vault 2.0 from OpenBao 2.0.
+      // Policies are near the archive's end, so read that far only to tell Vault 2.0 from OpenBao
+      // 2.0.
       if (ServerVersion.isOpenBao20(origin.coreKeys) && reader.find(ServerVersion.VAULT_POLICY)) {
         origin.accept(reader.key(), reader.value());
       }

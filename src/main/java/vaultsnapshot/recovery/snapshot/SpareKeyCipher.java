@@ -56,7 +56,10 @@ final class SpareKeyCipher {
     return rootKey;
   }
 
-  /** Derives a 32-byte key with HKDF-SHA256 (RFC 5869). The recovery key isn't used directly, because Vault itself uses it as an AES key during a migration to a Shamir seal. */
+  /**
+   * Derives a 32-byte key with HKDF-SHA256 (RFC 5869). The recovery key isn't used directly,
+   * because Vault itself uses it as an AES key during a migration to a Shamir seal.
+   */
   private static byte[] derive(SpareKey spare, byte[] recoveryKey) {
     byte[] extracted = Sha256.hmac(Base64.getDecoder().decode(spare.salt()), recoveryKey);
     byte[] key =

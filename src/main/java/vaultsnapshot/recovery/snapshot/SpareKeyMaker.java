@@ -29,7 +29,10 @@ public final class SpareKeyMaker implements AutoCloseable {
 
   private record RecoveryConfig(@SerializedName("secret_threshold") Optional<Integer> threshold) {}
 
-  /** Reads the cluster's recovery key from the snapshot. Fails if a spare key wouldn't work for this cluster. */
+  /**
+   * Reads the cluster's recovery key from the snapshot. Fails if a spare key wouldn't work for this
+   * cluster.
+   */
   public SpareKeyMaker(OpenSnapshot snapshot) throws IOException {
     this.snapshot = snapshot;
     byte[] config = snapshot.entries().getOrDefault(RECOVERY_CONFIG, new byte[] {'{', '}'});

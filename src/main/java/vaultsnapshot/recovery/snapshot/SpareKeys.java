@@ -20,13 +20,17 @@ import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 /**
  * Opens a snapshot with a spare key instead of KMS.
  *
- * <p>That skips the check of the sealed checksums, so a forger could try to force this fallback. Two things prevent that: creating a spare key requires the recovery keys, and each spare key names the KMS key that must be unavailable.
+ * <p>That skips the check of the sealed checksums, so a forger could try to force this fallback.
+ * Two things prevent that: creating a spare key requires the recovery keys, and each spare key
+ * names the KMS key that must be unavailable.
  */
 public final class SpareKeys {
   private final SealedSnapshot snapshot;
   private final List<SpareKey> candidates;
 
-  /** Selects the spare keys whose KMS key encrypted both the snapshot's root key and its checksums. */
+  /**
+   * Selects the spare keys whose KMS key encrypted both the snapshot's root key and its checksums.
+   */
   public SpareKeys(SealedSnapshot snapshot, List<SpareKey> all) throws IOException {
     this.snapshot = snapshot;
     Seal seal = snapshot.seal();
@@ -42,12 +46,19 @@ public final class SpareKeys {
     return candidates.isEmpty();
   }
 
-  /** Returns the distinct recovery key thresholds of the spare keys. A rekey can change the threshold. */
+  /**
+   * Returns the distinct recovery key thresholds of the spare keys. A rekey can change the
+   * threshold.
+   */
   public List<Integer> thresholds() {
     return candidates.stream().map(SpareKey::threshold).distinct().sorted().toList();
   }
 
-  /** Returns whether the cluster's KMS key still works, by decrypting the ciphertext that a spare key saved. The snapshot's own ciphertexts can't test this: KMS also returns "access denied" for a ciphertext from someone else's key. */
+  /**
+   * Returns whether the cluster's KMS key still works, by decrypting the ciphertext that a spare
+   * key saved. The snapshot's own ciphertexts can't test this: KMS also returns "access denied" for
+   * a ciphertext from someone else's key.
+   */
   public boolean kmsWorks(SealKeyUnwrapper kms) throws IOException {
     Set<String> tried = new HashSet<>();
     for (SpareKey spare : candidates) {
@@ -108,7 +119,10 @@ public final class SpareKeys {
     return spare.rootKeyEntrySha256().equals(snapshot.sha256(SealEntries.ROOT_KEY));
   }
 
-  /** Returns whether any spare key was created with the recovery keys that were valid when the snapshot was taken. */
+  /**
+   * Returns whether any spare key was created with the recovery keys that were valid when the
+   * snapshot was taken.
+   */
   public boolean hasRecoveryKeysOfSnapshot() {
     String stored = snapshot.sha256(SealEntries.RECOVERY_KEY);
     return candidates.stream().anyMatch(spare -> spare.recoveryKeyEntrySha256().equals(stored));

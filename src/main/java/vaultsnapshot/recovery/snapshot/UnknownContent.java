@@ -7,7 +7,10 @@ import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.errors.ExplainedException;
 
-/** Refuses to rewrite a snapshot that has content which the CLI doesn't recognize. A rewrite would drop an unknown file of the archive, and leave the records of an unknown seal as they are. */
+/**
+ * Refuses to rewrite a snapshot that has content which the CLI doesn't recognize. A rewrite would
+ * drop an unknown file of the archive, and leave the records of an unknown seal as they are.
+ */
 public final class UnknownContent {
   public static final String OF_SNAPSHOT = "The snapshot";
   public static final String OF_CLUSTER = "A fresh snapshot of the cluster";
@@ -21,7 +24,10 @@ public final class UnknownContent {
     }
   }
 
-  /** Refuses a snapshot with unknown content. This reads the archive again, unless it is already unpacked. */
+  /**
+   * Refuses a snapshot with unknown content. This reads the archive again, unless it is already
+   * unpacked.
+   */
   public static void requireNone(String subject, OpenSnapshot snapshot) throws IOException {
     try (InputStream archive = snapshot.archive().original().open()) {
       requireNone(

@@ -86,7 +86,10 @@ record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
     return new Health(state, Optional.empty(), problems, findings);
   }
 
-  /** Checks that alerts are delivered: mute rules, the last attempt to publish, and the SNS subscription. */
+  /**
+   * Checks that alerts are delivered: mute rules, the last attempt to publish, and the SNS
+   * subscription.
+   */
   private List<Finding> checkDelivery(Map<String, String> names) {
     List<Finding> findings = new ArrayList<>(new MuteRules(stack.account()).check(names));
     findings.addAll(new AlarmHistory(stack).check());
@@ -124,7 +127,8 @@ record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
           case "FailedEventsAlarm" -> true;
           // The first audit of a new stack can come before its first backup.
           case "NewAuditProblemsAlarm" -> !stack.isNew(now);
-          // Rely on this alarm only if the bucket's state is unknown, because the alarm lags by up to an hour.
+          // Rely on this alarm only if the bucket's state is unknown, because the alarm lags by up
+          // to an hour.
           case "TooOldAlarm" ->
               lastBackup.state().equals(Health.UNKNOWN) && stack.hasSchedule() && !stack.isNew(now);
           default -> false;

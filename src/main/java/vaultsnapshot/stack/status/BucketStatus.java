@@ -26,8 +26,8 @@ import vaultsnapshot.stack.status.ClusterMetrics.Point;
 import vaultsnapshot.stack.status.Problem.Severity;
 
 /**
- * Reads the status columns that come from the bucket. The listing and the audit's record are enough, so
- * the caller needs no permission to read snapshots.
+ * Reads the status columns that come from the bucket. The listing and the audit's record are
+ * enough, so the caller needs no permission to read snapshots.
  */
 final class BucketStatus {
   /** The state shown until the first backup or audit has run. */
@@ -59,7 +59,8 @@ final class BucketStatus {
           : Health.bad(
               NONE_YET, Severity.WARNING, "There is no backup yet. Run: " + backupCommand());
     }
-    // Use the time in the name, because an old snapshot that was copied into the bucket has a recent modification time.
+    // Use the time in the name, because an old snapshot that was copied into the bucket has a
+    // recent modification time.
     SnapshotName newest = snapshots.getFirst().name();
     Instant time = newest.scheduledAt();
     if (newest.manual() && scheduleHadTime) {
@@ -101,7 +102,10 @@ final class BucketStatus {
         + stack.account().aws().typedOptions();
   }
 
-  /** Returns the stack's version. Ignores an audit from before the last deployment, which may have run another version. */
+  /**
+   * Returns the stack's version. Ignores an audit from before the last deployment, which may have
+   * run another version.
+   */
   StackVersion version() throws InterruptedException {
     Optional<String> reported;
     try {
@@ -168,7 +172,8 @@ final class BucketStatus {
     String advice =
         "Problems that the daily backup audit found stay listed until it runs again, even if you have fixed them. To start an audit now, ";
     try {
-      // Without AWS_MAX_ATTEMPTS and --cli-read-timeout, the AWS CLI retries after a minute, which starts a second audit.
+      // Without AWS_MAX_ATTEMPTS and --cli-read-timeout, the AWS CLI retries after a minute, which
+      // starts a second audit.
       return advice
           + "run: AWS_MAX_ATTEMPTS=1 aws lambda invoke %s --cli-read-timeout 0 --function-name %s audit.json"
               .formatted(stack.account().cliOptions(), Printable.shellWord(stack.auditFunction()));

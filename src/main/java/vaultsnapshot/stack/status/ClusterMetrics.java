@@ -63,7 +63,8 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
   }
 
   /**
-   * Returns the newest point. It finds the last week with data, then narrows that down to the day, hour and minute.
+   * Returns the newest point. It finds the last week with data, then narrows that down to the day,
+   * hour and minute.
    */
   Optional<Point> last(String metric, Instant now) throws ExplainedException {
     Instant end = now.truncatedTo(ChronoUnit.DAYS).plus(DAY);
@@ -113,7 +114,10 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
             cloudWatch -> cloudWatch.getMetricDataPaginator(request).stream().toList()));
   }
 
-  /** Collects the data points. CloudWatch returns 200 even if reading the metric failed or was denied, so each result's status is checked. */
+  /**
+   * Collects the data points. CloudWatch returns 200 even if reading the metric failed or was
+   * denied, so each result's status is checked.
+   */
   static List<Point> points(String name, List<GetMetricDataResponse> pages)
       throws ExplainedException {
     List<Point> points = new ArrayList<>();

@@ -8,11 +8,17 @@ import java.util.Comparator;
 import java.util.List;
 import vaultsnapshot.stack.status.ClusterMetrics.Point;
 
-/** A period without backups, or without metrics that prove them. Its start and end are accurate to about an hour. */
+/**
+ * A period without backups, or without metrics that prove them. Its start and end are accurate to
+ * about an hour.
+ */
 public record Gap(Kind kind, Instant from, Instant to) {
   private static final Duration HOUR = ClusterMetrics.HOUR;
 
-  /** One missing hour is tolerated, because the hourly age check can run just before one hour starts and just after it ends. */
+  /**
+   * One missing hour is tolerated, because the hourly age check can run just before one hour starts
+   * and just after it ends.
+   */
   private static final Duration MAX_SILENCE = Duration.ofHours(1);
 
   /** The age check reports ten years if the bucket has no snapshot. */

@@ -40,7 +40,10 @@ record MuteRules(AwsAccount account) {
     }
   }
 
-  /** Returns whether the endpoint doesn't support mute rules, as with LocalStack, and so can't have any. */
+  /**
+   * Returns whether the endpoint doesn't support mute rules, as with LocalStack, and so can't have
+   * any.
+   */
   private static boolean hasNoMuteRules(ExplainedException failure) {
     return failure.getCause() instanceof AwsServiceException error
         && UNKNOWN_REQUEST.matcher(new AwsAnswer(error).describe()).find();

@@ -48,7 +48,10 @@ record ScheduleStatus(BackupStack stack) {
     return new Health(backups.state(), Optional.empty(), problems);
   }
 
-  /** Checks the backup rule. A schedule that is too infrequent is reported only if it has drifted from the stack parameter, because {@code check} reports the parameter itself. */
+  /**
+   * Checks the backup rule. A schedule that is too infrequent is reported only if it has drifted
+   * from the stack parameter, because {@code check} reports the parameter itself.
+   */
   private Health backupRule(String name) throws ExplainedException {
     Health rule = rule("The schedule", name, Severity.FAILED);
     if (!rule.problems().isEmpty()) {
@@ -71,7 +74,10 @@ record ScheduleStatus(BackupStack stack) {
     return Health.good(schedule.describe());
   }
 
-  /** Reports a rule that is deleted, disabled or has no target. For a working rule, the state is its schedule expression. */
+  /**
+   * Reports a rule that is deleted, disabled or has no target. For a working rule, the state is its
+   * schedule expression.
+   */
   private Health rule(String title, String name, Severity severity) throws ExplainedException {
     DescribeRuleResponse rule;
     try {

@@ -195,7 +195,11 @@ final class PlanRendererTest {
       text.append("\n## %s\n\n```text\n".formatted(headings.get(type)));
       for (Object code : type.getEnumConstants()) {
         // These notices list items of the plan itself.
- FullPath other = new FullPath(code == Notice.OUTDATED_ITEMS || code == Notice.ITEMS_LEFT_BEHIND ? "ITEM" : "OTHER");
+        FullPath other =
+            new FullPath(
+                code == Notice.OUTDATED_ITEMS || code == Notice.ITEMS_LEFT_BEHIND
+                    ? "ITEM"
+                    : "OTHER");
         SampleValues sample = SampleValues.of((Note.Code) code);
         Note note =
             new Note(
@@ -216,7 +220,8 @@ final class PlanRendererTest {
                         .contains(code)
                     ? SamplePlans.policy()
                     : incident(0),
-                new FullPath("ITEM"), note);
+                new FullPath("ITEM"),
+                note);
         text.append(PlanJson.label(note.code()))
             .append(": ")
             .append(sample.withNames(words.text()))

@@ -87,7 +87,8 @@ public final class ClusterDiscovery {
   }
 
   /**
-   * Returns the targets to query now, and moves those that have never responded to {@code postponed}. Their timeouts would prolong the downtime of a pause.
+   * Returns the targets to query now, and moves those that have never responded to {@code
+   * postponed}. Their timeouts would prolong the downtime of a pause.
    */
   private List<URI> withinReach(Collection<URI> targets, Set<URI> postponed) {
     targets.stream().filter(transport::isOutOfReach).forEach(postponed::add);

@@ -56,7 +56,10 @@ public record NodeStatusReader(RequestSender sender) {
     T ask() throws VaultException, InterruptedException;
   }
 
-  /** Retries on new connections while a load balancer routes to sealed, uninitialized or removed nodes. */
+  /**
+   * Retries on new connections while a load balancer routes to sealed, uninitialized or removed
+   * nodes.
+   */
   private <T> T askServingNode(Question<T> question) throws VaultException, InterruptedException {
     for (int i = 1; i < HttpTransport.TRIES_THROUGH_BALANCER && sender.pin().isEmpty(); i++) {
       Instant start = Instant.now();
@@ -112,7 +115,8 @@ public record NodeStatusReader(RequestSender sender) {
    */
   public LeaderStatus findLeader(URI address) throws VaultException, InterruptedException {
     if (sender.pin().isPresent()) {
-      // A pinned session must not switch leaders, and a search would close its verified connections.
+      // A pinned session must not switch leaders, and a search would close its verified
+      // connections.
       return leadership(address);
     }
     Instant limit = Instant.now().plus(MAX_SEARCH_TIME);

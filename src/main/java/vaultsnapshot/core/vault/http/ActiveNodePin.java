@@ -19,7 +19,10 @@ import vaultsnapshot.core.text.Json;
 public final class ActiveNodePin {
   private final Set<HttpClientConnection> proven = ConcurrentHashMap.newKeySet();
 
-  /** The pinned node's cluster address and {@code active_time}, from the first response of an active node. */
+  /**
+   * The pinned node's cluster address and {@code active_time}, from the first response of an active
+   * node.
+   */
   private Optional<String> leadership = Optional.empty();
 
   private int closedInARow;
@@ -39,7 +42,9 @@ public final class ActiveNodePin {
   }
 
   /**
-   * Returns whether a connection must first be verified with {@code sys/leader}. That is impossible behind a proxy without keep-alive, but such a proxy routes each request separately, which the caller checks for.
+   * Returns whether a connection must first be verified with {@code sys/leader}. That is impossible
+   * behind a proxy without keep-alive, but such a proxy routes each request separately, which the
+   * caller checks for.
    */
   synchronized boolean needsProof(HttpClientConnection connection) {
     boolean hasKeepAlive = closedInARow < 3;

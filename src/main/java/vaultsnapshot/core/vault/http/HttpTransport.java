@@ -47,20 +47,24 @@ import vaultsnapshot.core.config.VaultSettings;
 /**
  * Sends single HTTP/1.1 requests, without redirects, retries, cookies or decompression.
  *
- * <p>Requests to one address reuse one connection. Additional connections are for revoking the token while a failed
- * download still occupies the first, and for recovering many secrets.
+ * <p>Requests to one address reuse one connection. Additional connections are for revoking the
+ * token while a failed download still occupies the first, and for recovering many secrets.
  */
 public final class HttpTransport implements Closeable {
   public static final int MAX_PARALLELISM = 64;
 
   /**
-   * The pool only opens the connections that it needs. The limit is doubled, because a rejected request can need a second connection to look up the reason.
+   * The pool only opens the connections that it needs. The limit is doubled, because a rejected
+   * request can need a second connection to look up the reason.
    */
   private static final int CONNECTIONS_PER_ADDRESS = 2 * MAX_PARALLELISM;
 
   private static final int CONNECTIONS = 2 * CONNECTIONS_PER_ADDRESS;
 
-  /** Enough tries to reach a given one of three nodes through a random load balancer, with 99.9% probability. */
+  /**
+   * Enough tries to reach a given one of three nodes through a random load balancer, with 99.9%
+   * probability.
+   */
   public static final int TRIES_THROUGH_BALANCER = 20;
 
   private static final Duration MAX_JITTER = Duration.ofMillis(500);

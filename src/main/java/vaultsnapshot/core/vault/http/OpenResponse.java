@@ -109,7 +109,9 @@ public record OpenResponse(
     return !request.path().equals(VaultOperation.HEALTH.path()) || rejection.hasErrors();
   }
 
-  /** Closes the connection and unblocks a pending read. This method is thread-safe and idempotent. */
+  /**
+   * Closes the connection and unblocks a pending read. This method is thread-safe and idempotent.
+   */
   public void abort() {
     exchange.abort();
   }

@@ -6,7 +6,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * How long requests wait for a rate limit quota. Vault doesn't process a request that it rejects with 429, so retrying is always safe.
+ * How long requests wait for a rate limit quota. Vault doesn't process a request that it rejects
+ * with 429, so retrying is always safe.
  */
 public final class RateLimitWait {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
@@ -20,7 +21,10 @@ public final class RateLimitWait {
   private final Runnable onFirstWait;
   private final AtomicBoolean hasWaited = new AtomicBoolean();
 
-  /** Set once a request has reached the wait limit, so that thousands of others fail without waiting. */
+  /**
+   * Set once a request has reached the wait limit, so that thousands of others fail without
+   * waiting.
+   */
   private volatile boolean wasInVain;
 
   /**

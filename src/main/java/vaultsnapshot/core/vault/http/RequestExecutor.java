@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.text.Json;
 
-/** Sends one request on an open connection. This is the only layer that knows which connection a request uses, so it verifies the connections of pinned requests. */
+/**
+ * Sends one request on an open connection. This is the only layer that knows which connection a
+ * request uses, so it verifies the connections of pinned requests.
+ */
 final class RequestExecutor extends HttpRequestExecutor {
   /** The context's attribute for a {@link Pinned}. */
   static final String PINNED = "vaultsnapshot.pinned";
@@ -80,7 +83,10 @@ final class RequestExecutor extends HttpRequestExecutor {
     return response;
   }
 
-  /** Builds the {@code sys/leader} request, with the path prefix and headers that a gateway or proxy needs. */
+  /**
+   * Builds the {@code sys/leader} request, with the path prefix and headers that a gateway or proxy
+   * needs.
+   */
   private static ClassicHttpRequest leaderRequest(ClassicHttpRequest request, String path) {
     String prefix = request.getPath().substring(0, request.getPath().length() - path.length());
     BasicClassicHttpRequest leader =
@@ -104,7 +110,10 @@ final class RequestExecutor extends HttpRequestExecutor {
     return Json.object(new String(body, StandardCharsets.UTF_8)).orElse(Json.of());
   }
 
-  /** Returns whether the proxy refused the tunnel. A 407 doesn't count if the HTTP client will retry with the proxy's password. */
+  /**
+   * Returns whether the proxy refused the tunnel. A 407 doesn't count if the HTTP client will retry
+   * with the proxy's password.
+   */
   private boolean isRefusal(ClassicHttpRequest request, ClassicHttpResponse response) {
     boolean willLogIn =
         response.getCode() == 407

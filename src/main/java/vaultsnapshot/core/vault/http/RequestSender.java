@@ -35,7 +35,10 @@ public record RequestSender(
     Optional<ActiveNodePin> pin) {
   private static final int MAX_ADDRESSES = 4;
 
-  /** Limits redirects to the same address. If api_addr is a load balancer, standbys redirect back to it, and it picks a node again. */
+  /**
+   * Limits redirects to the same address. If api_addr is a load balancer, standbys redirect back to
+   * it, and it picks a node again.
+   */
   private static final int MAX_REQUESTS_TO_BALANCER = 10;
 
   public VaultSettings settings() {
@@ -133,7 +136,10 @@ public record RequestSender(
   }
 
   /**
-   * Retries on new connections until a load balancer picks a usable node. A standby's redirect often leads to an unreachable address, and a sealed, uninitialized or removed node says nothing about the cluster. Neither has processed the request, so a retry is safe. A gateway's own error gives no such guarantee, so it is never retried.
+   * Retries on new connections until a load balancer picks a usable node. A standby's redirect
+   * often leads to an unreachable address, and a sealed, uninitialized or removed node says nothing
+   * about the cluster. Neither has processed the request, so a retry is safe. A gateway's own error
+   * gives no such guarantee, so it is never retried.
    */
   private <T> T reachActiveNode(URI first, VaultRequest request, Reader<T> reader)
       throws VaultException, InterruptedException {
@@ -183,7 +189,10 @@ public record RequestSender(
     }
   }
 
-  /** Returns whether the request failed before it was sent. That includes a failed TLS handshake, for example if the certificate lacks a pod's IP address. */
+  /**
+   * Returns whether the request failed before it was sent. That includes a failed TLS handshake,
+   * for example if the certificate lacks a pod's IP address.
+   */
   private static boolean wasNeverSent(VaultException failure) {
     return failure.getCause() instanceof SSLHandshakeException
         || (failure.canRetry() && !failure.unanswered() && failure.getCause() != null);
@@ -214,7 +223,9 @@ public record RequestSender(
     http.setEntity(body);
     http.setConfig(RequestConfig.copy(http.getConfig()).setExpectContinueEnabled(true).build());
     if (rateLimitWait.hasWaited()) {
-      // On a keep-alive connection, Vault consumes part of the body before it responds with 429, which prevents a retry. Close the connection only if a quota was hit, because behind a load balancer, only this connection leads to the same node.
+      // On a keep-alive connection, Vault consumes part of the body before it responds with 429,
+      // which prevents a retry. Close the connection only if a quota was hit, because behind a load
+      // balancer, only this connection leads to the same node.
       http.setHeader(HttpHeaders.CONNECTION, "close");
     }
     return exchange(address, request, http, reader)

@@ -20,7 +20,8 @@ import vaultsnapshot.core.config.VaultSettings;
  * allowed_hosts. If ca_cert contains a private root CA, every host is trusted, because the
  * connection succeeds only if this CA certified the host.
  *
- * <p>A gateway can serve other applications at its other paths. So an address with a path is trusted only if it is configured, and the same host and port without that path isn't trusted.
+ * <p>A gateway can serve other applications at its other paths. So an address with a path is
+ * trusted only if it is configured, and the same host and port without that path isn't trusted.
  */
 public record TrustedHosts(VaultSettings settings) {
 
@@ -58,7 +59,9 @@ public record TrustedHosts(VaultSettings settings) {
   }
 
   /**
-   * Returns where to reach a node that reports this address. Vault's redirects drop the path of api_addr, and many clusters don't set one. So a configured gateway's address without a path maps to that gateway's configured addresses. Any other address is returned unchanged.
+   * Returns where to reach a node that reports this address. Vault's redirects drop the path of
+   * api_addr, and many clusters don't set one. So a configured gateway's address without a path
+   * maps to that gateway's configured addresses. Any other address is returned unchanged.
    */
   public List<URI> locate(URI reported) {
     URI address = normalized(reported);

@@ -67,7 +67,10 @@ public enum VaultOperation {
     return this == SNAPSHOT || this == RESTORE || this == FORCE_RESTORE;
   }
 
-  /** Returns whether the request concerns the node that receives it, so it must not be retried on another node. */
+  /**
+   * Returns whether the request concerns the node that receives it, so it must not be retried on
+   * another node.
+   */
   boolean isForOneNode() {
     return switch (this) {
       case HEALTH, SEAL_STATUS, LEADER, RUNNING_REQUESTS, METRICS -> true;
@@ -76,7 +79,9 @@ public enum VaultOperation {
     };
   }
 
-  /** Returns whether this is a data read, write or delete, of which a recovery can send thousands. */
+  /**
+   * Returns whether this is a data read, write or delete, of which a recovery can send thousands.
+   */
   boolean transfersData() {
     return this == READ_SECRET || this == WRITE_SECRET || this == DELETE;
   }

@@ -69,7 +69,8 @@ public record VaultRequest(
         Stream.concat(token.stream(), secrets.stream())
             .map(Secret::value)
             .filter(value -> !value.isEmpty())
-            // Remove duplicates: a value such as "e" also occurs in "(redacted)", so each repeated replacement would double the text.
+            // Remove duplicates: a value such as "e" also occurs in "(redacted)", so each repeated
+            // replacement would double the text.
             .distinct()
             .toList();
     String redacted = text;
@@ -84,7 +85,10 @@ public record VaultRequest(
         : redacted;
   }
 
-  /** Strips escapes and whitespace, so that a value matches its JSON form, even if that was escaped several times. */
+  /**
+   * Strips escapes and whitespace, so that a value matches its JSON form, even if that was escaped
+   * several times.
+   */
   private static String withoutEscapes(String text) {
     String decoded =
         UNICODE_ESCAPE

@@ -58,13 +58,19 @@ public record VaultResponse(
     return this;
   }
 
-  /** Detects a wrapped response, which means a control group, because this client never requests wrapping. The text search avoids parsing every response twice. */
+  /**
+   * Detects a wrapped response, which means a control group, because this client never requests
+   * wrapping. The text search avoids parsing every response twice.
+   */
   private boolean isWrapped() {
     return body.contains("\"wrap_info\":{")
         && json().flatMap(json -> Json.object(json, "wrap_info")).isPresent();
   }
 
-  /** Like {@code requireSuccess}, but treats a load balancer's own 5xx as an unknown outcome, because the node may still be working. */
+  /**
+   * Like {@code requireSuccess}, but treats a load balancer's own 5xx as an unknown outcome,
+   * because the node may still be working.
+   */
   public void requireAccepted() throws VaultException {
     if (status >= 500 && !hasErrors()) {
       throw VaultException.broken(failure().getMessage(), true, failure());
@@ -74,7 +80,8 @@ public record VaultResponse(
 
   /** Returns an exception with Vault's message and a hint. */
   public VaultException failure() {
-    // Also search the unredacted errors: redacting a short secret, such as "of", can remove the words that select a hint.
+    // Also search the unredacted errors: redacting a short secret, such as "of", can remove the
+    // words that select a hint.
     String unredacted = String.join("; ", Json.texts(json().orElseGet(JsonObject::new), "errors"));
     String hint = VaultErrorHints.of(request.operation(), status, errors() + unredacted);
     return failure(status == 403 ? VaultErrorHints.forOrigin(hint, request.tokenOrigin()) : hint);
@@ -169,7 +176,10 @@ public record VaultResponse(
                 : errors);
   }
 
-  /** Joins Vault's multi-line error lists, and removes control characters, which could manipulate a terminal. */
+  /**
+   * Joins Vault's multi-line error lists, and removes control characters, which could manipulate a
+   * terminal.
+   */
   private static String inOneLine(String error) {
     return error
         // The error count itself may have been redacted, if a secret is a digit such as "1".

@@ -91,7 +91,8 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   }
 
   /**
-   * Rejects a response-wrapping token. This lookup doesn't consume the token, but any other request would.
+   * Rejects a response-wrapping token. This lookup doesn't consume the token, but any other request
+   * would.
    *
    * @throws VaultException if it is a wrapping token
    */

@@ -14,7 +14,8 @@ import vaultsnapshot.recovery.snapshot.items.FieldChange;
  *     locked namespace
  * @param secretIds how many secret IDs an added or deleted AppRole has, or how many of a changed
  *     one were destroyed
- * @param createdAgain whether an item or engine was deleted, and then created again under the same name
+ * @param createdAgain whether an item or engine was deleted, and then created again under the same
+ *     name
  * @param at when it changed, if the snapshot says so
  */
 public record Change(
@@ -67,7 +68,10 @@ public record Change(
     /** A whole secrets engine. */
     ENGINE,
     LOGIN_METHOD,
-    /** A storage record that {@code ItemTable} doesn't recognize. The path ends with its name in storage. */
+    /**
+     * A storage record that {@code ItemTable} doesn't recognize. The path ends with its name in
+     * storage.
+     */
     RECORD,
     /** A namespace with its own unseal keys. */
     LOCKED_NAMESPACE

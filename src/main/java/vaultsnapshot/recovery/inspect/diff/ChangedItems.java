@@ -28,7 +28,10 @@ import vaultsnapshot.recovery.snapshot.items.OidcClients;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 
-/** Collects the item parts that differ between two snapshots, and combines them into one change per item. */
+/**
+ * Collects the item parts that differ between two snapshots, and combines them into one change per
+ * item.
+ */
 final class ChangedItems {
   static final String REWRITES = "rewrites";
 
@@ -47,7 +50,9 @@ final class ChangedItems {
   private final Map<String, Item> items = new LinkedHashMap<>();
   private final Map<String, Version> versions = new HashMap<>();
 
-  /** The number of secret IDs that were added or deleted along with their role, by storage prefix. */
+  /**
+   * The number of secret IDs that were added or deleted along with their role, by storage prefix.
+   */
   private final Map<String, Long> secretIds = new HashMap<>();
 
   private final Map<String, Long> destroyedSecretIds = new HashMap<>();
@@ -155,7 +160,8 @@ final class ChangedItems {
   }
 
   /**
-   * Adds a secret ID that only one snapshot has. A role's record sorts before its secret IDs, so a changed role is already known.
+   * Adds a secret ID that only one snapshot has. A role's record sorts before its secret IDs, so a
+   * changed role is already known.
    *
    * @return false if the secret ID was issued, expired or could be used up, which is noise
    */
@@ -264,7 +270,9 @@ final class ChangedItems {
   }
 
   /**
-   * Rereads the first snapshot for the names of group members, and the roles of destroyed secret IDs. Those records didn't change, and caching all unchanged records would take as much memory as the snapshot.
+   * Rereads the first snapshot for the names of group members, and the roles of destroyed secret
+   * IDs. Those records didn't change, and caching all unchanged records would take as much memory
+   * as the snapshot.
    */
   private void findUnchangedItems() throws IOException {
     Set<String> wanted = new HashSet<>();
@@ -333,7 +341,8 @@ final class ChangedItems {
       noise.accept(isMount ? ItemTable.BOOKKEEPING : "logins");
       return Optional.empty();
     }
-    // Issued certificates are ignored as noise, so a certificate's path always refers to its revocation.
+    // Issued certificates are ignored as noise, so a certificate's path always refers to its
+    // revocation.
     boolean isRevocation = part.type().isOnlyByName();
     boolean wasTidied = isRevocation && kind == Kind.DELETED && part.isExpiredAt(after.takenAt);
     if (wasTidied) {

@@ -155,7 +155,10 @@ final class Comparison {
     }
   }
 
-  /** Returns the keyring's newest term. It is in the first four bytes of the cluster's encrypted copy of its root key. */
+  /**
+   * Returns the keyring's newest term. It is in the first four bytes of the cluster's encrypted
+   * copy of its root key.
+   */
   private static int newestTerm(Side side) {
     Map<String, byte[]> core = side.snapshot.entries();
     byte[] copy = core.getOrDefault("core/root-key", core.get("core/master"));
@@ -213,7 +216,10 @@ final class Comparison {
         unreadable.all().stream().filter(item -> scope.touches(item.path())).toList());
   }
 
-  /** Drops the changes of items with damaged records. Those records are hidden from the comparison, so their items would look added or deleted. */
+  /**
+   * Drops the changes of items with damaged records. Those records are hidden from the comparison,
+   * so their items would look added or deleted.
+   */
   private void removeUnreadable(List<ChangedItem> changes, UnreadableItems unreadable)
       throws IOException {
     KnownDamage earlier = KnownDamage.behind(before.snapshot);

@@ -42,7 +42,10 @@ final class ExpiredSecrets {
     }
   }
 
-  /** Decrypts all KV metadata. It has its own reader, so it can run concurrently with the comparison. */
+  /**
+   * Decrypts all KV metadata. It has its own reader, so it can run concurrently with the
+   * comparison.
+   */
   void findDue(Instant until) throws IOException {
     before.snapshot.scan(
         metadataPrefixes,
@@ -55,7 +58,10 @@ final class ExpiredSecrets {
         });
   }
 
-  /** Returns the expired secrets whose metadata is the same in both snapshots. The comparison reports the others. */
+  /**
+   * Returns the expired secrets whose metadata is the same in both snapshots. The comparison
+   * reports the others.
+   */
   List<ChangedItem> confirmDue() throws IOException {
     List<ChangedItem> found = new ArrayList<>();
     after.snapshot.scan(

@@ -28,7 +28,8 @@ final class KvUpgrades {
   }
 
   /**
-   * Returns the hash of each KV v2 secret's current value by secret ID, in the form that {@link ItemPart#DATA} uses for KV v1.
+   * Returns the hash of each KV v2 secret's current value by secret ID, in the form that {@link
+   * ItemPart#DATA} uses for KV v1.
    *
    * @param salts the mounts' salts, by storage key
    */

@@ -6,8 +6,10 @@ import java.util.List;
 /**
  * The part of a cluster to compare.
  *
- * @param namespace with a trailing slash; empty for the root namespace. The paths are relative to it
- * @param paths items or path prefixes; empty for everything. A path with a trailing slash matches only as a prefix
+ * @param namespace with a trailing slash; empty for the root namespace. The paths are relative to
+ *     it
+ * @param paths items or path prefixes; empty for everything. A path with a trailing slash matches
+ *     only as a prefix
  */
 public record Scope(String namespace, List<String> paths) {
   public static final Scope EVERYTHING = new Scope("", "");

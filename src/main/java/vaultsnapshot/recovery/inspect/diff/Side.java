@@ -40,7 +40,9 @@ final class Side implements Closeable {
     return hasRecord;
   }
 
-  /** Compares both sides' current keys in snapshot order. A side with no records left sorts last. */
+  /**
+   * Compares both sides' current keys in snapshot order. A side with no records left sorts last.
+   */
   int compareKey(Side other) {
     return hasRecord && other.hasRecord
         ? Arrays.compareUnsigned(reader.key().getBytes(UTF_8), other.reader.key().getBytes(UTF_8))

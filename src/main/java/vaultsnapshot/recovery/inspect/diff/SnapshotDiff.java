@@ -17,7 +17,8 @@ import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
  * @param noise the number of routine record changes that aren't listed as items, by kind
  * @param rekeyed whether the unseal keys, the recovery keys or the seal changed
  * @param rotated whether the barrier's encryption key was rotated
- * @param paused whether either snapshot was taken during a pause of {@code recover}, which changes the quotas
+ * @param paused whether either snapshot was taken during a pause of {@code recover}, which changes
+ *     the quotas
  * @param coreRecords other differing records that describe the cluster itself
  * @param unreadable the damaged items in the scope, which {@code items} leaves out
  */
@@ -36,7 +37,10 @@ public record SnapshotDiff(
     List<String> coreRecords,
     List<UnreadableItems.Unreadable> unreadable) {
 
-  /** Compares the records of two snapshots, without looking for expired KV secrets. Memory grows with the differences, not with the snapshots' size. */
+  /**
+   * Compares the records of two snapshots, without looking for expired KV secrets. Memory grows
+   * with the differences, not with the snapshots' size.
+   */
   public static SnapshotDiff between(OpenSnapshot from, OpenSnapshot to, Scope scope)
       throws IOException {
     try (Side before = new Side(from);

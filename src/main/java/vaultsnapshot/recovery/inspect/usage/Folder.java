@@ -3,7 +3,8 @@ package vaultsnapshot.recovery.inspect.usage;
 import java.util.Optional;
 
 /**
- * A path one or two levels deep in a KV engine. Deeper paths are counted under it, to limit the number of rows.
+ * A path one or two levels deep in a KV engine. Deeper paths are counted under it, to limit the
+ * number of rows.
  *
  * @param engine the engine's path
  * @param name with a slash at its end

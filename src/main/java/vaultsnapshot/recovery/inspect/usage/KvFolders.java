@@ -19,12 +19,18 @@ import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvVersions;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
-/** Maps the storage entries of KV engines to their secrets' parent paths. Entries must arrive in key order. */
+/**
+ * Maps the storage entries of KV engines to their secrets' parent paths. Entries must arrive in key
+ * order.
+ */
 final class KvFolders {
   /** The KV engines, by storage prefix. */
   private final Map<String, Engine> engines = new HashMap<>();
 
-  /** The current KV v2 engine's paths. Each secret version refers to its path by an index into this list. */
+  /**
+   * The current KV v2 engine's paths. Each secret version refers to its path by an index into this
+   * list.
+   */
   private final List<Folder> folders = new ArrayList<>();
 
   private final KvVersionFolders versions;
@@ -75,7 +81,8 @@ final class KvFolders {
   }
 
   /**
-   * Returns the parent path of the entry's KV secret, or empty for other entries and top-level secrets.
+   * Returns the parent path of the entry's KV secret, or empty for other entries and top-level
+   * secrets.
    *
    * @param mountFolder the beginning of {@code key} that names its engine
    */
@@ -117,7 +124,10 @@ final class KvFolders {
     return folder;
   }
 
-  /** Finds a version's path by the first 64 bits of the hash in its key. The key has a slash after the hash's first three hex digits. */
+  /**
+   * Finds a version's path by the first 64 bits of the hash in its key. The key has a slash after
+   * the hash's first three hex digits.
+   */
   private Optional<Folder> folderOfVersion(String key, int start) throws IOException {
     long hash;
     try {

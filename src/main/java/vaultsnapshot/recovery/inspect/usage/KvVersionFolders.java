@@ -13,7 +13,8 @@ import java.util.Queue;
 import vaultsnapshot.core.stream.StagedFile;
 
 /**
- * Remembers the parent path of each KV v2 secret version until the version's data entry is read. That entry's key contains only a hash, and sorts after the metadata of all secrets.
+ * Remembers the parent path of each KV v2 secret version until the version's data entry is read.
+ * That entry's key contains only a hash, and sorts after the metadata of all secrets.
  *
  * <p>There can be many millions. So they are sorted in batches and written to a temporary file,
  * which gets no names, only hashes and numbers. The entries are sorted by their hashes too, so each
@@ -53,7 +54,8 @@ final class KvVersionFolders {
   }
 
   /**
-   * Returns the index of a version's parent path. Add all versions first, then query in ascending hash order.
+   * Returns the index of a version's parent path. Add all versions first, then query in ascending
+   * hash order.
    */
   Optional<Integer> find(long hash) throws IOException {
     if (!unsorted.isEmpty()) {

@@ -22,7 +22,10 @@ public final class StorageUsage {
   private final Map<Folder, Sum> folders = new HashMap<>();
   private final Map<String, Sum> leases = new HashMap<>();
 
-  /** The storage prefix of the previous entry's mount, cached because a mount's entries are adjacent. */
+  /**
+   * The storage prefix of the previous entry's mount, cached because a mount's entries are
+   * adjacent.
+   */
   private String mountFolder = "";
 
   private Sum mount = new Sum();
@@ -55,7 +58,10 @@ public final class StorageUsage {
 
   private StorageUsage() {}
 
-  /** Counts without unseal keys. Mounts then appear only by UUID, and KV engines aren't broken down by path. */
+  /**
+   * Counts without unseal keys. Mounts then appear only by UUID, and KV engines aren't broken down
+   * by path.
+   */
   public static StorageUsage of(SealedSnapshot snapshot, StagedFile scratch) throws IOException {
     return new StorageUsage().count(snapshot.archive(), new KvFolders(scratch));
   }
@@ -138,7 +144,9 @@ public final class StorageUsage {
     return sorted(parts);
   }
 
-  /** Returns the sizes of the paths in KV engines, each including its subpaths, the largest first. */
+  /**
+   * Returns the sizes of the paths in KV engines, each including its subpaths, the largest first.
+   */
   public List<Size> folders() {
     Map<String, Sum> totals = new HashMap<>();
     folders.forEach((folder, own) -> {

@@ -28,7 +28,10 @@ import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvNames;
 import vaultsnapshot.recovery.snapshot.kv.KvVersions;
 
-/** Maps damaged records to the items that they belong to, using their storage keys and related intact records. */
+/**
+ * Maps damaged records to the items that they belong to, using their storage keys and related
+ * intact records.
+ */
 final class DamageNames {
   private static final String LEASES = "expire/id/";
 

@@ -10,7 +10,8 @@ import vaultsnapshot.recovery.snapshot.items.RecordNames;
  * A storage record that can't be decrypted.
  *
  * @param mount the path of its mount, with the namespace
- * @param path the Vault path of its item. If the item is unknown or other items depend on the record, a prefix that covers all of them, with a trailing slash
+ * @param path the Vault path of its item. If the item is unknown or other items depend on the
+ *     record, a prefix that covers all of them, with a trailing slash
  * @param detail which of the records at that path it is; empty if it is the item itself
  */
 public record DamagedRecord(

@@ -42,7 +42,10 @@ final class EncryptedRecords {
     addNamespace("");
   }
 
-  /** Collects the storage prefixes of a namespace, its mounts and its children. Skips damaged mount tables, so that the rest is still checked. */
+  /**
+   * Collects the storage prefixes of a namespace, its mounts and its children. Skips damaged mount
+   * tables, so that the rest is still checked.
+   */
   private void addNamespace(String folder) throws IOException {
     namespaceFolders.add(folder);
     for (String table : MountTables.TABLES) {
@@ -92,7 +95,10 @@ final class EncryptedRecords {
         : Expectation.NONE;
   }
 
-  /** Returns whether the snapshot's record format is known. Vault Enterprise seal-wraps additional records, and an untested version may use another format. */
+  /**
+   * Returns whether the snapshot's record format is known. Vault Enterprise seal-wraps additional
+   * records, and an untested version may use another format.
+   */
   boolean haveKnownFormat() throws IOException {
     try {
       ServerVersion version = ServerVersion.of(snapshot);

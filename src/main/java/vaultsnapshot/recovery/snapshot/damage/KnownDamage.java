@@ -34,7 +34,10 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
     }
   }
 
-  /** Finds the damaged records of a snapshot, which may have been opened with a newer snapshot's keyring. */
+  /**
+   * Finds the damaged records of a snapshot, which may have been opened with a newer snapshot's
+   * keyring.
+   */
   public static KnownDamage inSnapshot(OpenSnapshot snapshot) throws IOException {
     // A record isn't damaged just because the keyring lacks its encryption key.
     return new KnownDamage(
@@ -57,7 +60,10 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
     return new KnownDamage(RecordCheck.of(fresh).damaged(), true);
   }
 
-  /** Returns a view of the snapshot that hides the damaged records which commands can do without. It shares the snapshot's keys. */
+  /**
+   * Returns a view of the snapshot that hides the damaged records which commands can do without. It
+   * shares the snapshot's keys.
+   */
   public OpenSnapshot hideIn(OpenSnapshot snapshot) {
     if (isEmpty()) {
       return snapshot;
@@ -71,7 +77,10 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
         new View(new FilteredArchive(snapshot.archive(), keys::contains), this));
   }
 
-  /** Returns the damage that a view from {@link #hideIn} was created with, or no damage for any other snapshot. */
+  /**
+   * Returns the damage that a view from {@link #hideIn} was created with, or no damage for any
+   * other snapshot.
+   */
   public static KnownDamage behind(OpenSnapshot snapshot) {
     return snapshot.archive() instanceof View view
         ? view.damage()

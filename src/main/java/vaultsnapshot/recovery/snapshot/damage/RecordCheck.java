@@ -40,14 +40,18 @@ public record RecordCheck(
     }
   }
 
-  /** Advances {@code other} to the record's storage key, and returns whether it has an identical record. Both readers are sorted by key. */
+  /**
+   * Advances {@code other} to the record's storage key, and returns whether it has an identical
+   * record. Both readers are sorted by key.
+   */
   private static boolean advanceTo(EntryReader record, EntryReader other) throws IOException {
     while (!Arrays.equals(record.entry(), other.entry())) {
       if (other.key().compareTo(record.key()) >= 0 || !other.next("")) {
         return false;
       }
     }
-    // The next records are probably identical too. Advancing now lets the next call see that without decoding keys.
+    // The next records are probably identical too. Advancing now lets the next call see that
+    // without decoding keys.
     other.next("");
     return true;
   }

@@ -11,7 +11,10 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
 
-/** Decides which of a snapshot's audit devices are restored to the target. None may conflict with the target's {@link Declarations}. */
+/**
+ * Decides which of a snapshot's audit devices are restored to the target. None may conflict with
+ * the target's {@link Declarations}.
+ */
 public final class AuditDevices {
   private static final String NEEDED =
       "Each node must be able to write to these audit devices, or Vault will reject all"
@@ -64,7 +67,10 @@ public final class AuditDevices {
     }
   }
 
-  /** Compares every setting, because OpenBao rejects any change to a device from its configuration file, even to the description. */
+  /**
+   * Compares every setting, because OpenBao rejects any change to a device from its configuration
+   * file, even to the description.
+   */
   private static boolean isSame(JsonObject one, JsonObject other) {
     return Stream.of("path", "type", "description")
             .allMatch(field ->
@@ -95,7 +101,9 @@ public final class AuditDevices {
     return all;
   }
 
-  /** Returns an audit device's path and destination. Accepts both the storage format and the API's. */
+  /**
+   * Returns an audit device's path and destination. Accepts both the storage format and the API's.
+   */
   public static String describe(JsonObject device) {
     JsonObject options = Json.objectOrEmpty(device, "options");
     String destination =

@@ -15,11 +15,17 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
-/** A snapshot's storage entries, with some added, replaced or removed. Unchanged entries are copied without re-encryption. */
+/**
+ * A snapshot's storage entries, with some added, replaced or removed. Unchanged entries are copied
+ * without re-encryption.
+ */
 final class ChangedEntries implements RewrittenArchive.Entries {
   private final OpenSnapshot snapshot;
 
-  /** The removed storage keys and prefixes. None is nested in another, so one floor lookup shows whether a key is removed. */
+  /**
+   * The removed storage keys and prefixes. None is nested in another, so one floor lookup shows
+   * whether a key is removed.
+   */
   private final NavigableSet<String> removed = new TreeSet<>();
 
   /** New entries by storage key or prefix, in archive order. */
@@ -57,7 +63,10 @@ final class ChangedEntries implements RewrittenArchive.Entries {
     removed.add(key);
   }
 
-  /** Replaces an entry with a raw storage value, without encrypting it. An empty value removes the entry. */
+  /**
+   * Replaces an entry with a raw storage value, without encrypting it. An empty value removes the
+   * entry.
+   */
   void replace(String key, Optional<byte[]> value) {
     remove(key);
     if (value.isPresent()) {
@@ -71,7 +80,9 @@ final class ChangedEntries implements RewrittenArchive.Entries {
     return Optional.ofNullable(addedBytes.get(key));
   }
 
-  /** Replaces everything under a storage prefix with streamed entries, which may not fit in memory. */
+  /**
+   * Replaces everything under a storage prefix with streamed entries, which may not fit in memory.
+   */
   void replace(String folder, RewrittenArchive.Entries entries) {
     remove(folder);
     added.put(folder.getBytes(StandardCharsets.UTF_8), entries);

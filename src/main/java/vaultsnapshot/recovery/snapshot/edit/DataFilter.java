@@ -21,7 +21,10 @@ import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
 import vaultsnapshot.recovery.snapshot.products.MountEntry;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
-/** Decides which of a snapshot's data is restored to another cluster: everything that the target supports and that is safe for the restore's purpose. The report lists everything else. */
+/**
+ * Decides which of a snapshot's data is restored to another cluster: everything that the target
+ * supports and that is safe for the restore's purpose. The report lists everything else.
+ */
 record DataFilter(
     OpenSnapshot snapshot,
     Purpose purpose,
@@ -137,7 +140,8 @@ record DataFilter(
     if (purpose == Purpose.ISOLATED) {
       return mount.isSelfContained();
     }
-    // An external plugin also counts if the snapshot registers it, because the restore includes the plugin catalog.
+    // An external plugin also counts if the snapshot registers it, because the restore includes the
+    // plugin catalog.
     String registration = SnapshotRewriter.PLUGIN_CATALOG + mount.plugin();
     return mount.isBuiltIn()
         || !plugins.versions(mount.plugin()).isEmpty()

@@ -50,7 +50,10 @@ public final class Declarations {
     return new Declarations(AuditDevices.declaredIn(snapshot), plugins);
   }
 
-  /** Returns whether a plugin registration, from storage or from the API, was declared in the configuration file. */
+  /**
+   * Returns whether a plugin registration, from storage or from the API, was declared in the
+   * configuration file.
+   */
   public static boolean isDeclared(JsonObject registration) {
     return Json.flag(registration, "declarative").orElse(false);
   }
@@ -86,7 +89,10 @@ public final class Declarations {
     return Printable.line("%s \"%s\" \"%s\"".formatted(keyword, type, name));
   }
 
-  /** Removes the audit devices and plugins that conflict with these declarations. Nothing else changes: the snapshot keeps its seal, and gets none of the server's tokens. */
+  /**
+   * Removes the audit devices and plugins that conflict with these declarations. Nothing else
+   * changes: the snapshot keeps its seal, and gets none of the server's tokens.
+   */
   public Fitted fit(OpenSnapshot snapshot) throws IOException {
     ChangedEntries changes = new ChangedEntries(snapshot);
     RewriteReport report = new RewriteReport();
@@ -99,7 +105,10 @@ public final class Declarations {
         report);
   }
 
-  /** Removes each plugin registration that is declared in the source's or the target's configuration file, but not in both. */
+  /**
+   * Removes each plugin registration that is declared in the source's or the target's configuration
+   * file, but not in both.
+   */
   void filterPlugins(OpenSnapshot snapshot, ChangedEntries changes, RewriteReport report)
       throws IOException {
     List<Plugin> declaredThen = in(snapshot).plugins;

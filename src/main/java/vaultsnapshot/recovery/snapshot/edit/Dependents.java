@@ -11,7 +11,10 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
-/** Finds the rate limit quotas and leases that belong to mounts and namespaces which aren't restored. */
+/**
+ * Finds the rate limit quotas and leases that belong to mounts and namespaces which aren't
+ * restored.
+ */
 final class Dependents {
   private static final String RATE_LIMITS = "sys/quotas/rate-limit/";
   private static final String LEASES = "sys/expire/id/";
@@ -39,7 +42,10 @@ final class Dependents {
     leftOut.add(path);
   }
 
-  /** Removes a rate limit quota whose path isn't restored. The server would keep such a quota, but reject every update to it. */
+  /**
+   * Removes a rate limit quota whose path isn't restored. The server would keep such a quota, but
+   * reject every update to it.
+   */
   void filterRateLimit(EntryReader entry) throws IOException {
     String key = entry.key();
     if (key.startsWith(RATE_LIMITS)) {
@@ -53,7 +59,10 @@ final class Dependents {
     }
   }
 
-  /** Reports a lease whose mount isn't restored, because after a move no cluster will revoke it. Token leases are skipped, because their tokens are removed with them. */
+  /**
+   * Reports a lease whose mount isn't restored, because after a move no cluster will revoke it.
+   * Token leases are skipped, because their tokens are removed with them.
+   */
   void nameLease(String key) {
     int start = key.indexOf(LEASES);
     if (start < 0 || key.startsWith("auth/", start + LEASES.length())) {

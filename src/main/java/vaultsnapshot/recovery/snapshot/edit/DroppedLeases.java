@@ -10,7 +10,9 @@ import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 
 /** Damaged leases that a restore leaves out. */
 public record DroppedLeases(List<DamagedRecord> leases) {
-  /** Returns the snapshot without these leases, and without the tokens that rely on them to expire. */
+  /**
+   * Returns the snapshot without these leases, and without the tokens that rely on them to expire.
+   */
   public OpenSnapshot removeFrom(OpenSnapshot snapshot) throws IOException {
     if (leases.isEmpty()) {
       return snapshot;

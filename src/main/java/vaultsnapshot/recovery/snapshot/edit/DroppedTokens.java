@@ -18,7 +18,10 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
-/** The tokens that must be removed together with their leases. A token expires only through its lease, and Vault 2.0 accepts a root token without one forever. */
+/**
+ * The tokens that must be removed together with their leases. A token expires only through its
+ * lease, and Vault 2.0 accepts a root token without one forever.
+ */
 final class DroppedTokens {
   private static final String LEASES = "sys/expire/id/";
   private static final String TOKENS = "sys/token/id/";
@@ -44,7 +47,10 @@ final class DroppedTokens {
     }
   }
 
-  /** Selects every token with a TTL, and its descendants, for a restore that drops all leases. This includes tokens whose lease was already missing. */
+  /**
+   * Selects every token with a TTL, and its descendants, for a restore that drops all leases. This
+   * includes tokens whose lease was already missing.
+   */
   static DroppedTokens allWithTtl(OpenSnapshot snapshot) throws IOException {
     DroppedTokens dropped = new DroppedTokens(snapshot);
     dropped.addWithDescendants(_ -> true);
@@ -75,7 +81,9 @@ final class DroppedTokens {
         && hashIn(key).filter(hashes::contains).isPresent();
   }
 
-  /** A token's lease ID ends with the token's salted hash. Other lease IDs end with a random string. */
+  /**
+   * A token's lease ID ends with the token's salted hash. Other lease IDs end with a random string.
+   */
   static boolean isTokenLease(String key) {
     return hashIn(key).isPresent();
   }

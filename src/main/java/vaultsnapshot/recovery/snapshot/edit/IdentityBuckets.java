@@ -14,7 +14,11 @@ import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 
-/** Writes entities and groups into the identity store's storage buckets in a fresh snapshot. Logins change these records all the time, so unlike other records, they can't be computed before the pause. */
+/**
+ * Writes entities and groups into the identity store's storage buckets in a fresh snapshot. Logins
+ * change these records all the time, so unlike other records, they can't be computed before the
+ * pause.
+ */
 final class IdentityBuckets {
   private IdentityBuckets() {}
 

@@ -12,7 +12,9 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /**
- * The current mounts and namespaces that conflict with a mount being recovered from an older snapshot. With two mounts on one path, the cluster would seal itself and never become active again.
+ * The current mounts and namespaces that conflict with a mount being recovered from an older
+ * snapshot. With two mounts on one path, the cluster would seal itself and never become active
+ * again.
  *
  * @param remains the tainted or empty mount that the recovered one replaces
  * @param obstacles an error message, with advice, for each conflict that blocks the recovery
@@ -60,7 +62,10 @@ public record MountConflicts(List<NamespacedMount> remains, List<String> obstacl
     return new MountConflicts(remains, obstacles);
   }
 
-  /** Returns whether the mount's namespace still exists. Compares storage prefixes, because a recreated namespace has a new one. */
+  /**
+   * Returns whether the mount's namespace still exists. Compares storage prefixes, because a
+   * recreated namespace has a new one.
+   */
   public static boolean hasNamespaceOf(
       NamespacedMount mount, SnapshotMounts older, SnapshotMounts current) {
     return current
@@ -73,14 +78,20 @@ public record MountConflicts(List<NamespacedMount> remains, List<String> obstacl
     return one.startsWith(other) || other.startsWith(one);
   }
 
-  /** Returns whether single items can be recovered into the current mount. A recreated mount has different internal keys, so it accepts only items that the API can write. */
+  /**
+   * Returns whether single items can be recovered into the current mount. A recreated mount has
+   * different internal keys, so it accepts only items that the API can write.
+   */
   private static boolean takesItems(NamespacedMount current, NamespacedMount original) {
     return current.uuid().equals(original.uuid())
         || (current.entry().type().equals(original.entry().type())
             && original.entry().rootType().matches("kv|generic|transit|pki"));
   }
 
-  /** Returns the error for a path whose current mount has data. That mount isn't replaced, because it has newer data and newer passwords for external systems. */
+  /**
+   * Returns the error for a path whose current mount has data. That mount isn't replaced, because
+   * it has newer data and newer passwords for external systems.
+   */
   private static String inUse(NamespacedMount mount, long leases, boolean takesItems) {
     Mount entry = mount.entry();
     String command = commandFor(entry);

@@ -31,7 +31,10 @@ public record MountTableSize(int bytes, boolean isNew) {
     return new MountTableSize(largest, false);
   }
 
-  /** Returns the size after adding these mounts to the root namespace, replacing any mounts at the same paths. */
+  /**
+   * Returns the size after adding these mounts to the root namespace, replacing any mounts at the
+   * same paths.
+   */
   public static MountTableSize with(OpenSnapshot cluster, List<Mount> added) throws IOException {
     MountTables tables = new MountTables(cluster, "");
     Set<String> paths = added.stream().map(Mount::path).collect(Collectors.toSet());

@@ -17,7 +17,8 @@ import vaultsnapshot.recovery.snapshot.MountTables;
 /** Rewrites the mount tables of a namespace. */
 record MountTableWriter(MountTables tables, ChangedEntries changes) {
   /**
-   * Updates the mount tables to list exactly these mounts. Each mount stays in its storage entry if the target can read it there.
+   * Updates the mount tables to list exactly these mounts. Each mount stays in its storage entry if
+   * the target can read it there.
    *
    * @param forVault whether the target reads only Vault's format, with one entry per table
    */

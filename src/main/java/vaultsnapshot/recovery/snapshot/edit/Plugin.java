@@ -17,7 +17,9 @@ import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
  * @param version empty for a plugin that is built in, or was registered without one
  */
 public record Plugin(String name, String version) {
-  /** The storage prefix of Vault's pinned plugin versions, which override the mounts' own versions. */
+  /**
+   * The storage prefix of Vault's pinned plugin versions, which override the mounts' own versions.
+   */
   static final String PINS = SnapshotRewriter.PLUGIN_CATALOG + "pinned/";
 
   private static final Pattern REGISTRATION =

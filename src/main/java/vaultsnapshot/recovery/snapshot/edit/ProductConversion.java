@@ -22,7 +22,10 @@ import vaultsnapshot.recovery.snapshot.products.TransitBackups;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
-/** Converts the data that Vault and OpenBao store differently, and reports what the target product doesn't support. */
+/**
+ * Converts the data that Vault and OpenBao store differently, and reports what the target product
+ * doesn't support.
+ */
 final class ProductConversion {
   /** Product-specific records. They are removed, because the target writes its own. */
   private static final List<String> OF_ONE_PRODUCT =
@@ -35,7 +38,10 @@ final class ProductConversion {
   private static final Map<String, Integer> PLUGIN_KINDS =
       Map.of("auth", 1, "database", 2, "secret", 3);
 
-  /** The rotation period that replaces a schedule. It is long, so that no password rotates unexpectedly before the user sets a period. */
+  /**
+   * The rotation period that replaces a schedule. It is long, so that no password rotates
+   * unexpectedly before the user sets a period.
+   */
   private static final Duration LONG_PERIOD = Duration.ofDays(365);
 
   private final ServerVersion target;
@@ -86,7 +92,10 @@ final class ProductConversion {
     }
   }
 
-  /** Converts the plugin catalog. Vault stores a plugin's type as a string, and OpenBao never becomes active if its catalog has an entry that it can't read. */
+  /**
+   * Converts the plugin catalog. Vault stores a plugin's type as a string, and OpenBao never
+   * becomes active if its catalog has an entry that it can't read.
+   */
   void convertCatalog(OpenSnapshot snapshot) throws IOException {
     for (String key : snapshot.keys(SnapshotRewriter.PLUGIN_CATALOG)) {
       String name = key.substring(SnapshotRewriter.PLUGIN_CATALOG.length());
@@ -149,7 +158,11 @@ final class ProductConversion {
     }
   }
 
-  /** Replaces a static role's rotation schedule with a period. OpenBao has no schedules, and rotates the password of a role without a period many times a second. Vault crashes if such a role is restored. */
+  /**
+   * Replaces a static role's rotation schedule with a period. OpenBao has no schedules, and rotates
+   * the password of a role without a period many times a second. Vault crashes if such a role is
+   * restored.
+   */
   private void replaceSchedule(MountEntry entry) throws IOException {
     JsonObject role = entry.json();
     JsonObject account = Json.objectOrEmpty(role, "static_account");
@@ -197,7 +210,8 @@ final class ProductConversion {
               .formatted(word, target, target.openBao() ? "Vault" : "OpenBao"),
           entry.pathIn("policies/acl/"));
     }
-    // Vault always allows slashes in the values of a policy template. OpenBao needs a setting for that.
+    // Vault always allows slashes in the values of a policy template. OpenBao needs a setting for
+    // that.
     if (target.openBao() && Json.flag(policy, "Templated").orElse(false)) {
       policy.addProperty(ALLOWS_SLASHES, true);
       changes.put(entry.key(), policy);
@@ -208,7 +222,10 @@ final class ProductConversion {
     }
   }
 
-  /** Converts an SSH engine for Vault, which supports one CA per engine while OpenBao supports several. OpenBao migrates Vault's format by itself. */
+  /**
+   * Converts an SSH engine for Vault, which supports one CA per engine while OpenBao supports
+   * several. OpenBao migrates Vault's format by itself.
+   */
   private void convertSsh(MountEntry entry) throws IOException {
     if (entry.name().startsWith("config/issuer/")) {
       sshIssuers.add(StoredJson.read(entry.key(), entry.json(), SshIssuer.class));

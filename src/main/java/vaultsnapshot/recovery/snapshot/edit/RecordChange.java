@@ -12,7 +12,9 @@ import java.util.Optional;
  */
 public record RecordChange(
     String item, String mountId, String key, Optional<byte[]> before, Optional<byte[]> after) {
-  /** Returns whether the record's current content is still as planned, or already has the new value. */
+  /**
+   * Returns whether the record's current content is still as planned, or already has the new value.
+   */
   boolean appliesTo(Optional<byte[]> content) {
     return isSame(content, before) || isSame(content, after);
   }

@@ -22,7 +22,8 @@ import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 import vaultsnapshot.recovery.snapshot.storage.Protos.StorageEntryField;
 
 /**
- * A modified copy of a snapshot's archive. It needs no disk space, because its entries are computed each time it is read.
+ * A modified copy of a snapshot's archive. It needs no disk space, because its entries are computed
+ * each time it is read.
  *
  * <p>It would lose whatever the verifier lists as unknown content, so callers must check for that
  * first.
@@ -60,7 +61,10 @@ public final class RewrittenArchive {
     return out.count;
   }
 
-  /** Opens the archive as a stream that a background thread writes. If that thread fails, a read throws its exception. */
+  /**
+   * Opens the archive as a stream that a background thread writes. If that thread fails, a read
+   * throws its exception.
+   */
   public InputStream open() throws IOException {
     PipedInputStream archive = new PipedInputStream(1 << 16);
     PipedOutputStream out = new PipedOutputStream(archive);
@@ -89,7 +93,10 @@ public final class RewrittenArchive {
     };
   }
 
-  /** Rethrows the writer's failure, which the pipe's reader would otherwise see only as an early EOF. */
+  /**
+   * Rethrows the writer's failure, which the pipe's reader would otherwise see only as an early
+   * EOF.
+   */
   private static void requireSuccess(Future<Boolean> writer) throws IOException {
     try {
       Task.await(writer);

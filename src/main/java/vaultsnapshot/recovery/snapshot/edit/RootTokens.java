@@ -13,11 +13,17 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
-/** Copies one cluster's root tokens into another cluster's snapshot. Tokens are stored under hashes that depend on the cluster's salt, so their entries get new storage keys. */
+/**
+ * Copies one cluster's root tokens into another cluster's snapshot. Tokens are stored under hashes
+ * that depend on the cluster's salt, so their entries get new storage keys.
+ */
 public final class RootTokens {
   static final String SALT = "sys/token/salt";
 
-  /** The storage prefixes of token leases, tokens, accessors and the parent index. Each key ends with the salted hash of a token or accessor. */
+  /**
+   * The storage prefixes of token leases, tokens, accessors and the parent index. Each key ends
+   * with the salted hash of a token or accessor.
+   */
   private static final List<String> FOLDERS = List.of("sys/expire/id/auth/token/", "sys/token/");
 
   private static final Pattern STORED_NAME = Pattern.compile("h[0-9a-f]{64}|[0-9a-f]{40}");

@@ -36,7 +36,10 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
  * Adds lost mounts and records from an older snapshot to a fresh snapshot of the same cluster.
  * Restoring the result recovers them, and leaves all other data in its current state.
  *
- * <p>The fresh snapshot contains the rate limit quotas that block clients during the pause, so the merged snapshot takes its quotas from a third snapshot, which is taken just before the pause. The pause's {@code sys/quotas/config} stays in the merged snapshot, because it records how to end the pause on standbys.
+ * <p>The fresh snapshot contains the rate limit quotas that block clients during the pause, so the
+ * merged snapshot takes its quotas from a third snapshot, which is taken just before the pause. The
+ * pause's {@code sys/quotas/config} stays in the merged snapshot, because it records how to end the
+ * pause on standbys.
  */
 public final class SnapshotMerge {
   private static final String QUOTAS = "sys/quotas/";
@@ -69,8 +72,8 @@ public final class SnapshotMerge {
    *
    * @param mounts the older snapshot's mounts that are recovered as a whole
    * @param leftOut the keys of those mounts' records that aren't recovered
-   * @param movedAside the new paths of the current mounts that are moved to make room for recovered mounts, by
-   *     their UUIDs
+   * @param movedAside the new paths of the current mounts that are moved to make room for recovered
+   *     mounts, by their UUIDs
    * @param records if two have the same key, the later one counts
    */
   public record Changes(
@@ -135,7 +138,10 @@ public final class SnapshotMerge {
     return conflicts.remains();
   }
 
-  /** Fails unless the cluster can read the older snapshot's entries. They are copied without re-encryption, so its keyring must decrypt them and its version must support their format. */
+  /**
+   * Fails unless the cluster can read the older snapshot's entries. They are copied without
+   * re-encryption, so its keyring must decrypt them and its version must support their format.
+   */
   public static void requireSameCluster(
       OpenSnapshot current, OpenSnapshot older, List<String> copied) throws IOException {
     List<String> prefixes = new ArrayList<>(copied);
@@ -158,7 +164,9 @@ public final class SnapshotMerge {
     }
   }
 
-  /** Returns the current mounts that are moved to make room for recovered ones, at their new paths. */
+  /**
+   * Returns the current mounts that are moved to make room for recovered ones, at their new paths.
+   */
   public List<NamespacedMount> movedAside() {
     return planned.all().stream()
         .filter(mount -> changes.movedAside().containsKey(mount.uuid()))
@@ -185,7 +193,8 @@ public final class SnapshotMerge {
   }
 
   /**
-   * Writes the merged snapshot, with the rate limit quotas from before the pause, and verifies the result.
+   * Writes the merged snapshot, with the rate limit quotas from before the pause, and verifies the
+   * result.
    *
    * @param written reads what {@code out} has received
    */
@@ -249,7 +258,10 @@ public final class SnapshotMerge {
     return remains;
   }
 
-  /** Fails if a record or mount has changed since planning. Otherwise, a password that was rotated since then could be replaced by the previous one. */
+  /**
+   * Fails if a record or mount has changed since planning. Otherwise, a password that was rotated
+   * since then could be replaced by the previous one.
+   */
   private void requireAsPlanned(SnapshotMounts current) throws IOException {
     Map<String, byte[]> found = current.snapshot().getAll(records.keySet());
     for (RecordChange record : records.values()) {
@@ -258,7 +270,8 @@ public final class SnapshotMerge {
         throw changedSincePlan(record.item());
       }
     }
-    // A move here changes only the mount table, so the mount must have no leases: they would pass to the mount that takes its old path.
+    // A move here changes only the mount table, so the mount must have no leases: they would pass
+    // to the mount that takes its old path.
     for (NamespacedMount moved : movedAside()) {
       NamespacedMount before = planned.byUuid(moved.uuid()).orElseThrow();
       if (!isAtPlannedPath(current, moved.uuid())
@@ -276,7 +289,8 @@ public final class SnapshotMerge {
   }
 
   /**
-   * Verifies the merged snapshot, because Vault accepts any entries, including ones that keep it from ever starting again.
+   * Verifies the merged snapshot, because Vault accepts any entries, including ones that keep it
+   * from ever starting again.
    *
    * @param removed the storage prefixes of the empty or tainted mounts that are replaced
    * @param expected all mounts of the changed namespaces, by the namespace's storage prefix

@@ -56,7 +56,10 @@ public final class SnapshotRewriter {
   public enum Purpose {
     /** The target replaces the snapshot's cluster. */
     MOVE,
-    /** The target is a copy that runs alongside the source cluster, and must not change external systems on its own. */
+    /**
+     * The target is a copy that runs alongside the source cluster, and must not change external
+     * systems on its own.
+     */
     COPY,
     /** The target is a copy that never connects to other systems. */
     ISOLATED
@@ -113,7 +116,10 @@ public final class SnapshotRewriter {
     changes.replace(SealedSnapshot.ROOT_KEY, Optional.of(target.seal(snapshot.rootKeys())));
   }
 
-  /** Copies the target's own records into the snapshot, re-encrypting the encrypted ones with the snapshot's keyring. */
+  /**
+   * Copies the target's own records into the snapshot, re-encrypting the encrypted ones with the
+   * snapshot's keyring.
+   */
   private void takeFromTarget(Collection<String> keys) throws IOException {
     for (String key : keys) {
       byte[] stored = target.entries().get(key);

@@ -86,7 +86,8 @@ final class AuthMethodRows {
             .withCredentials("role_id hmac_key")
             // The server fills in this field when it first reads the role.
             .ignores("secret_id_prefix")
-            // Unlike the role ID, hmac_key can't be set through the API, so a new value means a recreated role.
+            // Unlike the role ID, hmac_key can't be set through the API, so a new value means a
+            // recreated role.
             .isCreatedAgainIf(Recreation.changes("hmac_key")),
         row(Form.ROLE_ID, "role_id/.+", "role/"),
         row(Form.SECRET_ID, "secret_id(_local)?/[^/]+/[^/]+", "$0"),

@@ -18,11 +18,17 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
  * The rows of the {@link ItemTable} for the secrets engines that Vault and OpenBao have built in.
  */
 final class EngineRows {
-  /** The fields that an Azure secrets engine or auth method changes when it rotates its root credentials. */
+  /**
+   * The fields that an Azure secrets engine or auth method changes when it rotates its root
+   * credentials.
+   */
   static final String AZURE_ROTATION =
       "client_secret_key_id new_client_secret new_client_secret_key_id new_client_secret_created new_client_secret_expiration_date root_password_expiration_date";
 
-  /** The fields that identify a database connection's user and server. Plugins name the server's field differently. */
+  /**
+   * The fields that identify a database connection's user and server. Plugins name the server's
+   * field differently.
+   */
   private static final String DATABASE_ACCOUNT =
       "connection_details.username connection_details.connection_url connection_details.url connection_details.host connection_details.hosts connection_details.port";
 
@@ -277,7 +283,8 @@ final class EngineRows {
     return List.of(
         json("config/root", "$0")
             .shows("region")
-            // A rotation replaces both keys, so access_key counts as a credential and not as a username.
+            // A rotation replaces both keys, so access_key counts as a credential and not as a
+            // username.
             .withAccount("access_key secret_key", "iam_endpoint sts_endpoint"),
         settings("config/lease", "$0").showsDurations("Lease LeaseMax"),
         json("role/(.+)", "roles/$1").shows("credential_types policy_arns role_arns iam_groups"),

@@ -23,7 +23,10 @@ interface Expiry {
     return fields -> Json.text(fields, field).flatMap(Expiry::parseTime);
   }
 
-  /** Returns an expiry that reads {@code notAfter} from a field with a certificate, in PEM or base64-encoded DER. */
+  /**
+   * Returns an expiry that reads {@code notAfter} from a field with a certificate, in PEM or
+   * base64-encoded DER.
+   */
   static Expiry ofCertificate(String field) {
     return fields -> Json.text(fields, field).flatMap(Expiry::notAfter);
   }

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.text.Json;
 
 /**
- * Compares two states of an item. This is the only comparison of fields: {@code diff} and {@code recover}, with or without a pause, use it, each with the rules for its kind of item.
+ * Compares two states of an item. This is the only comparison of fields: {@code diff} and {@code
+ * recover}, with or without a pause, use it, each with the rules for its kind of item.
  *
  * <ul>
  *   <li>It looks at the fields of both sides. A missing field has its default.
@@ -30,8 +31,8 @@ import vaultsnapshot.core.text.Json;
  *       object counts as a map unless the rules say that the server has defined its fields.
  * </ul>
  *
- * <p>The rules take field names as one space-separated string. {@code a.b} is the field {@code b} in the object
- * {@code a}.
+ * <p>The rules take field names as one space-separated string. {@code a.b} is the field {@code b}
+ * in the object {@code a}.
  */
 public final class Fields {
   private static final String ZERO_TIME = "0001-01-01T00:00:00Z";
@@ -95,12 +96,18 @@ public final class Fields {
     return add(durations, fields).shows(fields);
   }
 
-  /** Marks fields as credentials: values that clients or external systems must match, and their version counters. */
+  /**
+   * Marks fields as credentials: values that clients or external systems must match, and their
+   * version counters.
+   */
   Fields withCredentials(String fields) {
     return add(credentials, fields);
   }
 
-  /** Marks credential fields, and binds them to the fields that they are valid for, such as a username and URL. */
+  /**
+   * Marks credential fields, and binds them to the fields that they are valid for, such as a
+   * username and URL.
+   */
   Fields withAccount(String password, String others) {
     Set<String> bound = new LinkedHashSet<>();
     add(bound, others);
@@ -113,18 +120,27 @@ public final class Fields {
     return add(ignored, fields);
   }
 
-  /** Marks fields that the server downloads from a URL. They count as equal if both states have the same URL. */
+  /**
+   * Marks fields that the server downloads from a URL. They count as equal if both states have the
+   * same URL.
+   */
   Fields downloads(String fields, String address) {
     addressField = address;
     return add(downloaded, fields);
   }
 
-  /** Marks an object as a map whose entries are never unset, even though the rules name some of its entries. */
+  /**
+   * Marks an object as a map whose entries are never unset, even though the rules name some of its
+   * entries.
+   */
   Fields hasMap(String field) {
     return add(maps, field);
   }
 
-  /** Marks nested objects that have only server-defined fields and no user-defined maps, so that their unset fields are ignored. */
+  /**
+   * Marks nested objects that have only server-defined fields and no user-defined maps, so that
+   * their unset fields are ignored.
+   */
   Fields nests(String fields) {
     return add(nested, fields);
   }
@@ -161,7 +177,10 @@ public final class Fields {
     return Collections.unmodifiableList(accounts);
   }
 
-  /** Returns the fields with Vault's passwords for external systems that a later state has cleared. Reverting them overwrites nothing, but is only safe if the username and address are unchanged. */
+  /**
+   * Returns the fields with Vault's passwords for external systems that a later state has cleared.
+   * Reverting them overwrites nothing, but is only safe if the username and address are unchanged.
+   */
   public List<String> erasedPasswords(JsonObject old, JsonObject later) {
     Set<String> erased = new LinkedHashSet<>();
     Set<String> elsewhere = new HashSet<>();
@@ -179,7 +198,9 @@ public final class Fields {
     return defaults.deepCopy();
   }
 
-  /** Flattens each nested object that the rules refer to into top-level fields named {@code a.b}. */
+  /**
+   * Flattens each nested object that the rules refer to into top-level fields named {@code a.b}.
+   */
   public JsonObject flatten(JsonObject record) {
     JsonObject flat = new JsonObject();
     for (Map.Entry<String, JsonElement> field : record.entrySet()) {
@@ -208,7 +229,10 @@ public final class Fields {
     return record;
   }
 
-  /** Copies these fields from one state of an item to another, and removes those that the source lacks. */
+  /**
+   * Copies these fields from one state of an item to another, and removes those that the source
+   * lacks.
+   */
   public static void copy(Collection<String> fields, JsonObject source, JsonObject target) {
     for (String field : fields) {
       if (source.has(field)) {
@@ -255,7 +279,10 @@ public final class Fields {
     return isEntryOfMap || isSet(value) ? value : JsonNull.INSTANCE;
   }
 
-  /** Returns whether a value differs from Go's zero value, which the server stores for an unset field. */
+  /**
+   * Returns whether a value differs from Go's zero value, which the server stores for an unset
+   * field.
+   */
   public static boolean isSet(@Nullable JsonElement value) {
     if (!(value instanceof JsonPrimitive single)) {
       return value != null && !isEmpty(value);
@@ -277,7 +304,10 @@ public final class Fields {
     return isSame(one, other);
   }
 
-  /** Compares JSON values recursively. Null, an empty list and an empty map are equal, because rewriting an item can turn null into an empty list. */
+  /**
+   * Compares JSON values recursively. Null, an empty list and an empty map are equal, because
+   * rewriting an item can turn null into an empty list.
+   */
   public static boolean isSame(JsonElement one, JsonElement other) {
     if (isEmpty(one) && isEmpty(other)) {
       return true;
@@ -338,7 +368,10 @@ public final class Fields {
     return members(list).stream().filter(member -> !common.contains(member)).toList();
   }
 
-  /** Formats a value. An unset one is shown as false, 0 or none, depending on the other value's type. */
+  /**
+   * Formats a value. An unset one is shown as false, 0 or none, depending on the other value's
+   * type.
+   */
   private String text(String field, JsonElement value, JsonElement other) {
     if (value instanceof JsonPrimitive single) {
       return durations.contains(field) && single.isNumber()

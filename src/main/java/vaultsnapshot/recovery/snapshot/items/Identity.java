@@ -244,7 +244,10 @@ public final class Identity {
     return GENERATED_NAME.matcher(name).matches();
   }
 
-  /** Returns whether this entity was auto-created by a login, and has no custom name, policies or metadata. */
+  /**
+   * Returns whether this entity was auto-created by a login, and has no custom name, policies or
+   * metadata.
+   */
   public boolean isFromLogin() {
     boolean hasGeneratedName = isEntity() && isGenerated(name());
     return hasGeneratedName && policies().isEmpty() && metadata().isEmpty();
@@ -393,7 +396,10 @@ public final class Identity {
     };
   }
 
-  /** Returns the fields to compare. Timestamps and an alias's metadata are left out, because logins change them. */
+  /**
+   * Returns the fields to compare. Timestamps and an alias's metadata are left out, because logins
+   * change them.
+   */
   public JsonObject fields() {
     JsonObject customMetadata = new JsonObject();
     aliases().stream()

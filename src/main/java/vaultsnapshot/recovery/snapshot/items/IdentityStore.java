@@ -103,7 +103,10 @@ public final class IdentityStore {
     return memberNames(group.withMembers(ids));
   }
 
-  /** Returns an external group with the members that its alias currently has, as {@link #with} stores it. Other identities are returned unchanged. */
+  /**
+   * Returns an external group with the members that its alias currently has, as {@link #with}
+   * stores it. Other identities are returned unchanged.
+   */
   public Identity withCurrentMembers(Identity identity) {
     if (identity.kind() != Identity.Kind.EXTERNAL_GROUP) {
       return identity;
@@ -152,7 +155,10 @@ public final class IdentityStore {
         .toList();
   }
 
-  /** Returns the identities that are directly linked to this one: its groups, members, parent groups and child groups. */
+  /**
+   * Returns the identities that are directly linked to this one: its groups, members, parent groups
+   * and child groups.
+   */
   public Set<Identity> linkedTo(Identity identity) {
     Set<Identity> linked = new LinkedHashSet<>(groupsNaming(identity));
     Stream.concat(identity.members().stream(), identity.parents().stream())
@@ -175,7 +181,10 @@ public final class IdentityStore {
     return policies;
   }
 
-  /** Returns the IDs of the identities that share a name or an alias with another one. A server that starts with two such entities merges them, and either one can lose its ID. */
+  /**
+   * Returns the IDs of the identities that share a name or an alias with another one. A server that
+   * starts with two such entities merges them, and either one can lose its ID.
+   */
   public Set<String> duplicates() {
     Set<String> ids = new HashSet<>();
     for (Identity identity : byId.values()) {

@@ -34,7 +34,10 @@ public record ItemComparison(List<FieldChange> fields, boolean isCreatedAgain) {
     return new ItemComparison(List.copyOf(fields), isCreatedAgain);
   }
 
-  /** Returns whether a transit key has only lost its newest versions, as after a restore. It must be replaced like a recreated key, but replacing it loses none of its current versions. */
+  /**
+   * Returns whether a transit key has only lost its newest versions, as after a restore. It must be
+   * replaced like a recreated key, but replacing it loses none of its current versions.
+   */
   public static boolean isSetBack(ItemPart earlier, ItemPart later) {
     return Recreation.isTransitKeySetBack(earlier, later);
   }

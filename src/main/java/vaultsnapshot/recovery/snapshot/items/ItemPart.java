@@ -18,9 +18,15 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvVersions;
 
-/** The part of an item that one storage record holds. An item can span several records. Its fields contain secrets. */
+/**
+ * The part of an item that one storage record holds. An item can span several records. Its fields
+ * contain secrets.
+ */
 public final class ItemPart {
-  /** The name of the single field that represents content which must not be displayed. Its value is a hash. */
+  /**
+   * The name of the single field that represents content which must not be displayed. Its value is
+   * a hash.
+   */
   public static final String DATA = "data";
 
   private final RecordName source;
@@ -53,7 +59,10 @@ public final class ItemPart {
     return type;
   }
 
-  /** Returns the item's ID, which is the same in all its records and snapshots, even after its mount was moved. Items in a recreated mount have different IDs. */
+  /**
+   * Returns the item's ID, which is the same in all its records and snapshots, even after its mount
+   * was moved. Items in a recreated mount have different IDs.
+   */
   public String id() {
     return id;
   }
@@ -83,7 +92,10 @@ public final class ItemPart {
     return isAutomatic;
   }
 
-  /** Returns whether the item had expired by a snapshot's time, so that the server may have deleted it on its own. */
+  /**
+   * Returns whether the item had expired by a snapshot's time, so that the server may have deleted
+   * it on its own.
+   */
   public boolean isExpiredAt(Instant snapshotTime) {
     // A snapshot's time is rounded to seconds.
     return type.expiry().of(fields).filter(snapshotTime.plusSeconds(1)::isAfter).isPresent();
@@ -172,7 +184,10 @@ public final class ItemPart {
             source.folder() + (prefix.isEmpty() ? "secret_id/" : prefix) + hmac(key, name) + "/");
   }
 
-  /** Returns whether this secret ID has no use limit and hasn't expired by {@code time}, so that it can only be gone if someone destroyed it. */
+  /**
+   * Returns whether this secret ID has no use limit and hasn't expired by {@code time}, so that it
+   * can only be gone if someone destroyed it.
+   */
   public boolean lastsUntil(Instant time) {
     return Json.wholeNumber(fields, "secret_id_num_uses").orElse(0L) == 0
         && (Json.wholeNumber(fields, "secret_id_ttl").orElse(0L) == 0

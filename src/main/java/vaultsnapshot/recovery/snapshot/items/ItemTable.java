@@ -18,8 +18,8 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 
 /**
  * Says which records form an item, which of its fields may be shown, and which are credentials.
- * This class has the rows for core storage, {@code sys/} and {@code identity/}, {@link EngineRows} those of secrets engines,
- * and {@link AuthMethodRows} those of auth methods.
+ * This class has the rows for core storage, {@code sys/} and {@code identity/}, {@link EngineRows}
+ * those of secrets engines, and {@link AuthMethodRows} those of auth methods.
  *
  * <p>A row such as {@code json("role/(.+)", "roles/$1")} has the record's name in the storage and
  * the item's path in the API. {@link RecordType} explains what you can add to it. A row is all that

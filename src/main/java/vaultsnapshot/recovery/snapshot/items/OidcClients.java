@@ -13,7 +13,10 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
-/** The OIDC roles and clients of an identity engine. An OIDC key has no ID, but can't be deleted while they use it, so they are the only evidence that the key was recreated. */
+/**
+ * The OIDC roles and clients of an identity engine. An OIDC key has no ID, but can't be deleted
+ * while they use it, so they are the only evidence that the key was recreated.
+ */
 public final class OidcClients {
   static final OidcClients NONE = new OidcClients();
 
@@ -48,7 +51,10 @@ public final class OidcClients {
     return clients;
   }
 
-  /** Returns whether roles or clients used an OIDC key, and none of their client IDs exists in the later snapshot. */
+  /**
+   * Returns whether roles or clients used an OIDC key, and none of their client IDs exists in the
+   * later snapshot.
+   */
   boolean areAllGone(String key, OidcClients later) {
     Set<String> users = clientIdsByKey.getOrDefault(key, Set.of());
     return !users.isEmpty()

@@ -3,7 +3,8 @@ package vaultsnapshot.recovery.snapshot.items;
 import vaultsnapshot.recovery.snapshot.Namespace;
 
 /**
- * A storage key split into namespace, mount and name, with the record's type. It needs no decryption.
+ * A storage key split into namespace, mount and name, with the record's type. It needs no
+ * decryption.
  *
  * @param namespace the namespace's path, with a slash at its end; empty for the root namespace
  * @param mountPath the mount's path with its namespace. Outside mounts, it ends with {@code
@@ -28,7 +29,10 @@ public record RecordName(
         : folder;
   }
 
-  /** Returns the Vault path of the record's item. For some types, the rest of the path is in the record's content. */
+  /**
+   * Returns the Vault path of the record's item. For some types, the rest of the path is in the
+   * record's content.
+   */
   public String path() {
     return (type.path().startsWith("/") ? namespace : mountPath) + itemName();
   }
@@ -43,7 +47,10 @@ public record RecordName(
     return new RecordName(ItemTable.UNKNOWN, namespace, mountPath, folder, name);
   }
 
-  /** Returns this secret ID's storage prefix, which equals {@link ItemPart#secretIdFolder} of its role. */
+  /**
+   * Returns this secret ID's storage prefix, which equals {@link ItemPart#secretIdFolder} of its
+   * role.
+   */
   public String secretIdFolder() {
     return folder + name.substring(0, name.lastIndexOf('/') + 1);
   }

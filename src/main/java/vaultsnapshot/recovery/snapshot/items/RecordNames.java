@@ -54,7 +54,8 @@ public final class RecordNames {
     String namespace = namespaces.getOrDefault(home, "sys/raw/" + home);
     boolean readable = readableFolders.contains(home);
     boolean isWorkflow = key.startsWith(Namespace.WORKFLOWS, home.length());
-    // Tokens and leases can be recognized by their storage keys, even in a namespace that can't be decrypted.
+    // Tokens and leases can be recognized by their storage keys, even in a namespace that can't be
+    // decrypted.
     Owner owner =
         isWorkflow || key.startsWith("sys/", home.length())
             ? new Owner(namespace + "sys/", systemKind, true, true)
@@ -86,7 +87,10 @@ public final class RecordNames {
     return slash > id ? slash + 1 : start;
   }
 
-  /** Returns whether it is safe to write the record into another snapshot of its cluster. Vault accepts any record, even an old keyring or salt, and then can't read its newer data. */
+  /**
+   * Returns whether it is safe to write the record into another snapshot of its cluster. Vault
+   * accepts any record, even an old keyring or salt, and then can't read its newer data.
+   */
   public boolean canGoBack(RecordName record) {
     Owner owner = byFolder.get(record.folder());
     return owner != null
@@ -112,7 +116,10 @@ public final class RecordNames {
         };
   }
 
-  /** Returns an alias in a form that is safe to display, or the mount accessor if the snapshot lacks its auth method. */
+  /**
+   * Returns an alias in a form that is safe to display, or the mount accessor if the snapshot lacks
+   * its auth method.
+   */
   public String showAlias(String alias) {
     return describeAlias(alias).orElse(alias.substring(0, alias.indexOf('/')));
   }

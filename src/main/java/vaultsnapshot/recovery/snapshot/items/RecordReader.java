@@ -96,7 +96,10 @@ public final class RecordReader {
     return new ItemPart(source, source.type(), "record " + source.key(), source.path(), hash());
   }
 
-  /** A secret can have the same path as its engine's config, so the config uses its storage key as its ID. */
+  /**
+   * A secret can have the same path as its engine's config, so the config uses its storage key as
+   * its ID.
+   */
   private ItemPart kvSettings() {
     JsonObject settings = KvMetadata.engineSettings(ProtobufMessage.parse(content));
     return new ItemPart(source, source.type(), source.key(), source.path(), settings);

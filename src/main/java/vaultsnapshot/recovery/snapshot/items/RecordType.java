@@ -13,7 +13,8 @@ public final class RecordType {
   private final Pattern names;
 
   /**
-   * The item's path below its mount, with {@code $1} for a group of {@link #names}. With a leading slash, it is relative to the namespace. For routine records (noise), it is their category.
+   * The item's path below its mount, with {@code $1} for a group of {@link #names}. With a leading
+   * slash, it is relative to the namespace. For routine records (noise), it is their category.
    */
   private final String path;
 
@@ -44,7 +45,10 @@ public final class RecordType {
     OIDC_KEY,
     /** Autopilot's configuration, which stores a zero for each default. See {@link Autopilot}. */
     AUTOPILOT,
-    /** A secondary record of an item, such as a transit key's archive. It changes together with the main record. */
+    /**
+     * A secondary record of an item, such as a transit key's archive. It changes together with the
+     * main record.
+     */
     COMPANION,
     KV_METADATA,
     KV_SETTINGS,
@@ -56,7 +60,10 @@ public final class RecordType {
     ROLE_ID,
     /** An AppRole secret ID. See {@link ItemPart#secretIdFolder}. */
     SECRET_ID,
-    /** A secret ID's accessor. Its {@code secret_id_hmac} is the last segment of the secret ID's storage key. */
+    /**
+     * A secret ID's accessor. Its {@code secret_id_hmac} is the last segment of the secret ID's
+     * storage key.
+     */
     SECRET_ID_ACCESSOR,
     /** Many entities, groups or aliases in one record. */
     IDENTITIES,
@@ -73,7 +80,9 @@ public final class RecordType {
     CORE,
     /** A record in a namespace that the cluster's keyring can't decrypt. */
     LOCKED,
-    /** A routine record, such as a token, lease or counter, that changes during normal operation. */
+    /**
+     * A routine record, such as a token, lease or counter, that changes during normal operation.
+     */
     NOISE,
     /**
      * The table doesn't know the record. Its path is the mount's path and its name in the storage.
@@ -107,7 +116,10 @@ public final class RecordType {
           || this == APP_ROLE;
     }
 
-    /** Returns whether such a record is one user-visible item of its mount, such as a secret or a role. */
+    /**
+     * Returns whether such a record is one user-visible item of its mount, such as a secret or a
+     * role.
+     */
     public boolean isEntry() {
       return switch (this) {
         case JSON,
@@ -147,7 +159,10 @@ public final class RecordType {
     return row(Form.NOISE, names, kind);
   }
 
-  /** Returns a row for a password that the server rotates, and stores in a separate record from its role. */
+  /**
+   * Returns a row for a password that the server rotates, and stores in a separate record from its
+   * role.
+   */
   static RecordType rotatedPassword(String names) {
     RecordType row = noise(names, "rotated passwords");
     row.isRotatedPassword = true;
@@ -212,7 +227,9 @@ public final class RecordType {
     return this;
   }
 
-  /** Marks credentials that the server rotates on its own. A rotation isn't reported as a change. */
+  /**
+   * Marks credentials that the server rotates on its own. A rotation isn't reported as a change.
+   */
   RecordType rotates(String credentials) {
     return withCredentials(credentials).ignores(credentials);
   }
@@ -234,7 +251,10 @@ public final class RecordType {
     return this;
   }
 
-  /** Names an additional record or storage prefix that the item needs to work, with {@code $1} as in the path. The server changes these records on its own, so also give them a {@code noise} row. */
+  /**
+   * Names an additional record or storage prefix that the item needs to work, with {@code $1} as in
+   * the path. The server changes these records on its own, so also give them a {@code noise} row.
+   */
   RecordType owns(String records) {
     owned = Optional.of(records);
     return this;
@@ -274,7 +294,9 @@ public final class RecordType {
     return holdsKey;
   }
 
-  /** Returns whether a recreated item of this type can always be distinguished from the original. */
+  /**
+   * Returns whether a recreated item of this type can always be distinguished from the original.
+   */
   public boolean hasId() {
     return form.isStoredById() || (!recreation.equals(Recreation.UNKNOWN) && form != Form.OIDC_KEY);
   }
@@ -314,7 +336,10 @@ public final class RecordType {
     return names.matcher(name).matches();
   }
 
-  /** Expands {@code $1} and similar references in a template with the regex groups of a record's name. */
+  /**
+   * Expands {@code $1} and similar references in a template with the regex groups of a record's
+   * name.
+   */
   String fill(String template, String name) {
     Matcher match = names.matcher(name);
     if (!match.matches()) {

@@ -20,7 +20,9 @@ interface Recreation {
 
   boolean happened(ItemPart earlier, ItemPart later);
 
-  /** Returns a rule that detects a recreation by a change in a field that is otherwise immutable. */
+  /**
+   * Returns a rule that detects a recreation by a change in a field that is otherwise immutable.
+   */
   static Recreation changes(String field) {
     return (earlier, later) ->
         Fields.isSet(earlier.fields().get(field))
@@ -28,7 +30,10 @@ interface Recreation {
             && !earlier.fields().get(field).equals(later.fields().get(field));
   }
 
-  /** Detects a recreated transit key: its latest version is lower, or a shared version differs. A rotation only adds versions. After trimming, no shared version may be left to compare. */
+  /**
+   * Detects a recreated transit key: its latest version is lower, or a shared version differs. A
+   * rotation only adds versions. After trimming, no shared version may be left to compare.
+   */
   static boolean ofTransitKey(ItemPart earlier, ItemPart later) {
     if (Json.wholeNumber(later.fields(), "latest_version").orElse(0L)
         < Json.wholeNumber(earlier.fields(), "latest_version").orElse(0L)) {
@@ -43,7 +48,10 @@ interface Recreation {
         && compareSharedVersions(earlier, later).equals(Set.of(true));
   }
 
-  /** Compares the creation times of each version that both keys have, and returns the set of results, where true means equal. */
+  /**
+   * Compares the creation times of each version that both keys have, and returns the set of
+   * results, where true means equal.
+   */
   private static Set<Boolean> compareSharedVersions(ItemPart earlier, ItemPart later) {
     JsonObject oldVersions = Json.objectOrEmpty(earlier.fields(), "keys");
     JsonObject newVersions = Json.objectOrEmpty(later.fields(), "keys");
@@ -55,14 +63,20 @@ interface Recreation {
         .collect(Collectors.toSet());
   }
 
-  /** Detects a recreated OIDC key. Its roles and clients must be gone too, because a rotation after a leak also replaces all signing keys, and must not be reverted. */
+  /**
+   * Detects a recreated OIDC key. Its roles and clients must be gone too, because a rotation after
+   * a leak also replaces all signing keys, and must not be reverted.
+   */
   static boolean ofOidcKey(ItemPart earlier, ItemPart later) {
     String name = earlier.path().substring(earlier.path().lastIndexOf('/') + 1);
     return lostOidcKeysEarly(earlier, later)
         && earlier.oidcClients.areAllGone(name, later.oidcClients);
   }
 
-  /** Returns whether all signing keys disappeared earlier than a scheduled rotation allows, which keeps a key in the ring for its {@code verification_ttl}. */
+  /**
+   * Returns whether all signing keys disappeared earlier than a scheduled rotation allows, which
+   * keeps a key in the ring for its {@code verification_ttl}.
+   */
   static boolean lostOidcKeysEarly(ItemPart earlier, ItemPart later) {
     Optional<String> rotation = Json.text(earlier.fields(), "next_rotation");
     if (rotation.isEmpty() || !sharesNoOidcKey(earlier, later)) {
@@ -72,7 +86,10 @@ interface Recreation {
     return later.takenAt().isBefore(Instant.parse(rotation.get()).plusNanos(lifetime));
   }
 
-  /** An empty key ring doesn't count, because OpenBao fills the ring of the key {@code default} only on first use. */
+  /**
+   * An empty key ring doesn't count, because OpenBao fills the ring of the key {@code default} only
+   * on first use.
+   */
   private static boolean sharesNoOidcKey(ItemPart earlier, ItemPart later) {
     List<String> old = earlier.oidcKeyIds();
     return !old.isEmpty() && Collections.disjoint(old, later.oidcKeyIds());

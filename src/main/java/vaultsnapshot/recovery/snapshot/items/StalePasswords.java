@@ -69,7 +69,10 @@ public final class StalePasswords {
     return role.fields().has(MARK);
   }
 
-  /** Returns a check-out record without a borrower, which blocks the account until a check-in rotates its password. */
+  /**
+   * Returns a check-out record without a borrower, which blocks the account until a check-in
+   * rotates its password.
+   */
   public static byte[] heldCheckOut() {
     return Json.of("is_available", false).toString().getBytes(UTF_8);
   }

@@ -152,7 +152,10 @@ public final class StoredItem {
         });
   }
 
-  /** Adds each AppRole's secret IDs and their accessors. This takes two passes: the role determines where its secret IDs are stored, and each accessor is matched to a secret ID by HMAC. */
+  /**
+   * Adds each AppRole's secret IDs and their accessors. This takes two passes: the role determines
+   * where its secret IDs are stored, and each accessor is matched to a secret ID by HMAC.
+   */
   private static void addSecretIds(
       OpenSnapshot snapshot, RecordNames names, Collection<StoredItem> items) throws IOException {
     Map<String, StoredItem> roles = new HashMap<>();
@@ -242,7 +245,10 @@ public final class StoredItem {
         .collect(Collectors.toSet());
   }
 
-  /** Returns the storage keys of the secret IDs that may have expired or been used up by the time of a later state. */
+  /**
+   * Returns the storage keys of the secret IDs that may have expired or been used up by the time of
+   * a later state.
+   */
   public Set<String> spentUntil(StoredItem later) {
     return secretIdKeys(secretId -> !secretId.lastsUntil(later.first.takenAt()));
   }

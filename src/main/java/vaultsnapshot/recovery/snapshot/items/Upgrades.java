@@ -8,7 +8,8 @@ import java.util.Set;
 import vaultsnapshot.core.text.Json;
 
 /**
- * The changes that servers make on their own after an upgrade, at startup or when they write an item. These aren't incidents, and reverting them would only last until the next start.
+ * The changes that servers make on their own after an upgrade, at startup or when they write an
+ * item. These aren't incidents, and reverting them would only last until the next start.
  *
  * <table>
  *   <caption>The known changes</caption>
@@ -36,7 +37,10 @@ public final class Upgrades {
     return OWN_POLICIES.contains(name) || (!isOpenBao && name.equals(VAULT_POLICY));
   }
 
-  /** Recursively removes the unset fields of a value. Use it only for values with server-defined fields, not for user-defined maps. */
+  /**
+   * Recursively removes the unset fields of a value. Use it only for values with server-defined
+   * fields, not for user-defined maps.
+   */
   static JsonElement withoutUnsetFields(JsonElement value) {
     if (value instanceof JsonArray list) {
       JsonArray members = new JsonArray();
@@ -53,7 +57,8 @@ public final class Upgrades {
   }
 
   /**
-   * Adds {@code Location} to the allowed response headers of an identity mount's entry, as Vault 2.0 does. Other entries are returned unchanged.
+   * Adds {@code Location} to the allowed response headers of an identity mount's entry, as Vault
+   * 2.0 does. Other entries are returned unchanged.
    *
    * @param entry from the mount table or from the API
    */

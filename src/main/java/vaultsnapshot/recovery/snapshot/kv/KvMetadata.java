@@ -194,7 +194,10 @@ public final class KvMetadata {
         .isPresent();
   }
 
-  /** Returns the deletion time, by version, of each version written after the given time with exactly this {@code delete_version_after}. */
+  /**
+   * Returns the deletion time, by version, of each version written after the given time with
+   * exactly this {@code delete_version_after}.
+   */
   public Map<Long, Instant> endsAfter(Duration lifetime, Instant writtenSince) {
     Map<Long, Instant> ends = new TreeMap<>();
     versions.stream()
@@ -206,7 +209,8 @@ public final class KvMetadata {
 
   /**
    * Returns when versions were written or deleted since an earlier state. The list is empty if any
-   * change has no timestamp: a changed setting, or a version that was destroyed, undeleted, or both written and pruned between the two states.
+   * change has no timestamp: a changed setting, or a version that was destroyed, undeleted, or both
+   * written and pruned between the two states.
    */
   public List<Instant> changeTimesSince(KvMetadata earlier, Instant takenAt) {
     if (!settings().equals(earlier.settings())

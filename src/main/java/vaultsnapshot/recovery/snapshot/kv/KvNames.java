@@ -50,7 +50,10 @@ public final class KvNames {
     this.extractedKey = Sha256.hmac(new byte[32], key);
   }
 
-  /** Reads the key that encrypts the engine's secret names. Returns nothing if it is missing or has an unknown format. */
+  /**
+   * Reads the key that encrypts the engine's secret names. Returns nothing if it is missing or has
+   * an unknown format.
+   */
   public static Optional<KvNames> of(Namespace namespace, KvMount mount) throws IOException {
     try (EntryReader reader = namespace.open()) {
       if (!reader.find(mount.storage() + "policy/metadata")) {
@@ -70,7 +73,8 @@ public final class KvNames {
   public String metadataKey(String name) {
     String prefix = mount.namePrefix().substring(0, mount.namePrefix().length() - 1);
     StringBuilder key = new StringBuilder(prefix);
-    // The encryption context is relative to the mount's storage prefix, so it starts with UUID/metadata.
+    // The encryption context is relative to the mount's storage prefix, so it starts with
+    // UUID/metadata.
     String parent = prefix.substring(prefix.lastIndexOf('/', prefix.lastIndexOf('/') - 1) + 1);
     for (String part : name.split("/", -1)) {
       key.append('/').append(base62(encrypt(parent, part.getBytes(StandardCharsets.UTF_8))));

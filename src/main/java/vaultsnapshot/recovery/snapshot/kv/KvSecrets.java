@@ -52,7 +52,11 @@ public record KvSecrets(Namespace namespace) {
     return found.get();
   }
 
-  /** Returns true if a direct lookup proves that a KV v2 engine has nothing at or below a path, which is much faster than decrypting all names. False means that something exists there, or that the lookup can't tell. */
+  /**
+   * Returns true if a direct lookup proves that a KV v2 engine has nothing at or below a path,
+   * which is much faster than decrypting all names. False means that something exists there, or
+   * that the lookup can't tell.
+   */
   public boolean certainlyLacks(Mount engine, String name) throws IOException {
     Optional<KvMount> mount = KvMount.of(engine, namespace).filter(KvMount::versioned);
     Optional<KvNames> names =
@@ -64,7 +68,8 @@ public record KvSecrets(Namespace namespace) {
     }
     try (EntryReader sample = namespace.open();
         EntryReader lookup = namespace.open()) {
-      // First test the computed key on an existing secret, because a server may encrypt names differently.
+      // First test the computed key on an existing secret, because a server may encrypt names
+      // differently.
       return sample.next(mount.get().namePrefix())
           && names
               .get()
@@ -74,7 +79,9 @@ public record KvSecrets(Namespace namespace) {
     }
   }
 
-  /** Lists the secrets without checking that their engines are complete, and returns those engines. */
+  /**
+   * Lists the secrets without checking that their engines are complete, and returns those engines.
+   */
   private List<KvMount> listReadable(String path, Consumer<ListedSecret> found) throws IOException {
     String folder = path.isEmpty() ? "" : path + "/";
     List<KvMount> mounts =
@@ -101,7 +108,10 @@ public record KvSecrets(Namespace namespace) {
     requireUpgraded(mount);
   }
 
-  /** Fails if the engine was in the middle of an upgrade to KV v2. An upgrade converts secrets one by one and can take minutes, and lookups can't find the unconverted ones. */
+  /**
+   * Fails if the engine was in the middle of an upgrade to KV v2. An upgrade converts secrets one
+   * by one and can take minutes, and lookups can't find the unconverted ones.
+   */
   private void requireUpgraded(KvMount mount) throws IOException {
     if (!mount.versioned() || hasFinishedUpgrade(mount)) {
       return;
@@ -163,7 +173,8 @@ public record KvSecrets(Namespace namespace) {
   /**
    * Reads the chosen secrets in one pass.
    *
-   * @param names the paths below the engine under which the filter may select secrets. One that is empty or ends with a slash is a prefix
+   * @param names the paths below the engine under which the filter may select secrets. One that is
+   *     empty or ends with a slash is a prefix
    */
   public void read(
       Mount engine,
@@ -306,7 +317,10 @@ public record KvSecrets(Namespace namespace) {
         .formatted(path);
   }
 
-  /** Fails if a lookup may have missed these secrets: the engine was being upgraded to KV v2, or a path looks mistyped. */
+  /**
+   * Fails if a lookup may have missed these secrets: the engine was being upgraded to KV v2, or a
+   * path looks mistyped.
+   */
   public void requireAbsent(Mount engine, Collection<String> paths) throws IOException {
     requireUpgraded(mountOf(engine.path()));
     requireNoneMistyped(paths);

@@ -53,7 +53,10 @@ public final class KvVersions {
     Optional<Long> version(KvMetadata secret, Instant takenAt) throws IOException;
   }
 
-  /** Reads one version of each selected secret. If its data is missing, the receiver gets content that throws when read. */
+  /**
+   * Reads one version of each selected secret. If its data is missing, the receiver gets content
+   * that throws when read.
+   */
   void read(VersionFilter filter, Content.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     read(List.of(mount.namePrefix()), filter, receiver);
@@ -128,7 +131,8 @@ public final class KvVersions {
                       content.read(),
                       message -> message.bytes(KvVersionField.DATA))));
     }
-    // Report missing data as empty: writing that secret later fails with the reason, and the others continue.
+    // Report missing data as empty: writing that secret later fails with the reason, and the others
+    // continue.
     versions.unsalted.forEach(lost -> receiver.accept(lost.secret().name(), new byte[0]));
   }
 
@@ -175,7 +179,11 @@ public final class KvVersions {
         message -> KvMetadata.time(message.message(KvVersionField.CREATED_TIME)));
   }
 
-  /** Matches versions to their data by creation time, in nanoseconds, because the salt is missing. If the first write to an engine was rejected as too large, OpenBao never stores the salt, and can't read the engine itself after a restart. */
+  /**
+   * Matches versions to their data by creation time, in nanoseconds, because the salt is missing.
+   * If the first write to an engine was rejected as too large, OpenBao never stores the salt, and
+   * can't read the engine itself after a restart.
+   */
   private void useTimes() {
     hasNoSalt = true;
     Map<String, List<Version>> byTime =

@@ -29,7 +29,9 @@ public final class ListingRules {
       return segments.size() > 1 && segments.getLast().matches("[*+]?");
     }
 
-    /** Returns whether the rule matches a listed path without its trailing slash, but not with it. */
+    /**
+     * Returns whether the rule matches a listed path without its trailing slash, but not with it.
+     */
     boolean refusesSlash() {
       return !segments.getLast().matches("|.*\\*");
     }
@@ -59,7 +61,10 @@ public final class ListingRules {
     }
   }
 
-  /** Returns whether the policy may allow a LIST request in the given product that the other product denies. */
+  /**
+   * Returns whether the policy may allow a LIST request in the given product that the other product
+   * denies.
+   */
   public static boolean allowMoreIn(boolean openBao, PolicyText policy) {
     List<Rule> rules = withWildcards(policy.rules());
     return rules.size() > MAX_RULES

@@ -28,7 +28,10 @@ public record MountEntry(
     return name.startsWith(prefix) && mount.rootType().equals(type);
   }
 
-  /** Returns the entry's API path, replacing the first segment of its storage key with the given API prefix. */
+  /**
+   * Returns the entry's API path, replacing the first segment of its storage key with the given API
+   * prefix.
+   */
   public String pathIn(String apiFolder) {
     return mountPath + apiFolder + name.substring(name.indexOf('/') + 1);
   }

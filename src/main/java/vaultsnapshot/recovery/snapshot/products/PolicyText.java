@@ -15,7 +15,10 @@ public record PolicyText(String rules) {
   private static final Pattern STRING_OR_COMMENT =
       Pattern.compile("(" + STRING + ")|#.*|//.*|(?s:/\\*.*?\\*/)");
 
-  /** Capabilities and settings that only Vault knows. A server rejects all requests of a token if it can't parse one of the token's policies. */
+  /**
+   * Capabilities and settings that only Vault knows. A server rejects all requests of a token if it
+   * can't parse one of the token's policies.
+   */
   private static final Pattern VAULTS_WORDS = words("subscribe|recover", "subscribe_event_types");
 
   private static final Pattern OPENBAOS_WORDS =

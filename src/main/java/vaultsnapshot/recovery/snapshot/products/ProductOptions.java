@@ -172,7 +172,8 @@ public final class ProductOptions {
   /**
    * An option that only one of the products has.
    *
-   * @param widensAccess true if losing the option grants more access, false if something stops working
+   * @param widensAccess true if losing the option grants more access, false if something stops
+   *     working
    * @param isUsed tests whether a stored entry uses the option
    */
   public record Option(
@@ -213,7 +214,10 @@ public final class ProductOptions {
     return new Option(place, name, false, isUsed);
   }
 
-  /** Returns an option that restricts access when it is false, so that access widens in the product that lacks it. */
+  /**
+   * Returns an option that restricts access when it is false, so that access widens in the product
+   * that lacks it.
+   */
   private static Option off(Place place, String name, String field, Predicate<JsonObject> matters) {
     return widens(place, name + "=false", matters.and(isSet(field).negate()));
   }

@@ -53,7 +53,10 @@ public record TransitBackups(Namespace namespace, Mount engine) {
     }
   }
 
-  /** Builds the backup of one transit key from its stored records, converting it between Vault and OpenBao if needed. */
+  /**
+   * Builds the backup of one transit key from its stored records, converting it between Vault and
+   * OpenBao if needed.
+   */
   public static JsonObject backup(
       String name,
       JsonObject key,

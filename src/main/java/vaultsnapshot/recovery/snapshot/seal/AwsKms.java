@@ -39,7 +39,10 @@ final class AwsKms implements KeyService {
     return Optional.of(SealEntries.withoutReplicaRegion(keyArn));
   }
 
-  /** Tries the shell's AWS credentials before the stack's profile, because a deployment profile may lack access to the key. */
+  /**
+   * Tries the shell's AWS credentials before the stack's profile, because a deployment profile may
+   * lack access to the key.
+   */
   @Override
   public byte[] unwrap(
       String keyArn, byte[] wrappedKey, SealAccess access, Consumer<String> beforeUse)
@@ -113,7 +116,10 @@ final class AwsKms implements KeyService {
     return keyArn.contains(":key/mrk-");
   }
 
-  /** Returns the ARN of a multi-Region key's replica in this Region, or nothing for a single-Region key or the key's own Region. */
+  /**
+   * Returns the ARN of a multi-Region key's replica in this Region, or nothing for a single-Region
+   * key or the key's own Region.
+   */
   private static Optional<String> replicaIn(String region, String keyArn) {
     String replica = keyArn.replaceFirst("(:kms:)[^:]*", "$1" + region);
     return isMultiRegion(keyArn) && !replica.equals(keyArn)

@@ -6,7 +6,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** The unseal or recovery keys that the user entered. A wrong key can't be identified on its own, so {@link #open} tries all combinations. */
+/**
+ * The unseal or recovery keys that the user entered. A wrong key can't be identified on its own, so
+ * {@link #open} tries all combinations.
+ */
 public final class EnteredKeys implements AutoCloseable {
   /** With more keys, trying all combinations would take too long. */
   private static final int MAX_KEYS = 12;
@@ -55,7 +58,10 @@ public final class EnteredKeys implements AutoCloseable {
     return hasNewKey ? Optional.empty() : Optional.of(problem);
   }
 
-  /** A Shamir share is 32 bytes plus an x coordinate. With a threshold of 1, the key has no coordinate. */
+  /**
+   * A Shamir share is 32 bytes plus an x coordinate. With a threshold of 1, the key has no
+   * coordinate.
+   */
   private static int length(int threshold) {
     return threshold == 1 ? 32 : 33;
   }

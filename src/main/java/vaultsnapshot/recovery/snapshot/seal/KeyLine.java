@@ -15,7 +15,9 @@ public final class KeyLine {
   private static final int KEY_BYTES = ShamirShares.KEY_BYTES;
   private static final int SHARE_BYTES = KEY_BYTES + 1;
 
-  /** A longer value is probably PGP-encrypted, because no plain encoding of one key is this long. */
+  /**
+   * A longer value is probably PGP-encrypted, because no plain encoding of one key is this long.
+   */
   private static final int MIN_PGP_BYTES = 120;
 
   private static final byte PGP_SESSION_KEY = (byte) 0xc1;

@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A cloud key management service that holds an auto-unseal key, such as AWS KMS. The server encrypts each message with a new AES-256-GCM key, and stores that key wrapped by the service.
+ * A cloud key management service that holds an auto-unseal key, such as AWS KMS. The server
+ * encrypts each message with a new AES-256-GCM key, and stores that key wrapped by the service.
  *
  * <p><b>To add a seal:</b>
  *

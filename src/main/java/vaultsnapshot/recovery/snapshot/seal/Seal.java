@@ -14,7 +14,10 @@ import vaultsnapshot.core.text.Printable;
  */
 public record Seal(String type, String keyId, ByteBuffer rootKey) {
 
-  /** A placeholder for a seal whose records weren't found in the snapshot. Its key matches no other seal's. */
+  /**
+   * A placeholder for a seal whose records weren't found in the snapshot. Its key matches no other
+   * seal's.
+   */
   public static final Seal NOT_FOUND = new Seal("unknown", "", ByteBuffer.allocate(0));
 
   public static Seal of(String type, SealedMessage rootKey) {
@@ -49,17 +52,26 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
     return type.equals("awskms");
   }
 
-  /** Returns whether the snapshot itself names the external key that decrypts it, which could be a forger's key. */
+  /**
+   * Returns whether the snapshot itself names the external key that decrypts it, which could be a
+   * forger's key.
+   */
   public boolean choosesItsKey() {
     return chosenKey().isPresent();
   }
 
-  /** Returns the key's name for messages, or a generic phrase if the seal stores only the key's version. */
+  /**
+   * Returns the key's name for messages, or a generic phrase if the seal stores only the key's
+   * version.
+   */
   public String keyName() {
     return stableKeyId().isEmpty() ? "used by the source cluster" : Printable.line(keyId);
   }
 
-  /** Returns whether the user must enter keys to decrypt a snapshot. Otherwise, an external service holds the key. */
+  /**
+   * Returns whether the user must enter keys to decrypt a snapshot. Otherwise, an external service
+   * holds the key.
+   */
   public boolean hasEnteredKeys() {
     return isShamir() || isStatic();
   }
@@ -69,7 +81,10 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
     return isShamir() ? other.isFound() && rootKey.equals(other.rootKey) : hasKeyOf(other);
   }
 
-  /** Returns whether {@code other} uses a different version of the same external key. That version may have been disabled since. */
+  /**
+   * Returns whether {@code other} uses a different version of the same external key. That version
+   * may have been disabled since.
+   */
   public boolean hasOtherVersionThan(Seal other) {
     // The ID of an AWS key has no version, but differs between its replicas.
     return !hasEnteredKeys()

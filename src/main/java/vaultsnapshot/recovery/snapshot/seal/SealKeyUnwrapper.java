@@ -15,7 +15,8 @@ public interface SealKeyUnwrapper {
   byte[] unwrap(String keyId, byte[] wrappedKey) throws IOException;
 
   /**
-   * Returns a message's content, or nothing if the key is wrong. Seals that use no AES key override this and {@link #encrypt}.
+   * Returns a message's content, or nothing if the key is wrong. Seals that use no AES key override
+   * this and {@link #encrypt}.
    *
    * @param key what {@link #unwrap} returned for the message
    */

@@ -81,7 +81,10 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
     return like.withCiphertext(field(response, "ciphertext").getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Tries each configured key name, because the snapshot and the target cluster can use different transit keys. */
+  /**
+   * Tries each configured key name, because the snapshot and the target cluster can use different
+   * transit keys.
+   */
   private Optional<Decrypted> decrypt(Settings settings, SealedMessage message) throws IOException {
     Secret ciphertext = new Secret(new String(message.ciphertext(), StandardCharsets.UTF_8));
     for (String key : message.isTransit() ? settings.keys() : List.<String>of()) {

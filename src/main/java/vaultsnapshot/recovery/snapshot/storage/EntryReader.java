@@ -21,7 +21,10 @@ public final class EntryReader implements Closeable {
   private final ArchiveContent archive;
   private byte[] bytes = {};
 
-  /** Whether the last search read past its prefix, so that the next search must start with the current entry. */
+  /**
+   * Whether the last search read past its prefix, so that the next search must start with the
+   * current entry.
+   */
   private boolean isAhead;
 
   private ProtobufMessage entry = ProtobufMessage.parse(bytes);
@@ -69,7 +72,10 @@ public final class EntryReader implements Closeable {
         .toList();
   }
 
-  /** Skips ahead over the entries under a storage prefix, which must end with a slash. This is only an optimization: some of them may still be returned. */
+  /**
+   * Skips ahead over the entries under a storage prefix, which must end with a slash. This is only
+   * an optimization: some of them may still be returned.
+   */
   public void skipMostOf(String folder) {
     byte[] end = folder.getBytes(StandardCharsets.UTF_8);
     end[end.length - 1]++;

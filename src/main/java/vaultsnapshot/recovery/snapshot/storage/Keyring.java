@@ -75,7 +75,10 @@ public final class Keyring implements AutoCloseable {
         .allMatch(key -> MessageDigest.isEqual(key.getValue(), keys.get(key.getKey())));
   }
 
-  /** Key terms are small 4-byte integers, so an encrypted value begins with a zero byte. Unencrypted values are text. */
+  /**
+   * Key terms are small 4-byte integers, so an encrypted value begins with a zero byte. Unencrypted
+   * values are text.
+   */
   public static boolean isEncrypted(byte[] value) {
     return value.length > HEADER_BYTES && value[0] == 0;
   }
@@ -98,7 +101,10 @@ public final class Keyring implements AutoCloseable {
     }
   }
 
-  /** Derives a key for the given purpose from the oldest encryption key, so that every later keyring of the cluster derives the same one. */
+  /**
+   * Derives a key for the given purpose from the oldest encryption key, so that every later keyring
+   * of the cluster derives the same one.
+   */
   public byte[] deriveKey(String purpose) {
     return Sha256.hmac(
         keys.getOrDefault(Collections.min(keys.keySet()), new byte[0]),

@@ -26,7 +26,10 @@ public final class ProtobufMessage {
   /** How far the constructor has read. */
   private int position;
 
-  /** A varint value, or the offsets of a length-delimited value, whose bytes are copied only on demand. */
+  /**
+   * A varint value, or the offsets of a length-delimited value, whose bytes are copied only on
+   * demand.
+   */
   private record Field(int tag, long number, int tagStart, int start, int end) {}
 
   private ProtobufMessage(byte[] bytes, int start, int end) {
@@ -48,7 +51,8 @@ public final class ProtobufMessage {
   }
 
   /**
-   * Parses a message, whose bytes must stay unchanged. Vault's messages have only varint and length-delimited fields.
+   * Parses a message, whose bytes must stay unchanged. Vault's messages have only varint and
+   * length-delimited fields.
    *
    * @throws BufferUnderflowException if the message has another format
    */

@@ -14,7 +14,11 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 
-/** Deserializes Vault's stored JSON into Java records. Declare only the fields that you need, with {@code SerializedName} for Vault's spelling. All are required, except an {@code Optional} or a {@code List}. A record's constructor can reject a value by throwing. */
+/**
+ * Deserializes Vault's stored JSON into Java records. Declare only the fields that you need, with
+ * {@code SerializedName} for Vault's spelling. All are required, except an {@code Optional} or a
+ * {@code List}. A record's constructor can reject a value by throwing.
+ */
 public final class StoredJson {
   private StoredJson() {}
 
@@ -70,7 +74,10 @@ public final class StoredJson {
     }
   }
 
-  /** Returns the error for an entry that can't be parsed. The message never includes the entry's content. */
+  /**
+   * Returns the error for an entry that can't be parsed. The message never includes the entry's
+   * content.
+   */
   public static ExplainedException unknownForm(String name) {
     return new ExplainedException(
         "The snapshot's storage entry '%s' is stored in a format that this version of the CLI doesn't recognize. Upgrade the CLI, or use another snapshot."

@@ -24,7 +24,10 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
  * check.
  */
 public record EarlierKeys(SnapshotCatalog catalog) {
-  /** Also compares with a snapshot from a day earlier, because the immediately preceding one could be forged too. */
+  /**
+   * Also compares with a snapshot from a day earlier, because the immediately preceding one could
+   * be forged too.
+   */
   private static final List<Duration> DISTANCES = List.of(Duration.ZERO, Duration.ofDays(1));
 
   /** What the comparison has found. */
@@ -78,7 +81,10 @@ public record EarlierKeys(SnapshotCatalog catalog) {
     return history;
   }
 
-  /** Selects the earlier snapshots to compare with. Uses S3's upload times, because anyone who can write to the bucket can choose any object name. */
+  /**
+   * Selects the earlier snapshots to compare with. Uses S3's upload times, because anyone who can
+   * write to the bucket can choose any object name.
+   */
   List<ListedSnapshot> witnesses(List<ListedSnapshot> all, String location)
       throws IOException, InterruptedException {
     List<ListedSnapshot> fromThis =

@@ -73,7 +73,10 @@ final class EnteredKeyUnsealer implements AutoCloseable {
     }
   }
 
-  /** Decrypts a snapshot with the static seal key of its time. Returns nothing if the user no longer has that key. */
+  /**
+   * Decrypts a snapshot with the static seal key of its time. Returns nothing if the user no longer
+   * has that key.
+   */
   Optional<OpenSnapshot> unsealWithFormerKey(SealedSnapshot snapshot)
       throws IOException, InterruptedException {
     String id = snapshot.seal().keyId();

@@ -164,7 +164,10 @@ public final class SnapshotUnsealer implements AutoCloseable {
     return opened;
   }
 
-  /** Handles an older snapshot whose tamper check needs an unavailable seal key: asks for the static key, or tries a spare key. */
+  /**
+   * Handles an older snapshot whose tamper check needs an unavailable seal key: asks for the static
+   * key, or tries a spare key.
+   */
   private OpenSnapshot unsealWithoutService(
       SealedSnapshot older, OpenSnapshot current, UnavailableKeyException unavailable)
       throws IOException, InterruptedException {

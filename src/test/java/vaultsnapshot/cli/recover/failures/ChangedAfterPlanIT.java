@@ -73,8 +73,7 @@ final class ChangedAfterPlanIT {
     assertRefused("ca/");
 
     assertThat(api.get("ca/config/issuers").data().get("default")).isEqualTo(newer.getFirst());
-    assertThat(cli.out())
-        .containsSubsequence("can't issue certificates: ca/roles/by-id", "[y/N]");
+    assertThat(cli.out()).containsSubsequence("can't issue certificates: ca/roles/by-id", "[y/N]");
   }
 
   @Test
