@@ -57,8 +57,8 @@ public record AlarmTopicCheck(BackupStack stack) {
   }
 
   /**
-   * Checks that somebody is subscribed, and that AlarmEmail can't be unsubscribed without
-   * authentication.
+   * Checks that AlarmEmail has a confirmed subscription or, if it is empty, that anyone has. Adds a
+   * note if AlarmEmail can be unsubscribed without authentication.
    */
   List<Finding> checkMail() {
     try {

@@ -21,8 +21,8 @@ final class SnapshotOpener implements AutoCloseable {
   private Optional<OpenSnapshot> currentKeys = Optional.empty();
 
   /**
-   * @param usesCurrentKeys whether the current keys open all snapshots, including those from before
-   *     a rekey
+   * @param usesCurrentKeys true to decrypt every snapshot with the running cluster's keys instead
+   *     of its own, as {@code --whole} does. That also works after a rekey
    */
   SnapshotOpener(PlanExecution execution, boolean usesCurrentKeys) {
     this.execution = execution;

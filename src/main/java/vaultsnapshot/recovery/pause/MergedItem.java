@@ -22,10 +22,11 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
  *
  * @param path with its namespace
  * @param mount as it is now
- * @param name the name of the item's main record below the mount
+ * @param name the name of the item's main record below the mount, or empty for an entity or group
  * @param login the user's name or the role ID, which Vault locks out after failed logins
- * @param hasOldCredentials whether other systems may no longer accept the item's password
- * @param identities the entity or group itself, and the others that change with it
+ * @param hasOldCredentials whether the item gets the snapshot's credentials instead of keeping the
+ *     current ones. A database or directory may no longer accept them
+ * @param identities the change to this entity or group, or empty for other items
  */
 public record MergedItem(
     String path,
