@@ -128,6 +128,7 @@ final class LoginMethodsIT {
     BaoApi admin = cluster.openBao().admin();
     JsonObject policies = new JsonObject();
     policies.add("policies", new Gson().toJsonTree(PreparedCluster.POLICIES));
+    policies.addProperty("period", "768h");
     String token =
         admin.post("auth/token/create", policies).auth().get("client_token").getAsString();
     deployment.putSecret(cluster.secret(Map.of("token", token)).toString());

@@ -9,11 +9,14 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.services.cloudformation.CloudFormationClient;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.SampleSamConfig;
 import vaultsnapshot.support.servers.LocalAws;
@@ -37,6 +40,15 @@ final class SamDeployIT {
   void copySample() throws IOException {
     file = Files.copy(SampleSamConfig.FILE, folder.resolve("samconfig.toml"));
     Files.writeString(folder.resolve("template.yaml"), TEMPLATE);
+  }
+
+  /** Other test classes share this LocalStack, and expect that the sample's stack doesn't exist. */
+  @AfterEach
+  void deleteStacks() {
+    try (CloudFormationClient stacks = LocalAws.shared().client(CloudFormationClient.builder())) {
+      Stream.of("vault-snapshot", "vault-snapshot-eu")
+          .forEach(name -> stacks.deleteStack(request -> request.stackName(name)));
+    }
   }
 
   @ParameterizedTest
