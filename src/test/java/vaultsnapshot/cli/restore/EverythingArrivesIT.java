@@ -192,7 +192,8 @@ final class EverythingArrivesIT {
   @ParameterizedTest
   @MethodSource("directions")
   void recoverRefusesTheNameOfAnotherKey(Product from, Product to) {
-    assertThat(arrival(from, to).occupiedName().err()).contains("conflicts with the current key");
+    assertThat(arrival(from, to).occupiedName().err())
+        .contains("A different key already has this name");
   }
 
   @ParameterizedTest
