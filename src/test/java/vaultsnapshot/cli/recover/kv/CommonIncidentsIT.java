@@ -6,6 +6,8 @@ import static vaultsnapshot.cli.recover.OperatedCluster.output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,12 +96,13 @@ final class CommonIncidentsIT {
 
   @Test
   void evictionIsIrreversible() {
+    String start = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     put("full", "wrong");
     put("full", "worse");
 
     JsonPlan undo =
         JsonPlan.of(
-            cli.answer(vault.keys(), "undo", "0m", "--path", "kv/full", "--dry-run", "--json"), 0);
+            cli.answer(vault.keys(), "undo", start, "--path", "kv/full", "--dry-run", "--json"), 0);
     for (JsonPlan plan : List.of(undo, recover(0, "kv/full"))) {
       assertThat(plan.flagged("irreversible")).containsExactly("kv/full");
       assertThat(plan.notes("kv/full")).contains(SideEffect.EVICTS_VERSIONS.note(1));
