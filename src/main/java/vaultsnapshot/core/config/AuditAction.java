@@ -2,8 +2,11 @@ package vaultsnapshot.core.config;
 
 /** The two tasks of the audit function. */
 public enum AuditAction {
-  /** Report the age of the newest snapshot. */
+  /** Report the age of the newest scheduled snapshot. */
   AGE,
-  /** Check all snapshots and the bucket's settings, and read some snapshots back. */
+  /**
+   * Run the backup audit: check all snapshots and the S3 bucket's settings, and download some
+   * snapshots to verify them.
+   */
   AUDIT
 }

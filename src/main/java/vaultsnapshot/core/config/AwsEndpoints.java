@@ -6,17 +6,24 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Custom AWS endpoints, for when the SDK can't read them from the environment itself.
+ * The custom endpoints of S3 and Secrets Manager from the {@code AWS_ENDPOINT_URL} variables, for
+ * when the SDK can't read these variables itself.
  *
- * <p>The template declares their variables without a value, or {@code sam local invoke} would drop
- * them. SAM passes the unused ones as empty strings, which the SDK tries to use as URLs.
+ * <p>template.yaml declares the variables without a value, because {@code sam local invoke} drops
+ * undeclared variables. SAM then passes the unused variables as empty strings, which the SDK tries
+ * to use as URLs.
  */
 public record AwsEndpoints(Optional<URI> s3, Optional<URI> secretsManager) {
   private static final String ALL = "AWS_ENDPOINT_URL";
   private static final String S3 = "AWS_ENDPOINT_URL_S3";
   private static final String SECRETS_MANAGER = "AWS_ENDPOINT_URL_SECRETS_MANAGER";
 
-  /** If one of the variables is empty, hides them all from the SDK and returns their addresses. */
+  /**
+   * Reads the endpoint variables in place of the SDK, if one of them is set to an empty string. In
+   * that case, this method tells the SDK to ignore all configured endpoints, and returns the
+   * endpoints for the caller to apply. Otherwise, it returns no endpoints, and the SDK reads the
+   * variables itself.
+   */
   public static AwsEndpoints takeOver(Environment environment) {
     if (Stream.of(ALL, S3, SECRETS_MANAGER)
         .noneMatch(name ->

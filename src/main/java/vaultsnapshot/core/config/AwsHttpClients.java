@@ -5,7 +5,7 @@ import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 import vaultsnapshot.core.errors.Problems;
 
-/** Builds HTTP clients for AWS that use the same proxies as those for Vault. */
+/** Builds HTTP clients for the AWS SDK that follow the same proxy rules as the Vault client. */
 public final class AwsHttpClients {
   private AwsHttpClients() {}
 
@@ -15,7 +15,8 @@ public final class AwsHttpClients {
   }
 
   /**
-   * Applies the proxy variables here, because the SDK matches only exact host names in {@code
+   * Returns a builder with the proxies that the given environment variables select. The SDK's own
+   * handling of these variables isn't used, because it matches only exact host names in {@code
    * NO_PROXY}. As in the SDK, {@code HTTP_PROXY} also applies to HTTPS if {@code HTTPS_PROXY} isn't
    * set.
    */
@@ -27,7 +28,8 @@ public final class AwsHttpClients {
       https = http;
     }
     if (https.proxy().isEmpty()) {
-      // The SDK also reads proxies from Java's system properties.
+      // No proxy variable is set. Keep the SDK's defaults, which also read proxies from Java's
+      // system properties.
       return Apache5HttpClient.builder();
     }
     return Apache5HttpClient.builder()

@@ -4,13 +4,14 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A validated event of the snapshot function.
+ * A validated event of the backup function.
  *
  * @param scheduledAt the time in the snapshot's name, in whole seconds. It is the event's time, or
- *     the current time if the event has none or an old one
- * @param oldEventTime the event's time if it is more than a day old. If a snapshot with this time
- *     has no receipt, the run only writes the receipt
- * @param label the label of a manual snapshot; empty for a scheduled one
+ *     the current time if the event has no time or is more than a day old
+ * @param oldEventTime the event's time if it is more than a day old. If a snapshot is already
+ *     stored for that time but has no receipt, the run writes the receipt instead of taking a new
+ *     snapshot
+ * @param label the label of a manual snapshot; empty for a scheduled snapshot
  * @param requestId the Lambda request ID, which stays the same when Lambda retries a failed event
  */
 public record BackupRequest(
@@ -22,7 +23,7 @@ public record BackupRequest(
   /** The label of a manual snapshot, unless the user chooses one. */
   public static final String MANUAL_LABEL = "by-hand";
 
-  /** The two tasks of the snapshot function. */
+  /** The two tasks of the backup function. */
   public enum Action {
     /** Take a snapshot, verify it and store it. */
     BACKUP,

@@ -12,7 +12,8 @@ import vaultsnapshot.core.errors.Problems;
  * docs/reference/secret.md} explains the fields.
  *
  * @param caCertificates the cluster's private CAs; empty if public CAs signed its certificates
- * @param ignoredKeys the names of extra keys, in a form that is safe to log
+ * @param ignoredKeys the names of the secret's JSON keys that weren't used, in a form that is safe
+ *     to log
  */
 public record ClusterSecret(
     Login login,
@@ -24,17 +25,18 @@ public record ClusterSecret(
     List<String> ignoredKeys) {
 
   /**
-   * Reads a secret. Use the result only if {@code problems} is empty. No problem contains a value
-   * of the secret.
+   * Parses the value of a Secrets Manager secret. Use the result only if {@code problems} is empty.
+   * The problems never quote the secret's values.
    *
-   * @param json an object of strings
-   * @param naming maps a key of the secret to the name that messages show
+   * @param json the secret's value, a JSON object whose members are strings
+   * @param naming the function that maps a JSON key of the secret to the name that error messages
+   *     show for it, such as VAULT_CACERT for ca_cert
    */
   public static ClusterSecret read(String json, UnaryOperator<String> naming, Problems problems) {
     return ClusterSecretReader.read(json, naming, problems);
   }
 
-  /** Returns a warning if the secret has extra keys. */
+  /** Returns a warning if the Secrets Manager secret has unknown JSON keys. */
   public Optional<String> warning() {
     return ignoredKeys.isEmpty()
         ? Optional.empty()

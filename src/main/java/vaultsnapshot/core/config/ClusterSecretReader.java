@@ -21,28 +21,31 @@ import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Json;
 
 /**
- * Reads a cluster's secret. If a value is missing or wrong, the reader adds a problem and continues
- * with an empty string.
+ * Parses the JSON of a cluster's Secrets Manager secret. If a value is missing or invalid, the
+ * reader records a problem and continues with an empty value, so that it finds all problems.
  */
 final class ClusterSecretReader {
   private static final String METHODS = "token, approle, userpass, ldap, cert, aws or jwt";
   private static final String HEADER_TEXT = "[!-~]+";
 
   /**
-   * Obsolete keys that older secrets may still contain, and that are ignored. The address comes
-   * from VAULT_ADDR.
+   * Obsolete JSON keys that older Secrets Manager secrets may still contain, and that are ignored.
+   * Vault's address comes from VAULT_ADDR.
    */
   private static final Set<String> FORMER_KEYS = Set.of("address", "namespace");
 
   private static final Set<String> LISTS = Set.of(letters("allowed_hosts"), letters("ca_cert"));
 
   /**
-   * The secret's values by normalized key, because users also write {@code roleId} or {@code
-   * ROLE_ID}.
+   * The secret's values by normalized JSON key. Keys are normalized because users write role_id as
+   * {@code roleId} or {@code ROLE_ID} too.
    */
   private final JsonObject json = new JsonObject();
 
-  /** The original spelling of each key that hasn't been read yet, by normalized key. */
+  /**
+   * The JSON keys that haven't been read yet, as a map from the normalized key to the user's
+   * spelling.
+   */
   private final Map<String, String> unused = new LinkedHashMap<>();
 
   private final UnaryOperator<String> naming;
@@ -54,7 +57,7 @@ final class ClusterSecretReader {
     this.problems = problems;
   }
 
-  /** Reads the secret. Use the result only if {@code problems} is empty. */
+  /** Parses the secret's JSON. Use the result only if {@code problems} is empty. */
   static ClusterSecret read(String text, UnaryOperator<String> naming, Problems problems) {
     Optional<JsonObject> json = Json.handWritten(text);
     if (json.isEmpty()) {
@@ -67,7 +70,10 @@ final class ClusterSecretReader {
     return json.isEmpty() ? reader.connection(new Login.Token(new Secret(""))) : reader.secret();
   }
 
-  /** Empty values, which Terraform writes, count as absent. */
+  /**
+   * Stores one member of the secret's JSON under its normalized key. Null and blank values count as
+   * absent, because Terraform writes them for unset values.
+   */
   private void add(Map.Entry<String, JsonElement> member) {
     String key = letters(member.getKey());
     JsonElement value = member.getValue();
@@ -133,7 +139,11 @@ final class ClusterSecretReader {
                 + ". Correct the key's name. If the key is for something else, rename or remove it");
   }
 
-  /** Rejects unknown keys if one of them could hold the credential that the login lacks. */
+  /**
+   * Reports a problem if the secret has unknown JSON keys, and one of them could be a misnamed
+   * credential. That is possible for an AppRole login without secret_id, and for an AWS login that
+   * was chosen only because the secret has no other credentials.
+   */
   private void requireCompleteLogin(Login login, String unknownKeys) {
     String problem = "is missing, and the secret has unknown keys: " + unknownKeys + ". ";
     if (login instanceof Login.AppRole && !has("secret_id")) {
@@ -163,7 +173,8 @@ final class ClusterSecretReader {
         text("headers")
             .map(headers -> GatewayHeaders.read(naming.apply("headers"), headers, problems))
             .orElse(GatewayHeaders.NONE),
-        // Must come last: the arguments above mark their keys as used.
+        // Keep this argument last, because evaluating the arguments above removes the keys that
+        // they read from the map "unused".
         unused.values().stream().map(this::show).toList());
   }
 
@@ -191,7 +202,10 @@ final class ClusterSecretReader {
         .orElse(List.of());
   }
 
-  /** Returns the auth method that the keys imply. A user name means userpass, not ldap. */
+  /**
+   * Returns the auth method that the secret's JSON keys imply, for a secret that doesn't set the
+   * method. A user name implies userpass, not ldap. The default is aws.
+   */
   private String inferMethod() {
     if (has("token")) {
       return "token";

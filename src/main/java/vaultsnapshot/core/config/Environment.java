@@ -10,7 +10,10 @@ import vaultsnapshot.core.errors.Problems;
  */
 public record Environment(Map<String, String> variables, Problems problems) {
 
-  /** Returns the value without surrounding whitespace, or empty if it is unset or blank. */
+  /**
+   * Returns a variable's value without surrounding whitespace, or empty if the variable is unset or
+   * blank.
+   */
   public Optional<String> text(String name) {
     return Optional.ofNullable(variables.get(name))
         .map(String::strip)
@@ -18,7 +21,8 @@ public record Environment(Map<String, String> variables, Problems problems) {
   }
 
   /**
-   * Returns the value. If it is unset, adds a problem and returns an empty string.
+   * Returns a variable's value. If the variable is unset or blank, adds a problem and returns an
+   * empty string.
    *
    * @param description what the variable contains, such as "the name of the S3 bucket"
    */
@@ -34,7 +38,8 @@ public record Environment(Map<String, String> variables, Problems problems) {
    * Reports a variable's value as invalid. The message quotes the value, so don't use this for
    * secrets.
    *
-   * @param advice continues the sentence after the value
+   * @param advice the rest of the message after "NAME is 'value'", including its leading
+   *     punctuation, such as ". Use stream or tmp"
    */
   void refuse(String name, String advice) {
     problems.add(name, "is '" + text(name).orElse("") + "'" + advice);

@@ -12,16 +12,20 @@ import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Json;
 
 /**
- * Parses an event into AWS's event class. That class silently drops unknown keys, so this parser
- * first moves them into {@code detail} or rejects them.
+ * Parses the JSON of a Lambda event into AWS's {@code ScheduledEvent}. That class silently drops
+ * unknown top-level keys, so this parser first moves the function's own keys into {@code detail},
+ * and rejects unknown keys.
  *
- * @param detailKeys the keys that may also appear outside of {@code detail}
- * @param acceptsPipelines whether custom sources, Step Functions and Terraform may send the event
- * @param advice the error hint that says how to invoke the function with an empty event
+ * @param detailKeys the keys of the event's detail object, such as "action", which are also
+ *     accepted at the top level
+ * @param acceptsPipelines whether pipelines may send the event: Step Functions, Terraform, and
+ *     custom EventBridge sources
+ * @param advice the sentence in error messages that says how to invoke the function with an empty
+ *     event
  */
 record EventParser(
     Set<String> detailKeys, boolean acceptsPipelines, String advice, Problems problems) {
-  /** The keys of all events from EventBridge. */
+  /** The top-level keys of an EventBridge event. */
   private static final Set<String> ENVELOPE =
       Set.of(
           "version",
@@ -35,23 +39,26 @@ record EventParser(
           "replay-name",
           "detail");
 
-  /** The keys of the console's default test event. */
+  /** Matches the keys of the Lambda console's default test event, which are ignored. */
   private static final String TEST_KEY = "key[1-3]";
 
-  /** Step Functions' default input has a Comment, and Terraform's aws_lambda_invocation adds tf. */
+  /**
+   * The top-level keys that show that a pipeline sent the event. Step Functions' default input has
+   * "Comment", and Terraform's aws_lambda_invocation adds "tf".
+   */
   private static final Set<String> PIPELINE_KEYS = Set.of("Comment", "tf");
 
   private static final Set<String> SCHEDULES = Set.of("aws.events", "aws.scheduler");
 
   /**
-   * Matches AWS event sources, which are rejected: with an S3 notification or a Lambda destination,
-   * each backup would trigger the next.
+   * Matches the event sources of AWS services. Except for schedules, they are rejected: with an S3
+   * notification or a Lambda destination, each backup would trigger the next.
    */
   private static final Pattern AWS_SOURCE = Pattern.compile("(?is)lambda|aws[.:].*");
 
   record Parsed(ScheduledEvent event, boolean fromPipeline) {}
 
-  /** Parses an event. Use the result only if there are no problems. */
+  /** Parses an event. Use the result only if {@code problems} is empty. */
   Parsed parse(String text) {
     JsonObject json = object("The event", text);
     ScheduledEvent event = new ScheduledEvent();
@@ -62,7 +69,8 @@ record EventParser(
   }
 
   /**
-   * Rejects senders that may not trigger the function. Returns whether the sender is a pipeline.
+   * Adds a problem if the event's sender may not trigger the function. Returns whether the sender
+   * is a pipeline: Step Functions, Terraform, or a custom EventBridge source.
    */
   private boolean checkSender(JsonObject event) {
     Optional<String> source = Json.text(event, "source");
@@ -95,7 +103,10 @@ record EventParser(
     return detail;
   }
 
-  /** EventBridge Scheduler sends {@code detail} as a JSON string. */
+  /**
+   * Parses the event or its {@code detail} as a JSON object, or adds a problem. The object may be
+   * encoded as a JSON string, because EventBridge Scheduler sends {@code detail} that way.
+   */
   private JsonObject object(String subject, String text) {
     if (isEmpty(text)) {
       return new JsonObject();
@@ -107,7 +118,10 @@ record EventParser(
         });
   }
 
-  /** Rejects events from other AWS services, and misspelled keys. */
+  /**
+   * Adds a problem if the event has unknown top-level keys. Such keys are misspelled, or show that
+   * another AWS service sent the event.
+   */
   private void checkKeys(Set<String> keys) {
     List<String> unknown =
         keys.stream()

@@ -12,8 +12,9 @@ import vaultsnapshot.core.config.BackupRequest.Action;
 import vaultsnapshot.core.errors.Problems;
 
 /**
- * Reads and validates the events of both functions: the {@code time}, and {@code label} and {@code
- * action}, in {@code detail} or outside of it. Use a result only if there are no problems.
+ * Reads and validates the events of the backup function and the audit function. An event can have a
+ * {@code time}, a {@code label} and an {@code action}. The label and the action may be at the top
+ * level or in {@code detail}. Use a result only if no problems were added.
  *
  * <p>An event can't set Vault's address. Otherwise anyone who can invoke the function could make it
  * send its credentials to their own host.
@@ -23,17 +24,21 @@ public final class EventReader {
   private static final String ACTION = "action";
 
   /**
-   * An obsolete key that is accepted and ignored. An early version required it to back up a rebuilt
-   * cluster.
+   * An obsolete key of the event's detail object, which is accepted and ignored. An early version
+   * required it to back up a rebuilt cluster.
    */
   private static final String FORMER_KEY = "acceptRebuild";
 
-  /** The clocks of EventBridge and of this machine may differ. */
+  /**
+   * How far in the future an event's time may be. The clocks of EventBridge and of this machine can
+   * differ.
+   */
   public static final Duration FUTURE_TOLERANCE = Duration.ofMinutes(5);
 
   /**
-   * Lambda delivers events up to six hours late. An event older than this limit was therefore sent
-   * manually, such as the console's test event, whose time is in 1970.
+   * The greatest age at which an event's time is still used as the snapshot's time. Lambda delivers
+   * events up to six hours late, so an older event was sent manually. An example is the console's
+   * test event, whose time is in 1970.
    */
   public static final Duration MAX_DELAY = Duration.ofDays(1);
 
@@ -52,11 +57,11 @@ public final class EventReader {
   }
 
   /**
-   * Reads an event of the snapshot function.
+   * Reads an event of the backup function.
    *
-   * <p>An event with a time and no label is a scheduled backup, unless a pipeline sent it. Any
-   * other event is a manual backup. Without a time, or with one of more than a day ago, the
-   * snapshot is named after the current time.
+   * <p>An event with a time and no label requests a scheduled snapshot, unless a pipeline such as
+   * Step Functions or Terraform sent it. Any other event requests a manual snapshot. If the event
+   * has no time, or is more than a day old, the snapshot is named after the current time.
    *
    * @param requestId the Lambda request ID
    */

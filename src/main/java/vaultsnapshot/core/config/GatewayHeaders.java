@@ -18,22 +18,26 @@ public record GatewayHeaders(Map<String, Secret> byName) {
   private static final Pattern NAME = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
   private static final Pattern VALUE = Pattern.compile("[ -~\\t]*");
 
-  /** Matches the headers that the client sets itself. Vault's CLI refuses X-Vault- headers too. */
+  /**
+   * Matches the names of headers that users may not configure, because this client sets them
+   * itself. Vault's CLI also refuses custom headers that start with X-Vault-.
+   */
   private static final Pattern RESERVED =
       Pattern.compile(
           "(?i)X-Vault-.*|Host|Connection|Expect|Content-Length|(Accept|Transfer)-Encoding");
 
   /**
-   * Shorter values aren't redacted, because redacting a value such as "1" would make messages
-   * unreadable.
+   * The minimum length of a header value that is redacted in error messages. Redacting a shorter
+   * value, such as "1", would make messages unreadable.
    */
   private static final int MIN_SECRET_LENGTH = 4;
 
   private static final Pattern TOKEN_IN_VALUE = Pattern.compile("[^\\s;,=\"]{12,}");
 
   /**
-   * Reads the format of {@code VAULT_HEADERS}. Use the result only if {@code problems} is empty.
-   * Error messages quote neither names nor values, because users may swap the two.
+   * Parses a JSON object of header names and values, as in {@code VAULT_HEADERS}. Use the result
+   * only if {@code problems} is empty. Error messages quote neither names nor values, because a
+   * user may have swapped them and put a secret into the name.
    */
   static GatewayHeaders read(String subject, String text, Problems problems) {
     Optional<JsonObject> json = Json.handWritten(text);
@@ -87,7 +91,7 @@ public record GatewayHeaders(Map<String, Secret> byName) {
         .toList();
   }
 
-  /** Returns the headers in the format of {@code VAULT_HEADERS}. */
+  /** Returns the headers as a JSON object of names and values, as in {@code VAULT_HEADERS}. */
   public Secret toJson() {
     JsonObject json = new JsonObject();
     byName.forEach((name, value) -> json.addProperty(name, value.value()));

@@ -8,10 +8,10 @@ import java.util.regex.Pattern;
 import vaultsnapshot.core.errors.Problems;
 
 /**
- * A pattern for hosts that may receive the token, such as {@code *.vault.example.com:8200}. As in
- * certificates, {@code *} stands for exactly one label.
+ * A pattern for hosts that may receive the Vault token, such as {@code *.vault.example.com:8200}.
+ * As in certificates, {@code *} stands for exactly one DNS label.
  *
- * @param host the name in lower case, without {@code *.}
+ * @param host the host name in lower case, without {@code *.}
  * @param wildcard whether the pattern begins with {@code *.}
  * @param port the only allowed port; empty allows every port
  */
@@ -20,7 +20,10 @@ public record HostPattern(String host, boolean wildcard, Optional<Integer> port)
       Pattern.compile(
           "(\\*\\.)?([a-z0-9](?:[a-z0-9._-]*[a-z0-9])?|\\[[0-9a-f:.]+])(?::(\\d{1,5}))?");
 
-  /** Returns the pattern. If {@code text} isn't valid, adds a problem and returns empty. */
+  /**
+   * Parses a pattern. If {@code text} isn't valid, adds a problem about the setting named {@code
+   * subject}, and returns empty.
+   */
   public static Optional<HostPattern> read(String subject, String text, Problems problems) {
     Matcher matcher = SYNTAX.matcher(text.toLowerCase(Locale.ROOT));
     if (matcher.matches()) {

@@ -4,7 +4,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Converts the label that a user gives a manual snapshot to its form in object names. */
+/**
+ * Converts the label that a user gives a manual snapshot to the form that appears in the snapshot's
+ * S3 key.
+ */
 public final class Labels {
   public static final String ADVICE =
       "Use 1 to 63 letters, digits, dots, dashes and underscores, starting with a letter or digit. Labels that resemble a Vault token (hvs.XXXX) are rejected, to avoid exposing a secret";
@@ -13,7 +16,10 @@ public final class Labels {
 
   private Labels() {}
 
-  /** Returns the normalised label, or nothing if {@code given} can't be used. */
+  /**
+   * Returns the label in lower case, with dashes in place of dots and underscores. Returns empty if
+   * the label is invalid or resembles a Vault token.
+   */
   public static Optional<String> normalise(String given) {
     return Optional.of(given.toLowerCase(Locale.ROOT).replaceAll("[._]", "-"))
         .filter(label -> StorageSettings.isValidLabel(label) && !TOKEN.matcher(given).find());

@@ -4,18 +4,19 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The credentials for a Vault cluster, with one record for each auth method. {@code mount} is the
- * path of the auth method, without {@code auth/}.
+ * The credentials for a Vault cluster, with one Java record for each auth method. In each record,
+ * {@code mount} is the path of the auth method, without {@code auth/}.
  *
- * <p>{@link ClusterSecretReader} reads a method's keys, and {@code LoginApi} sends its request.
+ * <p>{@link ClusterSecretReader} reads the credentials from the Secrets Manager secret, and {@code
+ * LoginApi} sends the login request.
  */
 public sealed interface Login {
-  /** Returns the method's name, such as {@code approle}. */
+  /** Returns the auth method's name, such as {@code approle}. */
   default String method() {
     return getClass().getSimpleName().toLowerCase(Locale.ROOT);
   }
 
-  /** A token that you provide. The program never revokes it. */
+  /** An existing Vault token that the user provides. This program never revokes it. */
   record Token(Secret token) implements Login {}
 
   /** An AppRole login. A role with {@code bind_secret_id=false} needs no secret id. */
@@ -35,8 +36,8 @@ public sealed interface Login {
    * sends it to STS.
    *
    * @param serverId the value of the header X-Vault-AWS-IAM-Server-ID, if Vault requires it
-   * @param stsRegion the Region of the STS endpoint; empty for the global one, which needs a
-   *     signature for us-east-1
+   * @param stsRegion the Region of the STS endpoint; empty for the global endpoint, whose requests
+   *     are signed for us-east-1
    */
   record Aws(
       String mount, Optional<String> role, Optional<String> serverId, Optional<String> stsRegion)

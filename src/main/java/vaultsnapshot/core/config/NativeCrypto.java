@@ -6,8 +6,8 @@ import java.security.NoSuchAlgorithmException;
 import java.security.Provider;
 
 /**
- * Installs the Amazon Corretto Crypto Provider. Lambda compiles Java with C1 only, where the JDK's
- * own SHA-256 and AES-GCM take about twelve times the CPU.
+ * Installs the Amazon Corretto Crypto Provider. Lambda's JVM uses only the C1 JIT compiler, with
+ * which the JDK's own SHA-256 and AES-GCM take about twelve times as much CPU.
  */
 public final class NativeCrypto {
   private NativeCrypto() {}

@@ -19,16 +19,21 @@ import java.util.regex.Pattern;
 import vaultsnapshot.core.errors.Problems;
 
 /**
- * Reads certificates and keys from PEM (RFC 7468). Line breaks may be spaces, as after pasting into
- * an input field, or {@code \\n} or {@code \\r\\n}, as in JSON that was escaped twice. The whole
- * text may be in base64, as in Kubernetes. No message contains any part of the text.
+ * Reads and writes certificates and private keys in PEM (RFC 7468).
+ *
+ * <p>The reader tolerates common distortions. Line breaks may have become spaces, as after pasting
+ * into an input field, or {@code \\n} or {@code \\r\\n}, as in JSON that was escaped twice. The
+ * whole text may be in base64, as in Kubernetes. Error messages never quote the PEM text.
  */
 public final class Pem {
   private static final List<String> KEY_ALGORITHMS = List.of("RSA", "EC", "EdDSA");
 
   private Pem() {}
 
-  /** Returns the certificates. If there are none, adds a problem and returns an empty list. */
+  /**
+   * Parses all certificates in a PEM text. If the text has no certificate or a damaged one, adds a
+   * problem about the setting named {@code subject}, and returns an empty list.
+   */
   public static List<X509Certificate> certificates(String subject, String pem, Problems problems) {
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
@@ -47,7 +52,10 @@ public final class Pem {
     return List.of();
   }
 
-  /** Returns the PKCS#8 key. If there is none, adds a problem and returns empty. */
+  /**
+   * Parses an unencrypted PKCS#8 private key. If the PEM text has no such key, adds a problem about
+   * the setting named {@code subject}, and returns empty.
+   */
   public static Optional<PrivateKey> privateKey(String subject, Secret pem, Problems problems) {
     Optional<PrivateKey> key = Optional.empty();
     try {
@@ -56,7 +64,7 @@ public final class Pem {
               .flatMap(der -> KEY_ALGORITHMS.stream().flatMap(name -> key(name, der).stream()))
               .findFirst();
     } catch (IllegalArgumentException notBase64) {
-      // The problem below reports this too.
+      // The key stays empty, so the check below reports the problem.
     }
     if (key.isEmpty()) {
       problems.add(
@@ -66,7 +74,6 @@ public final class Pem {
     return key;
   }
 
-  /** Returns the certificate in PEM. */
   public static String encode(X509Certificate certificate) {
     try {
       return encode("CERTIFICATE", certificate.getEncoded());
@@ -75,7 +82,7 @@ public final class Pem {
     }
   }
 
-  /** Returns the key in PEM (PKCS#8). */
+  /** Returns the private key in PEM (PKCS#8). */
   public static Secret encode(PrivateKey key) {
     return new Secret(encode("PRIVATE KEY", key.getEncoded()));
   }

@@ -16,8 +16,10 @@ public final class ProxyRoutes extends DefaultRoutePlanner {
   private final ProxySettings http;
 
   /**
-   * @param https for https addresses
-   * @param http for http addresses
+   * Creates a route planner with separate proxy settings for each URL scheme.
+   *
+   * @param https the proxy settings for https addresses
+   * @param http the proxy settings for http addresses
    */
   public ProxyRoutes(ProxySettings https, ProxySettings http) {
     super(null);

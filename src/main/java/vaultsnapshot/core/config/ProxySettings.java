@@ -11,10 +11,10 @@ import java.util.Optional;
 
 /**
  * The proxy from {@code HTTPS_PROXY}, and the hosts from {@code NO_PROXY} that are reached without
- * it. The rules are those of Go programs such as {@code vault} and {@code bao}.
+ * it. The variables are interpreted as in Go programs such as {@code vault} and {@code bao}.
  *
- * @param proxy the address without user name and password
- * @param credentials the user name and password, separated by a colon
+ * @param proxy the proxy's address, without user name and password
+ * @param credentials the user name and password for the proxy, separated by a colon
  */
 public record ProxySettings(
     Optional<URI> proxy, Optional<Secret> credentials, List<String> excluded) {
@@ -47,7 +47,8 @@ public record ProxySettings(
             excluded);
       }
     } catch (URISyntaxException unreadable) {
-      // The message below doesn't quote the URL, because it can contain a password.
+      // Continue to the error message below. It doesn't quote the URL, which can contain a
+      // password.
     }
     environment
         .problems()
@@ -80,7 +81,10 @@ public record ProxySettings(
         || host.endsWith(name.replaceFirst("^\\*?\\.?", "."));
   }
 
-  /** Returns for example {@code :443}. {@link URI#getPort} can't read all authorities. */
+  /**
+   * Returns the address's port with a leading colon, such as {@code :443}. {@link URI#getPort}
+   * isn't used, because it finds no port if the host name contains an underscore.
+   */
   private static String port(URI address) {
     String authority = address.getRawAuthority();
     if (authority.matches(".*:[0-9]+")) {

@@ -9,16 +9,22 @@ import java.util.stream.Stream;
  * {@code RetentionDays}.
  */
 public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
-  /** Applies while the settings are unknown. Then only manual snapshots expire. */
+  /**
+   * The retention that applies while the configured retention is unknown. Scheduled snapshots then
+   * never expire. Manual snapshots still do, because their period doesn't depend on this setting.
+   */
   public static final RetentionDays FOR_EVER = new RetentionDays(99_999, 99_999, 99_999, 99_999);
 
-  /** The environment variable. Only the functions have it. */
+  /**
+   * The environment variable with the four periods. It is set for the Lambda functions, but not for
+   * the CLI.
+   */
   private static final String VARIABLE = "RETENTION_DAYS";
 
   private static final String EXPECTED =
       "the number of days to keep hourly, daily, weekly and monthly snapshots, such as 2,14,60,400";
 
-  /** Adds a problem if the variable is unset. */
+  /** Adds a problem if {@code RETENTION_DAYS} is unset. */
   public static void require(Environment environment) {
     environment.required(VARIABLE, EXPECTED);
   }
@@ -32,7 +38,10 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
     return days;
   }
 
-  /** Reads four numbers, separated by commas. Returns empty for any other input. */
+  /**
+   * Parses the hourly, daily, weekly and monthly periods from a text such as "2,14,60,400". Returns
+   * empty for any other format.
+   */
   public static Optional<RetentionDays> parse(String text) {
     if (!text.matches("[1-9][0-9]{0,4}(,[1-9][0-9]{0,4}){3}")) {
       return Optional.empty();
@@ -41,7 +50,10 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
     return Optional.of(new RetentionDays(days[0], days[1], days[2], days[3]));
   }
 
-  /** Returns the longer of the two periods for each tier. */
+  /**
+   * Combines this retention with {@code other}, taking the longer of the two hourly periods, of the
+   * two daily periods, and so on.
+   */
   public RetentionDays orLonger(RetentionDays other) {
     return new RetentionDays(
         Math.max(hourly, other.hourly),
@@ -54,7 +66,7 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
     return IntStream.of(hourly, daily, weekly, monthly).max().orElseThrow();
   }
 
-  /** Returns the text that {@link #parse} reads. */
+  /** Returns the four periods in the format that {@link #parse} reads, such as "2,14,60,400". */
   public String text() {
     return "%d,%d,%d,%d".formatted(hourly, daily, weekly, monthly);
   }

@@ -1,8 +1,8 @@
 package vaultsnapshot.core.config;
 
 /**
- * Recognizes a run with {@code sam local invoke}. SAM ignores {@code samconfig.toml} then, so the
- * function gets the template's defaults instead of the stack's settings.
+ * Detects whether the function runs under {@code sam local invoke}. That command ignores {@code
+ * samconfig.toml}, so the function gets the template's defaults instead of the stack's settings.
  */
 public final class SamLocal {
   private SamLocal() {}

@@ -5,7 +5,10 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Recognises the keys of a cluster's secret, and decides which names are safe to log. */
+/**
+ * Recognises the JSON keys of a cluster's Secrets Manager secret, and decides which key names are
+ * safe to log.
+ */
 final class SecretKeyNames {
   private static final List<String> KNOWN =
       List.of(
@@ -29,7 +32,11 @@ final class SecretKeyNames {
 
   private static final int MAX_EDITS = 2;
 
-  /** A password can look like any identifier, so only names made of these words are logged. */
+  /**
+   * Matches key names that consist only of harmless words, and are therefore safe to log. An
+   * arbitrary name could be a password that was entered as a key, because a password can look like
+   * any identifier.
+   */
   private static final Pattern COMMON_WORDS =
       Pattern.compile(
           "(accessor|address|addr|at|by|cluster|comment|created|date|description|environment|env"
@@ -38,7 +45,10 @@ final class SecretKeyNames {
 
   private SecretKeyNames() {}
 
-  /** Maps spellings such as {@code roleId} and {@code VAULT_ROLE_ID} to the same string. */
+  /**
+   * Normalizes a JSON key, so that spellings such as {@code role_id}, {@code roleId} and {@code
+   * VAULT_ROLE_ID} become the same string.
+   */
   static String letters(String key) {
     return key.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "").replaceFirst("^vault", "");
   }
@@ -47,7 +57,10 @@ final class SecretKeyNames {
     return KNOWN.stream().map(SecretKeyNames::letters).anyMatch(letters(key)::equals);
   }
 
-  /** Returns the known keys within two edits of {@code key}. */
+  /**
+   * Returns the known JSON keys of which {@code key} may be a misspelling: those within an edit
+   * distance of two, after normalization.
+   */
   static Stream<String> similarTo(String key) {
     String given = letters(key);
     return KNOWN.stream().filter(known -> isWithin(MAX_EDITS, given, letters(known)));

@@ -30,7 +30,10 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
     return client(secretId, Optional.empty());
   }
 
-  /** Like {@link #client(String)}, with an optional custom endpoint. */
+  /**
+   * Returns a new client for the Region of the secret, which uses {@code endpoint} if that is
+   * present. The caller must close the client.
+   */
   public static SecretsManagerClient client(String secretId, Optional<URI> endpoint) {
     SecretsManagerClientBuilder builder =
         SecretsManagerClient.builder()

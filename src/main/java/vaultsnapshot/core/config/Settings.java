@@ -4,9 +4,10 @@ import java.net.URI;
 import java.util.List;
 
 /**
- * The snapshot function's settings from the environment.
+ * The backup function's settings from its environment variables.
  *
- * @param samLocal whether this is a run with {@code sam local invoke}, which lets nothing expire
+ * @param samLocal whether the function runs under {@code sam local invoke}. Such a run doesn't tag
+ *     any snapshot as expired
  */
 public record Settings(
     List<URI> vaultAddresses,
@@ -21,8 +22,8 @@ public record Settings(
     return new Settings(
         VaultAddressParser.read(environment),
         ProxySettings.read(environment),
-        // A local run only has the template's default retention. Don't record that in the snapshot,
-        // because later backups would read it.
+        // A local run only has the template's default retention. Drop it, so that it isn't recorded
+        // in the snapshot's metadata, where later backups would take it for the stack's retention.
         samLocal
             ? StorageSettings.read(environment).withoutRetentionDays()
             : StorageSettings.read(environment),

@@ -9,7 +9,6 @@ public enum StagingMode {
 
   private static final String VARIABLE = "STAGING";
 
-  /** Reads the variable {@code STAGING}, ignoring case. */
   public static StagingMode read(Environment environment) {
     String value = environment.text(VARIABLE).orElse("stream");
     if (!value.matches("(?i)stream|tmp")) {

@@ -4,17 +4,19 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The bucket for the snapshots.
+ * The settings for the S3 bucket that stores the snapshots.
  *
- * @param cluster the name of the cluster, which is also its S3 prefix; empty for the whole bucket
- * @param parentFolder the prefix above the cluster's, with a trailing slash. Only stacks of an
- *     early version have one
+ * @param cluster the name of the cluster, which is also its S3 prefix; empty to address the whole
+ *     bucket
+ * @param parentFolder the S3 prefix that precedes the cluster's prefix, with a trailing slash. Only
+ *     snapshots from stacks of an early version have such a prefix
  * @param pathStyle whether S3 URLs contain the bucket in their path. Local S3 servers need this
- * @param kmsKeyArn the key that should encrypt the snapshots, from the stack's EncryptionKey
- * @param onlyAdministratorsDelete whether the bucket policy should protect the snapshots, because
- *     the stack has AdministratorArns
- * @param retentionDays how long to keep snapshots; absent on the command line, and in stacks of
- *     earlier versions
+ * @param kmsKeyArn the KMS key that should encrypt the snapshots, from the stack parameter
+ *     EncryptionKey
+ * @param onlyAdministratorsDelete whether the bucket policy is expected to let only administrators
+ *     delete snapshots, because the stack parameter AdministratorArns is set
+ * @param retentionDays how long to keep snapshots; empty in the CLI, and in stacks of earlier
+ *     versions
  */
 public record StorageSettings(
     String bucket,
@@ -37,7 +39,6 @@ public record StorageSettings(
     this(bucket, cluster, Optional.empty(), pathStyle, Optional.empty(), false, Optional.empty());
   }
 
-  /** Returns whether {@code name} is a valid cluster name. */
   public static boolean isValidClusterName(String name) {
     return CLUSTER_NAME.matcher(name).matches();
   }
@@ -54,7 +55,10 @@ public record StorageSettings(
     return settings;
   }
 
-  /** Like {@link #read}, for commands that write nothing to the bucket. */
+  /**
+   * Reads the settings as {@link #read} does, but doesn't require {@code CLUSTER_NAME}. This is for
+   * commands that write nothing to the bucket.
+   */
   public static StorageSettings readWithOptionalCluster(Environment environment) {
     String bucket = environment.required(BUCKET, "the name of the S3 bucket");
     if (!bucket.isEmpty() && !bucket.matches("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]")) {
@@ -87,7 +91,10 @@ public record StorageSettings(
         Optional.empty());
   }
 
-  /** Returns the start of all keys of this cluster, such as {@code production/}. */
+  /**
+   * Returns the prefix of this cluster's S3 keys, such as {@code production/}. It doesn't include
+   * {@code parentFolder}.
+   */
   public String keyPrefix() {
     return cluster.isEmpty() ? "" : cluster + "/";
   }
@@ -98,7 +105,8 @@ public record StorageSettings(
   }
 
   /**
-   * Prepends the parent prefix, if there is one. Only requests to S3 and printed commands need it.
+   * Returns the complete S3 key, which starts with {@code parentFolder} if that is set. Only
+   * requests to S3 and printed commands need complete keys.
    */
   public String fullKey(String key) {
     return parentFolder.orElse("") + key;

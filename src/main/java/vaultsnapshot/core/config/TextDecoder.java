@@ -15,7 +15,10 @@ import java.util.regex.Pattern;
 public final class TextDecoder {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
 
-  /** The byte order marks of UTF-8 and UTF-16 when misread as Windows-1252. */
+  /**
+   * Matches text that starts with a UTF-8 or UTF-16 byte order mark that was wrongly decoded as
+   * Windows-1252.
+   */
   private static final Pattern MISREAD_MARK =
       Pattern.compile("(\u00EF\u00BB\u00BF|\u00FF\u00FE|\u00FE\u00FF).*", Pattern.DOTALL);
 
@@ -28,8 +31,8 @@ public final class TextDecoder {
   }
 
   /**
-   * Returns whether the bytes decode without loss. Searching for U+FFFD wouldn't work, because
-   * valid text can contain it too.
+   * Returns whether the bytes are valid UTF-8 or UTF-16. Searching the decoded text for the
+   * replacement character U+FFFD wouldn't work, because valid text can contain it too.
    */
   public static boolean isValid(byte[] bytes) {
     return Arrays.equals(new String(bytes, charset(bytes)).getBytes(charset(bytes)), bytes);
@@ -44,7 +47,10 @@ public final class TextDecoder {
     return decode(text.getBytes(misread ? Charset.forName("windows-1252") : UTF_8));
   }
 
-  /** In UTF-16, one byte of each ASCII character is zero. */
+  /**
+   * Detects the encoding from the first two bytes. UTF-16 text starts with a byte order mark, or
+   * with an ASCII character, one of whose two bytes is zero.
+   */
   private static Charset charset(byte[] bytes) {
     if (bytes.length >= 2 && (bytes[0] == 0 || bytes[0] == (byte) 0xFE)) {
       return UTF_16BE;

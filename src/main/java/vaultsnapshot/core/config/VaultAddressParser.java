@@ -18,24 +18,30 @@ public final class VaultAddressParser {
   private static final String VARIABLE = "VAULT_ADDR";
   private static final String EXAMPLE = "an address such as https://vault.example.com:8200";
 
-  /** Hosts may contain an underscore, which {@link URI#getHost} doesn't read. */
+  /**
+   * Matches a host and an optional port. {@link URI#getHost} isn't used, because it doesn't support
+   * host names with an underscore.
+   */
   private static final Pattern HOST_AND_PORT =
       Pattern.compile("(\\[[0-9A-Fa-f:.]+]|[A-Za-z0-9._-]+)(?::(\\d{0,5}))?");
 
   /**
-   * Matches the host name without resolving it, because a DNS server must not decide which host is
-   * local.
+   * Matches localhost and the loopback IP addresses. Host names aren't resolved, because a DNS
+   * server must not decide which host counts as local.
    */
   private static final Pattern LOOPBACK =
       Pattern.compile("localhost|127\\.\\d{1,3}\\.\\d{1,3}\\.\\d{1,3}|\\[::1]|\\[0:0:0:0:0:0:0:1]");
 
   /**
-   * Allows the same characters as template.yaml. Rejects the segments "." and "..", which a server
-   * would resolve.
+   * Matches a valid path in an address, with the same characters that template.yaml allows. The
+   * segments "." and ".." don't match, because a server would resolve them to another path.
    */
   private static final Pattern PATH = Pattern.compile("(?:/(?!\\.\\.?(?:/|$))[\\w.~-]++)*+");
 
-  /** Matches the paths that users copy along with an address, from a browser or a curl command. */
+  /**
+   * Matches Vault's own UI and API paths, which are rejected in an address. Users copy them by
+   * mistake from a browser or a curl command.
+   */
   private static final Pattern PATH_OF_VAULT = Pattern.compile("/v1|/(ui|v1/sys)(/.*)?");
 
   private VaultAddressParser() {}
@@ -53,7 +59,7 @@ public final class VaultAddressParser {
     try {
       return Optional.of(parse(text));
     } catch (UnusableAddressException unusable) {
-      // Text with an @ can contain a password.
+      // Don't quote text with an @, because it can contain a password.
       String shown = text.contains("@") ? "an address" : "'" + text + "'";
       problems.add(
           VARIABLE, "is %s, which %s. Use %s".formatted(shown, unusable.getMessage(), EXAMPLE));
@@ -62,10 +68,10 @@ public final class VaultAddressParser {
   }
 
   /**
-   * Returns the address in {@code text}.
+   * Parses and normalizes one address.
    *
-   * @throws UnusableAddressException if it isn't valid. The message continues the sentence "The
-   *     address ..." and doesn't contain the address
+   * @throws UnusableAddressException if the address isn't valid. The message continues the sentence
+   *     "The address ..." and doesn't contain the address
    */
   public static URI parse(String text) throws UnusableAddressException {
     rejectIf(text.contains("@"), "contains a user name or password");
@@ -96,7 +102,7 @@ public final class VaultAddressParser {
     return address.getRawAuthority().replaceFirst(":\\d*$", "");
   }
 
-  /** Returns whether the host is this machine. */
+  /** Returns whether the address's host is localhost or a loopback IP address. */
   public static boolean isLoopback(URI address) {
     return LOOPBACK.matcher(host(address).toLowerCase(Locale.ROOT)).matches();
   }

@@ -9,13 +9,16 @@ import java.util.Optional;
 /**
  * The settings for connections to a cluster.
  *
- * @param addresses at least one node, load balancer or gateway, each with a port
+ * @param addresses the addresses of at least one node, load balancer or gateway, each with a port
  * @param caCertificates the only trusted CAs; if empty, the client trusts the JVM's CAs
- * @param tlsServerName the name that certificates must contain, and that the client sends as SNI.
- *     If empty, this is the host in the address
- * @param allowedHosts more hosts to which the cluster may redirect the client
- * @param clientCertificate for listeners that require one, and for {@code cert} logins
- * @param headers are sent with each request
+ * @param tlsServerName the name that server certificates must contain, and that the client sends as
+ *     SNI. If empty, the host in the address is used
+ * @param allowedHosts the hosts to which the cluster may redirect the client, besides the hosts in
+ *     {@code addresses}
+ * @param clientCertificate the TLS client certificate, which some listeners and the cert auth
+ *     method require
+ * @param headers the extra HTTP headers that are sent with each request, for a gateway in front of
+ *     Vault
  */
 public record VaultSettings(
     List<URI> addresses,
@@ -27,12 +30,13 @@ public record VaultSettings(
     GatewayHeaders headers,
     Timeouts timeouts) {
   /**
-   * How long a client waits.
+   * The timeouts of requests to Vault.
    *
-   * @param connect the limit for connecting, and for each read during the TLS handshake
-   * @param firstByte the maximum wait for the headers of a snapshot. Vault reads its whole database
-   *     before it sends them
-   * @param stall the maximum wait for more data, and for the response to most other calls
+   * @param connect the timeout for connecting, and for each read during the TLS handshake
+   * @param firstByte the maximum wait for the response headers of a snapshot download or a restore.
+   *     Vault reads its whole database before it responds to a download
+   * @param stall the maximum wait for the next bytes of a response body, and for the response
+   *     headers of most other requests
    */
   public record Timeouts(Duration connect, Duration firstByte, Duration stall) {
     public static final Timeouts DEFAULT =

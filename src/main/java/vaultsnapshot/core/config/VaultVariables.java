@@ -18,8 +18,8 @@ import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Json;
 
 /**
- * Reads the environment variables of Vault's and OpenBao's own command lines. Use the results only
- * if {@code environment.problems()} is empty.
+ * Reads the environment variables that the {@code vault} and {@code bao} CLIs use, such as {@code
+ * VAULT_CACERT}. Use the results only if {@code environment.problems()} is empty.
  */
 public final class VaultVariables {
   private static final String NO_TOKEN = "none";
@@ -27,8 +27,9 @@ public final class VaultVariables {
   private VaultVariables() {}
 
   /**
-   * Returns the variables for a command. If a {@code VAULT_} variable isn't set, OpenBao's {@code
-   * BAO_} variable replaces it. Lambda functions read only {@code VAULT_} variables.
+   * Returns the CLI's environment, in which each unset {@code VAULT_} variable takes the value of
+   * OpenBao's matching {@code BAO_} variable. The Lambda functions read only {@code VAULT_}
+   * variables.
    */
   public static Environment withBaoVariables(Map<String, String> variables) {
     Map<String, String> all = new HashMap<>(variables);
@@ -51,7 +52,7 @@ public final class VaultVariables {
         .filter(bao -> !addresses(bao).equals(addresses(vault)))
         .map(bao ->
             "VAULT_ADDR and BAO_ADDR are different: %s and %s. Unset the variable that points to the wrong cluster."
-                // Text before an @ can contain a password.
+                // Drop everything up to an @, because it can contain a password.
                 .formatted(vault.replaceAll(".*@", ""), bao.replaceAll(".*@", "")));
   }
 

@@ -8,7 +8,9 @@ import java.util.Objects;
 
 /** The version of this program. */
 public final class Version {
-  /** The version in {@code pom.xml}, which Maven copies into the file {@code version}. */
+  /**
+   * The version in {@code pom.xml}, which Maven copies into the classpath resource {@code version}.
+   */
   public static final String NUMBER = read();
 
   private Version() {}

@@ -5,16 +5,22 @@ import java.util.function.Function;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
-/** An error that an AWS service returned. The SDK has null for each part that is missing. */
+/**
+ * Gives null-safe access to the error response of an AWS service. The SDK's exception returns null
+ * for each part that the response lacks.
+ */
 public record AwsAnswer(AwsServiceException error) {
   private static final String REQUEST_ID = "request id ";
 
-  /** Matches the request ID in {@link #describe}, which differs for every request. */
+  /**
+   * A regular expression for the request ID in the text from {@link #describe}. Callers use it to
+   * remove the ID, which differs for every request.
+   */
   public static final String REQUEST_ID_PATTERN = REQUEST_ID + "[^);, ]*";
 
   /**
-   * Returns the error code, or a status such as {@code HTTP 403}, because a response to HEAD has no
-   * error code.
+   * Returns AWS's error code. If the response has no code, as is always the case for a HEAD
+   * request, returns the status instead, such as {@code HTTP 403}.
    */
   public String code() {
     return sentCode().orElse("HTTP " + error.statusCode());

@@ -9,7 +9,10 @@ import software.amazon.awssdk.core.exception.SdkException;
 public final class AwsSettingsError {
   private AwsSettingsError() {}
 
-  /** Returns what to change if the settings caused {@code failure}, and not the network. */
+  /**
+   * Returns advice if the local AWS configuration caused {@code failure}, such as missing
+   * credentials or an invalid Region. Returns empty for other causes, such as the network.
+   */
   public static Optional<String> explain(SdkException failure) {
     if (failure.getCause() instanceof InvalidInputException explained) {
       return Optional.of(explained.problems().getFirst());
@@ -24,8 +27,9 @@ public final class AwsSettingsError {
   }
 
   /**
-   * Returns whether the SDK failed before sending a request. Otherwise, it would have recorded an
-   * attempt count. Timeouts and interruptions have their own exception classes.
+   * Returns whether the SDK failed before it tried to send a request. After a try, the failure
+   * would have an attempt count or an IOException as a cause. Timeouts and interruptions don't
+   * count, and are recognized by their own exception classes.
    */
   private static boolean nothingWasSent(SdkException failure) {
     return failure.getClass() == SdkClientException.class

@@ -28,7 +28,10 @@ public class ExplainedException extends IOException {
     this.canRetry = canRetry;
   }
 
-  /** Cuts out the middle of a long message, because the end says what to do. */
+  /**
+   * Shortens an overlong message by cutting out its middle. The end is kept, because it says what
+   * to do.
+   */
   private static String shorten(String message) {
     return message.length() <= MAX_LENGTH
         ? message

@@ -8,20 +8,24 @@ import java.util.stream.Stream;
 public final class Failures {
   private Failures() {}
 
-  /** Returns the message, or the type if there is none, as in exceptions of the JDK's channels. */
+  /**
+   * Returns an exception's message, or its class name if it has no message. Exceptions such as
+   * {@code ClosedChannelException} have no message.
+   */
   public static String message(Throwable failure) {
     String message = failure.getMessage();
     return message == null || message.isBlank() ? failure.getClass().getSimpleName() : message;
   }
 
-  /** Returns the message with a period at its end. */
+  /** Returns an exception's message, with a period added if it doesn't end with one. */
   public static String sentence(Exception failure) {
     String message = message(failure);
     return message.endsWith(".") ? message : message + ".";
   }
 
   /**
-   * Returns a failure, followed by its causes. These can form a loop, so their number is limited.
+   * Returns an exception, followed by its causes. The list's length is limited, because causes can
+   * form a loop.
    */
   public static List<Throwable> chain(Throwable failure) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(10).toList();

@@ -2,15 +2,18 @@ package vaultsnapshot.core.errors;
 
 import java.util.List;
 
-/** Reports all problems in the settings, the event or the secret. Retrying can't help. */
+/**
+ * Reports all problems in an input, such as the environment variables, the Lambda event or the
+ * Secrets Manager secret. Retrying can't help.
+ */
 public final class InvalidInputException extends ExplainedException {
   private final List<String> problems;
 
   /**
-   * Creates an exception whose message contains all problems.
+   * Creates an exception whose message lists the problems.
    *
-   * @param source what was read, such as "settings"
-   * @param problems one line each, such as "VAULT_ADDR isn't set"
+   * @param source the name of the input, such as "settings", with which the message begins
+   * @param problems one sentence for each problem, such as "VAULT_ADDR isn't set"
    */
   public InvalidInputException(String source, List<String> problems) {
     super(source + ": " + Problems.firstOf(problems, ". "));
@@ -21,13 +24,16 @@ public final class InvalidInputException extends ExplainedException {
     this(source, List.of(problem));
   }
 
-  /** Creates an exception for one problem, whose sentence names the input itself. */
+  /**
+   * Creates an exception for one problem. The sentence is the whole message, so it must say which
+   * input is invalid.
+   */
   public InvalidInputException(String sentence) {
     super(sentence);
     this.problems = List.of(sentence);
   }
 
-  /** Returns the problems, one line each. */
+  /** Returns one sentence for each problem. */
   public List<String> problems() {
     return problems;
   }

@@ -18,23 +18,29 @@ public final class Problems {
   }
 
   /**
-   * @param names replacement names for subjects, such as BAO_ADDR for VAULT_ADDR
+   * Creates an empty list of problems that reports some settings under another name.
+   *
+   * @param names a map from a setting's usual name to the name that messages show, such as
+   *     VAULT_ADDR to BAO_ADDR if the user set the latter
    */
   public Problems(Map<String, String> names) {
     this.names = Map.copyOf(names);
   }
 
   /**
-   * Adds a problem.
+   * Adds a problem, as a sentence that consists of the subject and the description.
    *
-   * @param subject the wrong variable, or the wrong key of the event or the secret
-   * @param description continues the sentence, such as "isn't set. Set it to ..."
+   * @param subject the name of the invalid environment variable, or of the invalid key in the event
+   *     or the Secrets Manager secret
+   * @param description the rest of the sentence, such as "isn't set. Set it to ..."
    */
   public void add(String subject, String description) {
     found.add(names.getOrDefault(subject, subject) + " " + description);
   }
 
-  /** Joins the first few texts and adds the number of the others, such as "a, b (and 7 more)". */
+  /**
+   * Joins the first ten texts, and appends how many were left out, as in "a, b, ... (and 7 more)".
+   */
   public static String firstOf(Collection<String> texts, String separator) {
     String first = texts.stream().limit(MAX_SHOWN).collect(Collectors.joining(separator));
     int others = texts.size() - MAX_SHOWN;
@@ -56,7 +62,7 @@ public final class Problems {
   /**
    * Throws an exception with all problems, if there are any.
    *
-   * @param source what was read, such as "settings". The message begins with it
+   * @param source the name of the input, such as "settings", with which the message begins
    */
   public void throwIfAny(String source) throws InvalidInputException {
     if (!found.isEmpty()) {

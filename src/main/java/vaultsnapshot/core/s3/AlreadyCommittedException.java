@@ -1,6 +1,9 @@
 package vaultsnapshot.core.s3;
 
-/** Another run, or an earlier attempt of this run, has stored a snapshot under the same key. */
+/**
+ * Thrown if another run, or an earlier attempt of this run, has already stored a snapshot under the
+ * same S3 key.
+ */
 public final class AlreadyCommittedException extends BucketException {
   private final BucketObject existing;
 

@@ -72,30 +72,38 @@ import vaultsnapshot.core.errors.AwsAnswer;
 import vaultsnapshot.core.stream.Crc32c;
 
 /**
- * The bucket with the snapshots. Each method sends one kind of request to S3.
+ * Sends requests to the S3 bucket that stores the snapshots.
  *
- * <p>The SDK retries failed requests until the deadline. A failure says what to do.
+ * <p>The SDK retries failed requests, but no request runs past the deadline. The message of each
+ * exception says how to fix the problem.
  *
- * @param s3 stays open
+ * @param s3 the S3 client, which this class never closes
  */
 public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
-  /** The timeout for each attempt to upload a part is this, plus one second per MiB. */
+  /**
+   * The base timeout of each attempt to upload a part. One second is added for each MiB of the
+   * part.
+   */
   private static final Duration MIN_PART_TIMEOUT = Duration.ofSeconds(60);
 
   private static final int MIB = 1 << 20;
   private static final int MAX_TEXT_BYTES = MIB;
 
-  /** HEAD responses have no body, so S3 gives no reason for these statuses. */
+  /**
+   * The statuses after which a failed HEAD is repeated as a GET to learn the reason. A HEAD
+   * response has no body in which S3 could give one.
+   */
   private static final Set<Integer> UNEXPLAINED_STATUSES = Set.of(400, 403);
 
-  /** Returns the same bucket with another deadline. */
+  /** Returns a copy of this object whose requests end at another deadline. */
   public Bucket until(Instant other) {
     return new Bucket(s3, settings, other);
   }
 
   /**
-   * Returns the current version of an object, or nothing if it doesn't exist. S3 also returns 404
-   * if the bucket doesn't exist.
+   * Returns the metadata of an object's current version, or empty if the object doesn't exist. A
+   * missing bucket gives the same result, because S3's 404 to a HEAD request doesn't say what is
+   * missing.
    */
   public Optional<BucketObject> head(String key) throws BucketException, InterruptedException {
     HeadObjectRequest request =
@@ -114,7 +122,10 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
     }
   }
 
-  /** Returns when S3 stored exactly this version. */
+  /**
+   * Returns the object's last-modified time in S3, or empty if the object no longer exists. Fails
+   * if the object was replaced, so that its ETag differs from that of {@code version}.
+   */
   public Optional<Instant> storedAt(BucketObject version)
       throws BucketException, InterruptedException {
     HeadObjectRequest request =
@@ -139,8 +150,9 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
   }
 
   /**
-   * Sends a GET for the same object. It needs the same permissions, and only its response has a
-   * body in which S3 can give a reason.
+   * Repeats a refused HEAD request as a GET, and returns the more informative of the two
+   * exceptions. A GET needs the same permissions, and its response has a body in which S3 can give
+   * a reason.
    */
   private BucketException explainByGet(String key, BucketException refused)
       throws InterruptedException {
@@ -159,7 +171,10 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
     }
   }
 
-  /** Opens exactly this object version, starting at a byte offset. The caller closes the stream. */
+  /**
+   * Opens an object for reading at a byte offset. Fails if the object was replaced, so that its
+   * ETag differs from that of {@code version}. The caller closes the stream.
+   */
   ResponseInputStream<GetObjectResponse> open(BucketObject version, long from)
       throws BucketException, InterruptedException {
     GetObjectRequest.Builder request = get(version.key()).ifMatch(version.eTag());
@@ -201,7 +216,7 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
             .formatted(settings.location(key), maxBytes));
   }
 
-  /** Stores a JSON text. Fails if the key exists. */
+  /** Stores a JSON text as a new object. Fails if the S3 key already exists. */
   public void put(String key, String json) throws BucketException, InterruptedException {
     PutObjectRequest request =
         PutObjectRequest.builder()
@@ -222,8 +237,9 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
   }
 
   /**
-   * Like {@link #put}, but succeeds if the key already has this text. That happens when S3 stores
-   * the object and its response is lost, because the retry then finds the key taken.
+   * Stores a JSON text as a new object. Unlike {@link #put}, this also succeeds if the object
+   * already exists with the same text. That happens when S3 stores the object but its response is
+   * lost, so that the SDK's retry finds the S3 key taken.
    */
   public void putIdempotently(String key, String json)
       throws BucketException, InterruptedException {
@@ -258,7 +274,8 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
   }
 
   /**
-   * Lists the deleted and overwritten objects of this cluster whose original version still exists.
+   * Lists this cluster's deleted and overwritten objects whose original (oldest) S3 version still
+   * exists.
    */
   public List<DeletedObject> listDeleted() throws BucketException, InterruptedException {
     ListObjectVersionsRequest.Builder request =
@@ -284,7 +301,11 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
     return deleted;
   }
 
-  /** A newer version hides the original just as a delete marker does. */
+  /**
+   * Returns the oldest version of an S3 key as a deleted object, if that version is no longer
+   * current. A newer version counts as a deletion, because it hides the original just as a delete
+   * marker does.
+   */
   private Optional<DeletedObject> findDeletion(
       List<ObjectVersion> newestFirst, List<Instant> markers) {
     ObjectVersion original = newestFirst.getLast();
@@ -297,7 +318,10 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
             new DeletedObject(shortKey(original.key()), original.versionId(), storedAt, time));
   }
 
-  /** Returns the original version of a deleted object, unless S3 has just removed it. */
+  /**
+   * Returns the metadata of a deleted object's original S3 version, or empty if S3 has permanently
+   * removed that version since it was listed.
+   */
   public Optional<BucketObject> headOriginal(DeletedObject deleted)
       throws BucketException, InterruptedException {
     HeadObjectRequest request =
@@ -313,9 +337,10 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
   }
 
   /**
-   * Returns up to 1,000 keys under a prefix, which doesn't have to be the cluster's.
+   * Lists the first 1,000 S3 keys under any prefix, including prefixes of other clusters.
    *
-   * @param deep whether to list recursively, instead of returning common prefixes
+   * @param deep whether to list recursively. If false, the result has the keys directly under the
+   *     prefix, and the common prefixes of deeper keys
    */
   public List<String> firstKeys(String folder, boolean deep)
       throws BucketException, InterruptedException {
@@ -333,7 +358,7 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
         .toList();
   }
 
-  /** Returns the tags of an object, and none if it doesn't exist. */
+  /** Returns the tags of an object, or an empty map if the object doesn't exist. */
   public Map<String, String> tags(String key) throws BucketException, InterruptedException {
     GetObjectTaggingRequest request =
         GetObjectTaggingRequest.builder()
@@ -345,7 +370,10 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
         .collect(Collectors.toUnmodifiableMap(Tag::key, Tag::value));
   }
 
-  /** Replaces all tags of an object. Does nothing if it doesn't exist, because it can expire. */
+  /**
+   * Replaces all tags of an object with one tag. Does nothing if the object doesn't exist, because
+   * a lifecycle rule may just have deleted it.
+   */
   public void tag(String key, String name, String value)
       throws BucketException, InterruptedException {
     Tag tag = Tag.builder().key(name).value(value).build();
@@ -380,9 +408,9 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
   }
 
   /**
-   * Sends a request that creates an object. If S3 denies it, a policy may require an encryption
-   * header, so this method tries again with one. Without a header, S3 uses the bucket's default
-   * key.
+   * Sends a request that creates an object. The first attempt has no encryption headers, so that S3
+   * uses the bucket's default encryption. If S3 denies that attempt, this method retries with the
+   * headers, because a policy may require them.
    */
   private <R extends S3Request, T> T create(
       R request, Function<ServerSideEncryptionByDefault, R> withEncryption, Function<R, T> call)
@@ -399,7 +427,11 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
     }
   }
 
-  /** Returns the encryption with the stack's key, or else the bucket's default. */
+  /**
+   * Returns the values for the encryption headers: SSE-KMS with the stack's KMS key if that is
+   * configured, and otherwise the bucket's default encryption. Returns empty if the default can't
+   * be read.
+   */
   private Optional<ServerSideEncryptionByDefault> encryption() throws InterruptedException {
     if (settings.kmsKeyArn().isPresent()) {
       return Optional.of(
@@ -416,19 +448,21 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
           .flatMap(rule -> Stream.ofNullable(rule.applyServerSideEncryptionByDefault()))
           .findFirst();
     } catch (BucketException unreadable) {
-      // The caller reports the original 403, which is more useful.
+      // Ignore this failure, so that the caller reports the 403 of its own request, which is more
+      // useful.
       return Optional.empty();
     }
   }
 
   /**
-   * Sends a part and compares S3's checksum. Each attempt has its own timeout, because an upload
-   * can hang.
+   * Uploads one part, and checks that S3 computed the same checksum for it. Each attempt has its
+   * own timeout, because an upload can hang.
    */
   CompletedPart sendPart(String key, String uploadId, int number, byte[] buffer, int length)
       throws BucketException, InterruptedException {
     String crc32c = Crc32c.of(buffer, length);
-    // The buffer stays unchanged, so the SDK can repeat the request.
+    // Give the SDK a new stream over the same buffer for each attempt, so that it can retry without
+    // copying the part.
     RequestBody part =
         RequestBody.fromContentProvider(
             () -> new ByteArrayInputStream(buffer, 0, length), length, "application/octet-stream");
@@ -446,7 +480,7 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
             request,
             limits -> limits.apiCallAttemptTimeout(timeout),
             put -> s3.uploadPart(put, part));
-    // Some S3-compatible stores return no checksum.
+    // Some S3-compatible stores return no checksum, so a missing checksum counts as a match.
     String received = Optional.ofNullable(answer.checksumCRC32C()).orElse(crc32c);
     if (!received.equals(crc32c)) {
       throw BucketException.temporary(
@@ -460,7 +494,10 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
         .build();
   }
 
-  /** Makes an uploaded object visible, unless the key exists, or S3 received other bytes. */
+  /**
+   * Completes a multipart upload, which makes the object visible. S3 refuses if the key already
+   * exists, or if the uploaded bytes don't have the given size and checksum.
+   */
   CompleteMultipartUploadResponse complete(
       String key, String uploadId, List<CompletedPart> parts, long sizeBytes, String crc32c)
       throws BucketException, InterruptedException {
@@ -478,7 +515,10 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
     return send(request, s3::completeMultipartUpload);
   }
 
-  /** Deletes the parts of an upload. Don't call this if a commit may have succeeded. */
+  /**
+   * Aborts a multipart upload, which deletes its parts. Don't call this if a request to complete
+   * the upload may have succeeded.
+   */
   void abort(String key, String uploadId) throws BucketException, InterruptedException {
     AbortMultipartUploadRequest request =
         AbortMultipartUploadRequest.builder()
@@ -533,7 +573,7 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
         .allMatch(Boolean.TRUE::equals);
   }
 
-  /** Returns all lifecycle rules, also disabled ones. */
+  /** Returns all lifecycle rules, including disabled ones. */
   public List<LifecycleRule> lifecycle() throws BucketException, InterruptedException {
     GetBucketLifecycleConfigurationRequest request =
         GetBucketLifecycleConfigurationRequest.builder().bucket(settings.bucket()).build();
@@ -558,7 +598,10 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
     return GetObjectRequest.builder().bucket(settings.bucket()).key(settings.fullKey(key));
   }
 
-  /** Returns the version id, which S3 calls "null" for objects written without versioning. */
+  /**
+   * Returns an S3 version ID as an Optional. It is empty for a missing ID and for the string
+   * "null", which S3 reports for objects written without versioning.
+   */
   static Optional<String> version(@Nullable String versionId) {
     return Optional.ofNullable(versionId).filter(id -> !id.equals("null"));
   }
@@ -574,18 +617,23 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
     }
   }
 
-  /** Throws the failure unless it says that the object or setting doesn't exist. */
+  /**
+   * Returns S3's error response if it says that the object or bucket setting doesn't exist.
+   * Otherwise, rethrows {@code failure}.
+   */
   private static AwsAnswer requireMissing(S3Request request, BucketException failure)
       throws BucketException {
     if (!(failure.getCause() instanceof S3Exception error)) {
       throw failure;
     }
     AwsAnswer answer = new AwsAnswer(error);
-    // A gateway's 404 must not read as "no tags". Only responses to HEAD have no error code.
+    // Only an S3 error code proves that something is missing, because a gateway can send a 404 too.
+    // HEAD is exempt, because its responses never have an error code.
     if (answer.sentCode().isEmpty() && !(request instanceof HeadObjectRequest)) {
       throw failure;
     }
-    // In a versioned bucket, S3 returns 405 for the tags of a deleted object.
+    // A 405 for an object also means that it is missing: in a versioned bucket, S3 returns 405 for
+    // the tags of a deleted object.
     if ((failure.status() == 404 && !answer.code().equals("NoSuchBucket"))
         || (failure.status() == 405 && request.getValueForField("Key", String.class).isPresent())) {
       return answer;
@@ -616,7 +664,8 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
     try {
       return call.apply(limited);
     } catch (SdkException failure) {
-      // An interrupt closes the socket, so the SDK reports a connection error.
+      // Check the interrupt flag too: an interrupt closes the socket, which the SDK reports as a
+      // connection error.
       if (failure instanceof AbortedException || Thread.currentThread().isInterrupted()) {
         throw errors.interrupted(failure);
       }

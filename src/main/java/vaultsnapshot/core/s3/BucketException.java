@@ -16,14 +16,13 @@ public class BucketException extends ExplainedException {
   }
 
   /**
-   * Returns a transient failure that outlasted the SDK's own retries. Retrying an upload then means
-   * sending all parts again.
+   * Returns a transient failure, after which the caller may retry the whole operation. The SDK's
+   * own retries are already over, so retrying an upload means sending all its parts again.
    */
   static BucketException temporary(String message) {
     return new BucketException(message, true, null);
   }
 
-  /** Returns a transient failure. */
   static BucketException temporary(String message, Throwable cause) {
     return new BucketException(message, true, cause);
   }
@@ -33,7 +32,10 @@ public class BucketException extends ExplainedException {
     return getCause() instanceof AwsServiceException answer ? answer.statusCode() : 0;
   }
 
-  /** Returns whether an S3-compatible store lacks the feature. */
+  /**
+   * Returns whether the request failed with 501, which means that an S3-compatible store doesn't
+   * implement the feature.
+   */
   public boolean isUnsupported() {
     return status() == 501;
   }

@@ -11,13 +11,16 @@ import vaultsnapshot.core.text.Printable;
 /**
  * The attributes and metadata of one S3 object version.
  *
- * @param versionId the object's version, if the bucket keeps versions
- * @param eTag with its quotes. Reads compare it, so you restore the same bytes that you verified
+ * @param versionId the S3 version ID, if the bucket keeps versions
+ * @param eTag the ETag, including its quotes. Downloads send it as If-Match, so that a restore
+ *     reads the same bytes that were verified
  * @param crc32c the checksum of the complete object in base64, if S3 has one
  * @param metadata the user-defined metadata, with names in lower case
- * @param storageClass right after a commit, the one that the upload asked for
- * @param replicationStatus PENDING, COMPLETED, FAILED, or REPLICA for the copy itself; empty if the
- *     object isn't replicated, and right after a commit
+ * @param storageClass the S3 storage class. For an object that was just uploaded, it is assumed to
+ *     be STANDARD
+ * @param replicationStatus S3's replication status: PENDING, COMPLETED or FAILED for a source
+ *     object, and REPLICA for a copy. It is empty if the object isn't replicated, or was just
+ *     uploaded
  */
 public record BucketObject(
     String bucket,
@@ -30,7 +33,9 @@ public record BucketObject(
     String storageClass,
     Availability availability,
     Optional<String> replicationStatus) {
-  /** The storage classes whose objects must be restored before anything can read them. */
+  /**
+   * The archive storage classes, whose objects can be read only after an S3 RestoreObject request.
+   */
   public static final Set<String> ARCHIVES = Set.of("GLACIER", "DEEP_ARCHIVE");
 
   private static final String INTELLIGENT_TIERING = "INTELLIGENT_TIERING";
@@ -38,13 +43,22 @@ public record BucketObject(
   /** The default storage class, which S3 leaves out of its responses. */
   public static final String STANDARD = "STANDARD";
 
-  /** The metadata key for the id of the run that stored the snapshot. */
+  /**
+   * The metadata key for the ID of the backup run that stored the snapshot. In Lambda, that is the
+   * request ID.
+   */
   public static final String RUN_ID = "run-id";
 
-  /** The metadata key for the id of the cluster that the snapshot was taken from. */
+  /**
+   * The metadata key for the Vault {@code cluster_id} of the cluster that the snapshot was taken
+   * from.
+   */
   public static final String CLUSTER_ID = "cluster-id";
 
-  /** Whether an object can be read now. Restoring an archived one takes minutes to two days. */
+  /**
+   * Whether an object can be read now, or must first be retrieved from an archive storage class. S3
+   * takes between minutes and two days for that.
+   */
   public enum Availability {
     READABLE,
     ARCHIVED,
@@ -86,14 +100,18 @@ public record BucketObject(
   }
 
   /**
-   * Returns whether an object of this class can be unreadable. A listing shows only the class,
-   * which stays the same when S3 restores an object, or archives one with Intelligent-Tiering.
+   * Returns whether an object of this storage class may be archived, and so unreadable. Only a HEAD
+   * request can tell for sure. A listing shows only the class, which stays the same when S3
+   * retrieves an archived object, or archives an object with Intelligent-Tiering.
    */
   public static boolean mayBeArchived(String storageClass) {
     return ARCHIVES.contains(storageClass) || storageClass.equals(INTELLIGENT_TIERING);
   }
 
-  /** Says why the object can't be read now, and what to do. The text can end with a command. */
+  /**
+   * Returns why the object can't be read now and what to do, or empty if it is readable. The text
+   * can end with a shell command.
+   */
   public Optional<String> whyNotReadable(StorageSettings settings) {
     return switch (availability) {
       case READABLE -> Optional.empty();
@@ -109,19 +127,25 @@ public record BucketObject(
   }
 
   private String restoreCommand(StorageSettings settings) {
-    // Intelligent-Tiering moves the object out of the archive instead of making a temporary copy,
-    // so it rejects Days.
+    // Omit Days for Intelligent-Tiering, which rejects it: that class moves the object out of the
+    // archive instead of making a temporary copy.
     String request = storageClass.equals(INTELLIGENT_TIERING) ? "'{}'" : "Days=7";
     return "aws s3api restore-object --bucket %s --key %s --restore-request %s"
         .formatted(bucket, Printable.shellWord(settings.fullKey(key)), request);
   }
 
-  /** Returns the id of the run that stored the snapshot; empty if another tool stored it. */
+  /**
+   * Returns the ID of the backup run that stored the snapshot, or empty if another tool stored the
+   * snapshot.
+   */
   public Optional<String> runId() {
     return Optional.ofNullable(metadata.get(RUN_ID));
   }
 
-  /** Returns the id of the snapshot's cluster; empty if another tool stored the snapshot. */
+  /**
+   * Returns Vault's cluster ID from the snapshot's metadata, or empty if another tool stored the
+   * snapshot.
+   */
   public Optional<String> clusterId() {
     return Optional.ofNullable(metadata.get(CLUSTER_ID));
   }

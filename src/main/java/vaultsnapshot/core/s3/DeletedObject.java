@@ -3,8 +3,9 @@ package vaultsnapshot.core.s3;
 import java.time.Instant;
 
 /**
- * The original version of an object that was deleted or overwritten. It can still be undeleted.
+ * The original (oldest) S3 version of an object that was deleted or overwritten. The version still
+ * exists, so the object can be undeleted.
  *
- * @param deletedAt when it stopped being the current version
+ * @param deletedAt when a delete marker or a newer version replaced this version
  */
 public record DeletedObject(String key, String versionId, Instant storedAt, Instant deletedAt) {}

@@ -12,16 +12,19 @@ import software.amazon.awssdk.services.s3.model.LifecycleRuleFilter;
 import software.amazon.awssdk.services.s3.model.NoncurrentVersionExpiration;
 
 /**
- * A lifecycle rule of the bucket.
+ * A lifecycle rule of the S3 bucket.
  *
- * @param prefix applies to keys that begin with this text
- * @param tags applies to objects that have all these tags
- * @param expirationDays the age at which current versions expire
- * @param removesVersions whether current or older versions expire, after some days or at a date
- * @param archives whether objects move to a storage class in which they can't be read
- * @param abortDays the age at which incomplete uploads are aborted
- * @param noncurrentDays how long noncurrent versions are kept; empty if some are kept forever
- * @param filtersBySize whether it applies only to objects of some sizes
+ * @param prefix the S3 key prefix to which the rule is limited; empty for all keys
+ * @param tags the tags that an object must all have for the rule to apply
+ * @param expirationDays the age in days at which current versions expire
+ * @param removesVersions whether the rule expires any current or noncurrent versions, either after
+ *     some days or at a date
+ * @param archives whether the rule moves objects to an archive storage class, in which they can't
+ *     be read directly
+ * @param abortDays the age in days at which incomplete multipart uploads are aborted
+ * @param noncurrentDays how many days noncurrent versions are kept; empty if the rule doesn't
+ *     expire them, or always keeps the newest of them
+ * @param filtersBySize whether the rule applies only to objects above or below some size
  */
 public record LifecycleRule(
     String id,
@@ -78,12 +81,18 @@ public record LifecycleRule(
     return Optional.ofNullable(rule.prefix());
   }
 
-  /** Whether the rule applies to some or all keys that begin with {@code directory}. */
+  /**
+   * Returns whether the rule's prefix matches at least some of the S3 keys that begin with {@code
+   * directory}.
+   */
   public boolean appliesTo(String directory) {
     return directory.startsWith(prefix) || prefix.startsWith(directory);
   }
 
-  /** Whether the rule applies to all objects in {@code directory} that have its tags. */
+  /**
+   * Returns whether the rule applies to every object under the S3 prefix {@code directory},
+   * provided that the object has the rule's tags.
+   */
   public boolean covers(String directory) {
     return directory.startsWith(prefix) && !filtersBySize;
   }

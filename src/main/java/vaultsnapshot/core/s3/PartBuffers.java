@@ -4,16 +4,19 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 
 /**
- * Keeps the buffers for the parts of uploads. While all are in use, the upload waits, and so does
- * the download. So memory use doesn't depend on the size of the snapshot.
+ * A fixed-size pool of buffers for the parts of multipart uploads. While all buffers are in use,
+ * the upload blocks, and so does the download from Vault that feeds it. Memory use therefore
+ * doesn't depend on the size of the snapshot.
  *
- * <p>Use the same instance for all uploads of a process. Otherwise the heap would grow with each of
- * them, because the Serial collector rarely frees old buffers.
+ * <p>Use the same instance for all uploads of a process. Otherwise the heap would grow with each
+ * upload, because the Serial garbage collector rarely frees old buffers.
  */
 public final class PartBuffers {
   private static final int MIB = 1 << 20;
 
-  /** One part is filled while the others are sent at the same time. */
+  /**
+   * The number of buffers. One buffer is being filled while the others are uploaded in parallel.
+   */
   private static final int COUNT = 4;
 
   private final int sizeBytes;
@@ -25,10 +28,11 @@ public final class PartBuffers {
   }
 
   /**
-   * Returns buffers whose size suits the heap.
+   * Returns a pool whose buffer size depends on the JVM's maximum heap.
    *
-   * <p>S3 accepts up to 10,000 parts of at least 5 MiB. A function with 512 MB uses parts of 13
-   * MiB. These are enough for 126 GiB, twice the estimate for a backup of 30 minutes.
+   * <p>The buffer size limits the snapshot's size, because S3 accepts up to 10,000 parts, of at
+   * least 5 MiB each. A function with 512 MB uses parts of 13 MiB. That allows 126 GiB, twice as
+   * much as a backup is estimated to transfer in 30 minutes.
    */
   public static PartBuffers forHeap() {
     return new PartBuffers(sizeMib(Runtime.getRuntime().maxMemory()) * MIB);
@@ -38,7 +42,7 @@ public final class PartBuffers {
     return Math.clamp(heapBytes / MIB / 32, 5, 32);
   }
 
-  /** Waits for an unused buffer. */
+  /** Takes a buffer from the pool, blocking until one is free. */
   byte[] take() throws InterruptedException {
     available.acquire();
     byte[] buffer = unused.poll();

@@ -15,15 +15,20 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 
 /**
- * Makes the SDK retry a 200 response that lacks the operation's result.
+ * Makes the SDK retry a 200 response that lacks the operation's result, such as the ETag of a new
+ * object.
  *
- * <p>S3 sends the status of a commit before it knows the outcome, and a proxy can answer any
- * request with its own page. The SDK takes both for a success whose fields are all empty.
+ * <p>S3 sends the status of CompleteMultipartUpload before it knows the outcome, and a proxy can
+ * answer any request with its own page. In both cases, the SDK would report a success whose fields
+ * are all empty.
  *
  * <p>Don't require a request ID or a checksum, because some S3-compatible stores omit them.
  */
 final class RequiredResults implements ExecutionInterceptor {
-  /** A response with status 200, but without its result. */
+  /**
+   * Reports that a response had status 200, but lacked the operation's result, such as an ETag or
+   * an upload ID.
+   */
   static final class MissingResultException extends Exception {
     MissingResultException(String result) {
       super("the response had status 200, but no " + result);

@@ -10,10 +10,11 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import vaultsnapshot.core.stream.BulkReadInputStream;
 
 /**
- * Reads one version of a snapshot. If the connection breaks, it requests the rest of the same
- * version.
+ * Downloads a snapshot from S3. If the connection breaks, the stream requests the remaining bytes,
+ * provided that the object's ETag is unchanged.
  *
- * <p>A restore needs this: it sends the snapshot to Vault in one request, which can't be resumed.
+ * <p>A restore needs this, because it streams the snapshot to Vault in one request, which can't be
+ * resumed.
  */
 public final class ResumingObjectReader extends BulkReadInputStream {
   /** The number of consecutive connections that may break without returning any data. */
@@ -22,7 +23,10 @@ public final class ResumingObjectReader extends BulkReadInputStream {
   private final Bucket bucket;
   private final BucketObject version;
 
-  /** Another thread can close the current connection. */
+  /**
+   * The body of the current GET response. The reference is atomic, because another thread may close
+   * this stream.
+   */
   private final AtomicReference<ResponseInputStream<GetObjectResponse>> body;
 
   private volatile boolean closed;
@@ -32,7 +36,7 @@ public final class ResumingObjectReader extends BulkReadInputStream {
   /**
    * Opens the object at its beginning.
    *
-   * @param bucket the bucket, whose deadline says when to stop opening new connections
+   * @param bucket the S3 bucket. After its deadline, a broken download isn't resumed
    */
   public ResumingObjectReader(Bucket bucket, BucketObject version)
       throws BucketException, InterruptedException {
@@ -74,8 +78,8 @@ public final class ResumingObjectReader extends BulkReadInputStream {
   }
 
   /**
-   * Rejects a page that a proxy sent instead of the object, which would otherwise be reported as a
-   * damaged snapshot.
+   * Throws if the response isn't the S3 object, but for example a proxy's web page. Such a page
+   * would otherwise be reported as a damaged snapshot.
    */
   private void requireObject(GetObjectResponse response) throws IOException {
     if (response.eTag() == null

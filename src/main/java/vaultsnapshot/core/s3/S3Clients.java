@@ -14,7 +14,10 @@ import vaultsnapshot.core.config.StorageSettings;
 public final class S3Clients {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-  /** S3 sends spaces while it works on a long commit, so commits don't reach this timeout. */
+  /**
+   * The maximum wait for the next bytes from S3. A slow CompleteMultipartUpload doesn't exceed it,
+   * because S3 sends whitespace while it works.
+   */
   private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(30);
 
   private static final int MAX_ATTEMPTS = 4;

@@ -14,8 +14,9 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
   private static final String REGION_HEADER = "x-amz-bucket-region";
 
   /**
-   * The reason that S3 gives to callers in the bucket's own account or organization. See
-   * 'Troubleshoot access denied (403 Forbidden) errors' in the S3 user guide.
+   * Matches the detailed reason in an AccessDenied message, which S3 gives only to callers in the
+   * bucket's own account or organization. See 'Troubleshoot access denied (403 Forbidden) errors'
+   * in the S3 user guide.
    */
   private static final Pattern DENIAL =
       Pattern.compile(
@@ -34,7 +35,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
           + ROLE_POLICY
           + " and in the key policy. Check that the key is enabled and in the bucket's region";
 
-  /** Returns the hint, or an empty string if S3's own message says enough. */
+  /** Returns advice on how to fix the error, or an empty string if S3's own message says enough. */
   String find(AwsAnswer answer) {
     String code = answer.code();
     return switch (code) {
@@ -89,7 +90,8 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
   }
 
   /**
-   * Suggests a proxy as the cause if the request ID is missing, because every S3 response has one.
+   * Returns a hint that a proxy may have sent the error, if the error has no request ID. Every
+   * response from S3 itself has one.
    */
   private static String proxyHint(AwsServiceException error) {
     return error.requestId() == null
@@ -106,7 +108,8 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
   }
 
   private String changePolicy(Matcher denial) {
-    // The denied action can differ from the one that the operation needs.
+    // Use the IAM action from S3's message, because it can differ from the operation's usual
+    // action.
     String action = denial.group("action");
     String permission = action + " on " + resource(action);
     boolean explicit = denial.group("denying") != null;
@@ -140,7 +143,9 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
     };
   }
 
-  /** Returns the resource that a policy statement for {@code action} needs. */
+  /**
+   * Returns the resource ARN on which an IAM policy must allow {@code action}, for use in a hint.
+   */
   private String resource(String action) {
     if (operation.readsBucketSettings()) {
       return bucketArn();
@@ -148,13 +153,17 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
     if (!action.startsWith("s3:ListBucket")) {
       return bucketArn() + (isAccessPoint() ? "/object/" : "/") + settings.keyPrefix() + "*";
     }
-    // s3:ListBucketMultipartUploads has no condition key for the prefix.
+    // Suggest an s3:prefix condition only for ListObjectsV2. s3:ListBucketMultipartUploads doesn't
+    // support that condition key.
     return operation == S3Operation.LIST
         ? bucketArn() + " (s3:prefix " + settings.keyPrefix() + "*)"
         : bucketArn();
   }
 
-  /** Policies don't accept the alias of an access point, only its ARN. */
+  /**
+   * Returns the bucket's ARN. If the configured bucket name is an access point alias, returns an
+   * access point ARN with placeholders, because policies don't accept the alias.
+   */
   private String bucketArn() {
     return "arn:%s:s3:%s"
         .formatted(

@@ -77,15 +77,16 @@ public record S3ErrorMapper(
 
   private boolean isRetryable(AwsServiceException error, String code) {
     if (operation == S3Operation.GET && error.statusCode() == 412) {
-      // The object was replaced, so a retry can't read the expected version either.
+      // A 412 means that the object was replaced, so that its ETag no longer matches. A retry would
+      // fail in the same way.
       return false;
     }
     return (error.statusCode() >= 500 && error.statusCode() != 501)
         || error.statusCode() == 429
         || switch (code) {
-          // S3 can send these errors with status 200 or 400.
+          // These errors are transient, although S3 can send them with status 200 or 400.
           case "InternalError", "SlowDown", "ServiceUnavailable", "RequestTimeout" -> true;
-          // A new upload can succeed.
+          // These errors ruin only the current upload, so a new upload can succeed.
           case "BadDigest", "InvalidDigest", "XAmzContentChecksumMismatch" -> true;
           case "NoSuchUpload", "InvalidPart", "PreconditionFailed", "OperationAborted" -> true;
           default -> error.statusCode() == 409 || error.statusCode() == 412;

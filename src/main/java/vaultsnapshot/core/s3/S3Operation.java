@@ -49,7 +49,8 @@ public enum S3Operation {
   }
 
   /**
-   * Whether the operation reads bucket settings. Its permission then applies to the whole bucket.
+   * Returns whether the operation reads bucket settings. Its IAM action must then be allowed on the
+   * bucket itself, not on objects.
    */
   boolean readsBucketSettings() {
     return EnumSet.range(GET_VERSIONING, GET_POLICY).contains(this);

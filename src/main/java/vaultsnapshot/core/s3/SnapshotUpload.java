@@ -21,11 +21,15 @@ import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
 import vaultsnapshot.core.tasks.Task;
 
 /**
- * Uploads what is written to it, several parts at a time. The snapshot becomes visible in the
- * bucket only with {@link #commit}. If you close the upload before, its parts are deleted.
+ * An output stream that sends a snapshot to S3 as a multipart upload, several parts at a time. The
+ * snapshot becomes visible in the bucket only when {@link #commit} completes the upload. Closing
+ * the stream without a commit aborts the upload.
  */
 public final class SnapshotUpload extends OutputStream {
-  /** The abort has its own timeout, so that the parts are deleted even after the run's deadline. */
+  /**
+   * The timeout for aborting the multipart upload. It is independent of the run's deadline, so that
+   * the parts are deleted even after that deadline.
+   */
   private static final Duration ABORT_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration MAX_LOOKUP_TIME = Duration.ofSeconds(15);
@@ -48,10 +52,11 @@ public final class SnapshotUpload extends OutputStream {
   private boolean canAbort = true;
 
   /**
-   * Starts an upload.
+   * Starts a multipart upload.
    *
-   * @param bucket the bucket, whose deadline says when to stop sending parts
-   * @param metadata must contain {@value BucketObject#RUN_ID}. S3 accepts up to 2 KB of ASCII
+   * @param bucket the S3 bucket. After its deadline, no more parts are sent
+   * @param metadata the user-defined metadata, which must contain {@value BucketObject#RUN_ID}. S3
+   *     accepts up to 2 KB of ASCII
    */
   public SnapshotUpload(
       Bucket bucket, String key, Map<String, String> metadata, PartBuffers buffers)
@@ -73,7 +78,10 @@ public final class SnapshotUpload extends OutputStream {
     write(new byte[] {(byte) single}, 0, 1);
   }
 
-  /** Waits while all buffers are in use. Fails if an earlier part couldn't be sent. */
+  /**
+   * Buffers the bytes, and uploads each full part in the background. Blocks while all buffers are
+   * in use, and fails if an earlier part couldn't be uploaded.
+   */
   @Override
   public void write(byte[] bytes, int offset, int length) throws IOException {
     int position = offset;
@@ -89,22 +97,25 @@ public final class SnapshotUpload extends OutputStream {
     }
   }
 
-  /** Sends the last part and waits for all of them. */
+  /** Uploads the last part, and waits until all parts are uploaded. */
   public void sendRemainingParts() throws IOException, InterruptedException {
     sendPart();
     completedParts();
   }
 
   /**
-   * Makes the snapshot visible under its key, if S3 has received exactly the verified bytes.
+   * Completes the multipart upload, which makes the snapshot visible. S3 refuses if the uploaded
+   * bytes don't have the given size and checksum.
    *
-   * <p>If S3's response is lost, or says that the key exists, this method looks the object up.
-   * Size, checksum and run id show whether this upload stored it.
+   * <p>If the request fails, for example because S3's response is lost or the S3 key already
+   * exists, this method looks the object up with a HEAD request. The object's size, checksum and
+   * run ID show whether this upload stored it.
    *
    * @param crc32c the CRC32C of the complete snapshot
-   * @param deadline for the commit and the lookup together
-   * @throws AlreadyCommittedException if the key has an object of another upload
-   * @throws UnclearCommitException if S3 may store the snapshot, although it gave no clear response
+   * @param deadline the time by which both the commit and the lookup must end
+   * @throws AlreadyCommittedException if another upload has stored an object under the S3 key
+   * @throws UnclearCommitException if S3 gave no clear response, and may have stored the snapshot
+   *     or may still do so
    * @throws BucketException if S3 refused the commit
    */
   public BucketObject commit(long sizeBytes, String crc32c, Instant deadline)
@@ -133,8 +144,9 @@ public final class SnapshotUpload extends OutputStream {
   }
 
   /**
-   * Checks that a commit reaches the store, is allowed, and has only headers that the store knows.
-   * The test commit lists a part that doesn't exist, so that it stores nothing.
+   * Tests that a CompleteMultipartUpload request reaches the object store, is permitted, and has
+   * only headers that the store supports. The request lists a part that doesn't exist, so that it
+   * stores nothing.
    */
   public void testCommit() throws IOException, InterruptedException {
     CompletedPart missing =
@@ -142,7 +154,8 @@ public final class SnapshotUpload extends OutputStream {
     try {
       bucket.complete(key, created.uploadId(), List.of(missing), 0, missing.checksumCRC32C());
     } catch (BucketException refused) {
-      // Stores report the missing part with different errors.
+      // An error about the missing part is expected, but differs between object stores. So fail
+      // only if there was no response, or the request was denied or isn't supported.
       boolean unanswered = refused.getCause() instanceof SdkClientException;
       if (unanswered || refused.status() == 403 || refused.isUnsupported()) {
         throw refused;
@@ -160,7 +173,8 @@ public final class SnapshotUpload extends OutputStream {
       throw new UnclearCommitException(failure, lookupFailure);
     }
     if (found.isEmpty() && failure.getCause() instanceof SdkClientException) {
-      // S3 didn't respond, so it may still complete the upload.
+      // The object doesn't exist yet, but S3 didn't respond to the commit, and may still complete
+      // it.
       throw new UnclearCommitException(failure);
     }
     Optional<BucketObject> own =
@@ -171,12 +185,15 @@ public final class SnapshotUpload extends OutputStream {
     if (own.isPresent()) {
       return own.get();
     }
-    // S3 has no object of this upload, so it can be aborted.
+    // The lookup shows that this upload stored nothing, so it is safe to abort the upload.
     canAbort = true;
     throw found.isPresent() ? new AlreadyCommittedException(found.get(), failure) : failure;
   }
 
-  /** Reserves half of the remaining time for the lookup, up to the maximum. */
+  /**
+   * Returns how much time to reserve for looking up the object after a failed commit: half of the
+   * remaining time, but at most {@code MAX_LOOKUP_TIME}.
+   */
   private static Duration lookupTime(Instant deadline) {
     Duration half = Duration.between(Instant.now(), deadline).dividedBy(2);
     return half.compareTo(MAX_LOOKUP_TIME) < 0 ? half : MAX_LOOKUP_TIME;

@@ -1,8 +1,9 @@
 package vaultsnapshot.core.s3;
 
 /**
- * S3 didn't respond to a commit, or the lookup after a failed commit failed too. The snapshot may
- * be stored, so the upload isn't aborted.
+ * Thrown if it is unknown whether S3 completed a multipart upload. Either S3 didn't respond, or the
+ * request failed and so did the check whether the object exists. The snapshot may be stored, so the
+ * upload isn't aborted.
  */
 public final class UnclearCommitException extends BucketException {
   UnclearCommitException(BucketException commit) {

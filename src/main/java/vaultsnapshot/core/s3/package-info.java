@@ -1,7 +1,7 @@
 /**
  * Uploads, reads and lists objects, and explains S3's errors. An upload becomes visible only when
- * it is committed, and nothing is overwritten or deleted. Start reading at {@code Bucket}, and then
- * at {@code SnapshotUpload}.
+ * it is committed with CompleteMultipartUpload, and no object is overwritten or deleted. Start
+ * reading at {@code Bucket}, and then at {@code SnapshotUpload}.
  */
 @NullMarked
 package vaultsnapshot.core.s3;

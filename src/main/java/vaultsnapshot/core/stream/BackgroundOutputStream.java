@@ -11,14 +11,17 @@ import java.util.concurrent.Future;
 import vaultsnapshot.core.tasks.Task;
 
 /**
- * Writes to another stream on a thread of its own, so that the caller can go on. If that stream
- * fails, so does a later write, or {@link #flush}. No thread is started for less than one buffer of
- * data.
+ * Writes to an underlying stream on a background thread, so that the caller can continue. If the
+ * underlying stream fails, a later write or {@link #flush} throws its exception. The thread starts
+ * only once a whole buffer has been filled.
  */
 public final class BackgroundOutputStream extends OutputStream {
   static final int PIECE_BYTES = 256 << 10;
 
-  /** Writes block while this many buffers are pending, so that memory use stays constant. */
+  /**
+   * The maximum number of buffers that wait to be written. Further writes block, so that memory use
+   * stays constant.
+   */
   static final int MAX_PIECES = 8;
 
   private final OutputStream out;
@@ -26,13 +29,16 @@ public final class BackgroundOutputStream extends OutputStream {
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("background-output").factory());
 
-  /** The pending writes. Each returns its array when that can be used again. */
+  /**
+   * The background writes, oldest first. Each future returns its buffer once that has been written
+   * and can be reused.
+   */
   private final Queue<Future<byte[]>> pending = new ArrayDeque<>();
 
   private byte[] piece = new byte[PIECE_BYTES];
   private int filled;
 
-  /** Never closes {@code out}. */
+  /** Creates a stream that writes to {@code out}, and never closes it. */
   public BackgroundOutputStream(OutputStream out) {
     this.out = out;
   }
@@ -66,7 +72,10 @@ public final class BackgroundOutputStream extends OutputStream {
         }));
   }
 
-  /** A failed piece stays in the queue, so that no later flush succeeds. */
+  /**
+   * Waits for the oldest background write, and returns its buffer for reuse. A failed write stays
+   * in the queue, so that every later flush fails too.
+   */
   private byte[] awaitOldest() throws IOException {
     try {
       byte[] free = Task.await(pending.element());
@@ -78,7 +87,7 @@ public final class BackgroundOutputStream extends OutputStream {
     }
   }
 
-  /** Waits until the other stream has received everything. */
+  /** Waits until all bytes have been written to the underlying stream, and flushes that stream. */
   @Override
   public void flush() throws IOException {
     while (!pending.isEmpty()) {
@@ -90,7 +99,8 @@ public final class BackgroundOutputStream extends OutputStream {
   }
 
   /**
-   * Stops the thread, and waits for it to exit. Call {@link #flush} first, or bytes can be missing.
+   * Stops the background thread, and waits for it to exit. Call {@link #flush} first, because bytes
+   * that are still buffered are discarded.
    */
   @Override
   public void close() {

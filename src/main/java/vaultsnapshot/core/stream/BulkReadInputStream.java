@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** Reads single bytes with {@link #read(byte[], int, int)}, which subclasses implement. */
+/**
+ * A base class for input streams that only implement {@link #read(byte[], int, int)}. It derives
+ * the single-byte read from that method.
+ */
 public abstract class BulkReadInputStream extends InputStream {
   @Override
   public final int read() throws IOException {

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** Copies everything that is read from a stream. If the copy can't be written, the read fails. */
+/**
+ * An input stream that also writes every byte that is read to an output stream. If that write
+ * fails, so does the read.
+ */
 public final class CopyingInputStream extends BulkReadInputStream {
   private final InputStream in;
   private final OutputStream copy;

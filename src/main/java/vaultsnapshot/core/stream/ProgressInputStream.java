@@ -11,8 +11,10 @@ public final class ProgressInputStream extends BulkReadInputStream {
   private long readBytes;
 
   /**
-   * @param onBytes receives the number of bytes so far, in the thread that reads. It receives 0 at
-   *     once.
+   * Creates a stream that reports its progress.
+   *
+   * @param onBytes the callback that receives the total number of bytes read so far, on the reading
+   *     thread. This constructor calls it with 0
    */
   public ProgressInputStream(InputStream in, LongConsumer onBytes) {
     this.in = in;

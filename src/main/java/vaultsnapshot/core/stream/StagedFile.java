@@ -26,8 +26,8 @@ import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.text.Amounts;
 
 /**
- * Stores what is written to it in a temporary file, which you can read several times. Closing it
- * deletes the file.
+ * An output stream to a temporary file, whose content can be read back several times. Closing the
+ * stream deletes the file.
  *
  * <p>Only the file's owner can read it. On Unix, the JDK unlinks a DELETE_ON_CLOSE file as soon as
  * it is open, so even a killed process leaves no file.
@@ -37,8 +37,8 @@ public final class StagedFile extends OutputStream {
   private static final long RESERVE_BYTES = 16L << 20;
 
   /**
-   * Free space is checked at least once per this many bytes, but not for every write, because the
-   * check is slower than a small write.
+   * The most bytes that are written between two checks of the free space. Not every write is
+   * checked, because the check is slower than a small write.
    */
   private static final long MAX_UNCHECKED_BYTES = RESERVE_BYTES / 2;
 
@@ -61,7 +61,8 @@ public final class StagedFile extends OutputStream {
 
   /** Creates an empty file in {@code directory}. */
   public static StagedFile createIn(Path directory) throws IOException {
-    // Files.getFileStore() would fail in a chroot, which people use in rescue systems.
+    // Get the free space from java.io.File, because Files.getFileStore() fails in a chroot, which
+    // people use in rescue systems.
     try {
       return new StagedFile(directory, directory.toFile()::getUsableSpace);
     } catch (FileSystemException refused) {
@@ -113,7 +114,8 @@ public final class StagedFile extends OutputStream {
   }
 
   /**
-   * Checks that this many bytes can be added. Call it before you write a file of known size.
+   * Checks that the disk has room for this many more bytes. Call this before you write content of
+   * known size, to fail early.
    *
    * @throws ExplainedException if the directory has too little free space
    */
@@ -128,7 +130,7 @@ public final class StagedFile extends OutputStream {
     allowedBytes = Math.min(usable - RESERVE_BYTES, MAX_UNCHECKED_BYTES);
   }
 
-  /** Removes the content, so that it can be written again. */
+  /** Truncates the file, so that it can be written again from the start. */
   public void clear() throws IOException {
     channel.truncate(0);
   }
@@ -142,7 +144,7 @@ public final class StagedFile extends OutputStream {
     return openAt(0);
   }
 
-  /** Like {@link #open}, but starts at a byte offset. */
+  /** Opens the content for reading at a byte offset. The stream fails once the file is closed. */
   public InputStream openAt(long position) {
     return new FileInput(position);
   }

@@ -8,11 +8,14 @@ import java.util.concurrent.FutureTask;
 import vaultsnapshot.core.errors.ExplainedException;
 
 /**
- * Ends network calls and transfers at a deadline. Socket timeouts don't suffice: they restart with
- * every byte, and name resolution has none.
+ * Aborts network calls and transfers at a deadline. Socket timeouts aren't enough, because they
+ * restart with every byte, and don't cover DNS lookups.
  */
 public final class BoundedCall {
-  /** How long to wait for an aborted call. It returns immediately unless it is in a DNS lookup. */
+  /**
+   * How long to wait for an aborted call to end. Such a call ends immediately, unless it is in a
+   * DNS lookup.
+   */
   private static final Duration MAX_ABORT_TIME = Duration.ofSeconds(5);
 
   private BoundedCall() {}
@@ -20,7 +23,8 @@ public final class BoundedCall {
   /**
    * Runs {@code call} on another thread and waits for its result.
    *
-   * @param abort closes the connection, so that the blocked call ends
+   * @param abort the action that unblocks the call by closing its connection. It runs if the
+   *     deadline passes or the waiting thread is interrupted
    * @throws ExplainedException if the deadline passes before the call ends
    */
   public static <T> T run(Callable<T> call, Instant deadline, Runnable abort)
@@ -30,8 +34,9 @@ public final class BoundedCall {
       throw tooLate();
     }
     FutureTask<T> task = new FutureTask<>(call);
-    // A platform thread, because hashing never blocks. On a single core, a virtual thread would
-    // starve all others, such as the uploads.
+    // Use a platform thread, because the call may spend a long time hashing a snapshot without
+    // blocking. On a single core, a virtual thread that does so would starve the other virtual
+    // threads, such as those that upload to S3.
     Thread thread = Thread.ofPlatform().daemon().name("bounded-call").start(task);
     boolean ended = false;
     try {

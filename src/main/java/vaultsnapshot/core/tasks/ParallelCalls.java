@@ -7,15 +7,24 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Sends a few requests at a time, because most of their time is waiting for the server. */
+/**
+ * Runs calls on a small thread pool. This speeds up requests, which spend most of their time
+ * waiting for the server.
+ */
 public final class ParallelCalls {
-  /** More requests at once can trip a quota's block_interval, or exceed a gateway's connections. */
+  /**
+   * The default number of concurrent calls. More could exceed a Vault rate limit quota and trigger
+   * its block_interval, or exceed a gateway's connection limit.
+   */
   public static final int DEFAULT_THREADS = 8;
 
   private final ExecutorService threads;
   private final CompletionService<Boolean> results;
 
-  /** Limits the memory for calls that wait for a thread. */
+  /**
+   * The number of unfinished calls above which adding a call blocks. This limits the memory of
+   * queued calls.
+   */
   private final int maxPending;
 
   private int pending;
@@ -29,13 +38,16 @@ public final class ParallelCalls {
   /**
    * Runs the calls that {@code source} adds, and waits for all of them.
    *
-   * @throws IOException if one of them failed. The others are then interrupted
+   * @throws IOException if a call failed. The remaining calls are then interrupted
    */
   public static void run(Receiver<ParallelCalls> source) throws IOException, InterruptedException {
     run(DEFAULT_THREADS, source);
   }
 
-  /** Like {@link #run(Receiver)}, with another number of calls at a time. */
+  /**
+   * Runs the calls that {@code source} adds, at most {@code threads} at a time, and waits for all
+   * of them.
+   */
   public static void run(int threads, Receiver<ParallelCalls> source)
       throws IOException, InterruptedException {
     ParallelCalls calls = new ParallelCalls(threads);
@@ -64,8 +76,8 @@ public final class ParallelCalls {
   }
 
   /**
-   * Waits until at most {@code others} calls are pending. Collects all finished results too, so
-   * that no call begins long after a failure.
+   * Waits until at most {@code others} calls are unfinished. Also checks every call that has
+   * already finished, so that a failure is thrown before many more calls start.
    */
   private void awaitAllBut(int others) throws IOException, InterruptedException {
     Future<Boolean> done;

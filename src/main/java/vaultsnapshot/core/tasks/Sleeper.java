@@ -2,7 +2,7 @@ package vaultsnapshot.core.tasks;
 
 import java.time.Duration;
 
-/** Waits between two attempts. Tests replace it, so that they don't wait. */
+/** Sleeps between two attempts. Tests substitute an implementation that returns at once. */
 @FunctionalInterface
 public interface Sleeper {
   void sleep(Duration duration) throws InterruptedException;

@@ -13,8 +13,9 @@ public interface Task<T> {
   T run() throws IOException, InterruptedException;
 
   /**
-   * Returns nothing if the task fails with a non-retryable error, for example because a permission
-   * is missing. Transient failures are rethrown.
+   * Runs a task and returns its result, or empty if the task fails with an {@code
+   * ExplainedException} that a retry can't fix, such as a missing permission. All other failures
+   * are rethrown.
    */
   static <T> Optional<T> unlessRefused(Task<T> task) throws IOException, InterruptedException {
     try {
@@ -27,7 +28,9 @@ public interface Task<T> {
     }
   }
 
-  /** Waits for a task on another thread, and rethrows its exception. */
+  /**
+   * Waits for a task that runs on another thread, and returns its result or rethrows its exception.
+   */
   static <T> T await(Future<T> task) throws IOException, InterruptedException {
     try {
       return task.get();
@@ -42,7 +45,9 @@ public interface Task<T> {
     }
   }
 
-  /** Returns a task that remembers its first result. */
+  /**
+   * Returns a task that caches the first successful result of {@code task}. Failures aren't cached.
+   */
   static <T> Task<T> once(Task<T> task) {
     CompletableFuture<T> result = new CompletableFuture<>();
     return () -> {

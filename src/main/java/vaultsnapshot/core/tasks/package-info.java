@@ -1,6 +1,6 @@
 /**
- * Runs work that can block: until a deadline, or several calls at a time. {@code BoundedCall} does
- * the first, and {@code ParallelCalls} the second.
+ * Runs work that can block. {@code BoundedCall} aborts a call at a deadline, and {@code
+ * ParallelCalls} runs several calls at a time.
  */
 @NullMarked
 package vaultsnapshot.core.tasks;

@@ -8,7 +8,10 @@ import vaultsnapshot.core.errors.Failures;
 /** Formats failures for log lines. */
 final class FailureText {
 
-  /** CloudWatch accepts log events of up to 256 KB. */
+  /**
+   * The length at which a stack trace is truncated, to stay well below CloudWatch's limit of 256 KB
+   * for a log event.
+   */
   private static final int MAX_STACK_CHARACTERS = 32_000;
 
   private static final Pattern LINE_BREAKS = Pattern.compile("\\s*[\\r\\n]+\\s*");
@@ -16,8 +19,8 @@ final class FailureText {
   private FailureText() {}
 
   /**
-   * Returns a failure, its causes and their suppressed failures on one line. Omits those whose
-   * message has already been quoted.
+   * Formats an exception, its causes and their suppressed exceptions as one line. Omits each
+   * exception whose message already appears in the line.
    */
   static String chain(Throwable failure) {
     StringBuilder text = new StringBuilder();

@@ -27,7 +27,7 @@ public record Log(PrintStream out, InstantSource clock, List<LogField> context, 
     ERROR
   }
 
-  /** The format of Lambda's own log lines. */
+  /** The timestamp format of Lambda's own log lines. */
   private static final DateTimeFormatter MILLISECONDS =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
 
@@ -36,7 +36,7 @@ public record Log(PrintStream out, InstantSource clock, List<LogField> context, 
     return new Log(out, clock, List.of(), false);
   }
 
-  /** Returns a log for a terminal. */
+  /** Returns a log for a terminal, which writes only warnings and errors, as plain sentences. */
   public static Log toPeople(PrintStream out, InstantSource clock) {
     return new Log(out, clock, List.of(), true);
   }
@@ -62,7 +62,10 @@ public record Log(PrintStream out, InstantSource clock, List<LogField> context, 
     write(failureLine(Level.WARN, message, failure, fields));
   }
 
-  /** Logs a failure that ends the run and whose message explains it. */
+  /**
+   * Logs a failure that ends the run. The stack trace is omitted, because the exception's message
+   * explains the failure.
+   */
   public void error(String message, Throwable failure, LogField... fields) {
     write(failureLine(Level.ERROR, message, failure, fields));
   }
@@ -74,7 +77,10 @@ public record Log(PrintStream out, InstantSource clock, List<LogField> context, 
     write(line);
   }
 
-  /** Logs the stack trace of a failure whose message the caller reports, if it is a bug. */
+  /**
+   * Logs an exception with its stack trace if it indicates a bug, which is any exception but an
+   * IOException. Use this where the caller already reports the exception's message in another way.
+   */
   public void ifBug(String message, Exception failure) {
     if (!(failure instanceof IOException)) {
       unexpected(message, failure);
@@ -101,8 +107,8 @@ public record Log(PrintStream out, InstantSource clock, List<LogField> context, 
   }
 
   /**
-   * Writes the line in one call, because Lambda makes a log event of each call. This also keeps
-   * lines of several threads apart.
+   * Writes a log line with a single call to the stream, because Lambda turns each call into a
+   * separate log event. This also keeps the lines of several threads from interleaving.
    */
   void write(JsonObject line) {
     if (forPeople && Json.text(line, "level").orElse("").equals(Level.INFO.name())) {

@@ -12,30 +12,32 @@ import vaultsnapshot.core.text.Json;
 public record Metrics(Log log, String cluster) {
   public static final String NAMESPACE = "VaultSnapshot";
 
-  /** The only dimension. */
+  /** The name of the metrics' only CloudWatch dimension, whose value is the cluster's name. */
   public static final String CLUSTER = "Cluster";
 
   public static final String AGE = "NewestAgeSeconds";
   public static final String AUDIT_PROBLEMS = "AuditProblems";
 
   /**
-   * Writes the metrics of a stored snapshot.
+   * Writes the metrics of a successful backup.
    *
+   * @param clusterChanged whether the snapshot comes from another cluster than the previous
+   *     snapshot
    * @param sizeDropPercent how much smaller the snapshot is than the previous one, if that is known
    */
   public void writeStored(boolean clusterChanged, Optional<Long> sizeDropPercent) {
     write(Json.of("ClusterChanged", clusterChanged ? 1 : 0, "SizeDropPercent", sizeDropPercent));
   }
 
-  /** Writes the age of the newest snapshot. */
+  /** Writes the age of the newest scheduled snapshot. */
   public void writeAge(long seconds) {
     write(Json.of(AGE, seconds));
   }
 
   /**
-   * Writes how many problems an audit found.
+   * Writes how many problems a backup audit found.
    *
-   * @param newProblems the problems that the last audit didn't report
+   * @param newProblems how many of these problems the previous audit didn't report
    */
   public void writeAudit(long problems, long newProblems) {
     write(Json.of(AUDIT_PROBLEMS, problems, "NewAuditProblems", newProblems));
@@ -47,7 +49,8 @@ public record Metrics(Log log, String cluster) {
             "Namespace", NAMESPACE,
             "Dimensions", List.of(List.of(CLUSTER)),
             "Metrics", values.keySet().stream().map(name -> Json.of("Name", name)).toList());
-    // Lambda drops lines below the function's log level, and with them their metrics.
+    // Metrics are INFO lines, so the function's log level must include INFO. Otherwise Lambda drops
+    // the lines, and the metrics with them.
     JsonObject line = log.emptyLine(Log.Level.INFO);
     line.add(
         "_aws", Json.of("Timestamp", log.clock().millis(), "CloudWatchMetrics", List.of(metrics)));

@@ -9,7 +9,10 @@ public final class Amounts {
 
   private Amounts() {}
 
-  /** Returns for example "1 node" or "3 entries". */
+  /**
+   * Formats a count with a singular noun, which is pluralized as needed, as in "1 node" or "3
+   * entries".
+   */
   public static String count(long number, String noun) {
     if (number == 1) {
       return "1 " + noun;
@@ -17,14 +20,14 @@ public final class Amounts {
     return number + " " + noun.replaceFirst("(?<=[^aeiou])y$", "ie") + "s";
   }
 
-  /** Returns for example "512 B", "14.2 kB" or "1.3 GB". */
+  /** Formats a size in decimal units, as in "512 B", "14.2 kB" or "1.3 GB". */
   public static String size(long bytes) {
     if (bytes < 1000) {
       return bytes + " B";
     }
     double amount = bytes / 1000.0;
     int unit = 0;
-    // A larger amount would be rounded to 1000.0.
+    // Switch to the next unit at 999.95, because that would be printed as "1000.0".
     while (amount >= 999.95 && unit < UNITS.size() - 1) {
       amount /= 1000;
       unit++;

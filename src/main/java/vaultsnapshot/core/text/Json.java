@@ -27,23 +27,28 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Builds JSON, and reads untrusted JSON strictly. No message contains any part of the JSON, because
- * it may contain secrets.
+ * Builds JSON, and reads untrusted JSON strictly. Error messages never quote the JSON, because it
+ * may contain secrets.
  */
 public final class Json {
   /**
-   * The deepest nesting that {@link #object(String)} reads. By default, Vault accepts secrets with
-   * 500 levels. Gson can't compare 3,000 levels without a stack overflow.
+   * The deepest nesting that {@link #object(String)} accepts. The limit is above the 500 levels
+   * that Vault allows in a secret by default, and below the 3,000 levels at which comparing values
+   * with Gson overflows the stack.
    */
   public static final int MAX_DEPTH = 1_000;
 
   private static final Gson STRICT = new GsonBuilder().setStrictness(Strictness.STRICT).create();
 
-  /** Allows line breaks in strings. */
+  /** The parser for JSON that a person wrote. It allows unescaped line breaks in strings. */
   private static final Gson HAND_WRITTEN =
       new GsonBuilder().setStrictness(Strictness.LEGACY_STRICT).create();
 
-  /** Gson reads numbers of at most 1,024 characters. The key of an RSA-4096 CA has 1,233 digits. */
+  /**
+   * The length at which a JSON number counts as too long for Gson, and is parsed separately. Gson
+   * reads numbers of at most 1,024 characters, but the key of an RSA-4096 CA is a number with 1,233
+   * digits.
+   */
   private static final int LONG_NUMBER = 1_000;
 
   private static final Pattern STRING_OR_NUMBER =
@@ -55,14 +60,14 @@ public final class Json {
 
   private Json() {}
 
-  /** Converts a JSON object to a map. */
   public static Map<String, Object> map(String json) {
     return GSON.fromJson(json, new TypeToken<Map<String, Object>>() {});
   }
 
   /**
-   * Builds an object from alternating names and values. A value is JSON, a string, a number, a
-   * boolean, or a list of these. JSON isn't copied. An empty {@link Optional} leaves out its name.
+   * Builds an object from alternating names and values. A value is a {@code JsonElement}, a string,
+   * a number, a boolean, or a list of these. A {@code JsonElement} is added without being copied.
+   * An {@link Optional} is unwrapped, and its member is omitted if it is empty.
    */
   public static JsonObject of(Object... namesAndValues) {
     JsonObject object = new JsonObject();
@@ -89,8 +94,8 @@ public final class Json {
   }
 
   /**
-   * Parses a JSON object. Returns empty if the text isn't valid JSON (RFC 8259), contains a
-   * duplicate key, continues after the object, or has more than {@link #MAX_DEPTH} levels.
+   * Parses a JSON object. Returns empty if the text isn't valid JSON (RFC 8259), has a duplicate
+   * top-level key, continues after the object, or is nested deeper than {@link #MAX_DEPTH} levels.
    */
   public static Optional<JsonObject> object(String text) {
     return object(text, STRICT).or(() -> objectWithLongNumbers(text));
@@ -129,7 +134,7 @@ public final class Json {
         return numbers.getOrDefault(value.getAsString(), value);
       }
       default -> {
-        // Other values stay as they are.
+        // Other values can't contain a placeholder.
       }
     }
     return element;
@@ -137,7 +142,7 @@ public final class Json {
 
   /**
    * Compares JSON values, including every digit of their numbers. Gson's {@code equals} compares
-   * only the first 16 or so.
+   * only about the first 16 digits.
    */
   public static boolean isIdentical(JsonElement one, JsonElement other) {
     return switch (one) {
@@ -175,7 +180,8 @@ public final class Json {
     }
     try (JsonReader reader = gson.newJsonReader(new StringReader(text))) {
       reader.setNestingLimit(MAX_DEPTH);
-      // Gson refuses duplicate keys only in maps. In a secret, they would hide a mistake.
+      // Parse into a Map, because only then does Gson reject duplicate keys. In a secret, a
+      // duplicate key would hide a mistake.
       Map<String, JsonElement> members =
           gson.fromJson(reader, new TypeToken<Map<String, JsonElement>>() {});
       JsonObject object = new JsonObject();
@@ -192,7 +198,8 @@ public final class Json {
   }
 
   /**
-   * Returns the string at {@code name} in a form that can be printed, or empty if there is none.
+   * Returns the string at {@code name} with its line breaks and other control characters escaped,
+   * or empty if there is no such string.
    */
   public static Optional<String> line(JsonObject object, String name) {
     return text(object, name).map(Printable::line);
@@ -213,17 +220,20 @@ public final class Json {
     return object.get(name) instanceof JsonObject found ? Optional.of(found) : Optional.empty();
   }
 
-  /** Returns the object at {@code name}, or a new one if there is none. */
+  /** Returns the object at {@code name}, or a new empty object if there is none. */
   public static JsonObject objectOrEmpty(JsonObject object, String name) {
     return object(object, name).orElseGet(JsonObject::new);
   }
 
-  /** Returns the objects in the array at {@code name}. Vault writes null for an empty array. */
+  /**
+   * Returns the objects in the array at {@code name}, or an empty list if there is no array. Vault
+   * writes null for an empty array.
+   */
   public static List<JsonObject> objects(JsonObject object, String name) {
     return array(object, name, JsonObject.class).toList();
   }
 
-  /** Returns the strings in the array at {@code name}, and none if there is no array. */
+  /** Returns the strings in the array at {@code name}, or an empty list if there is no array. */
   public static List<String> texts(JsonObject object, String name) {
     return array(object, name, JsonPrimitive.class).map(JsonElement::getAsString).toList();
   }

@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
  * on a terminal, and their line breaks could fake a prompt.
  */
 public final class Printable {
-  // The [^ -~] class only speeds up matching, by ruling out printable ASCII first.
+  // The start of a character class for control characters, which the patterns below close. Its [^
+  // -~] part only speeds up matching, by ruling out printable ASCII first.
   private static final String CONTROL = "[[^ -~]&&[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]";
   private static final Pattern IN_LINE = Pattern.compile(CONTROL + "]");
   private static final Pattern IN_LINES = Pattern.compile(CONTROL + "&&[^\n\t]]");
@@ -22,17 +23,22 @@ public final class Printable {
 
   private Printable() {}
 
-  /** Replaces line breaks and other control characters by escapes as in JSON. */
+  /** Replaces line breaks and other control characters with JSON-style Unicode escapes. */
   public static String line(String text) {
     return isPlain(text, false) ? text : escape(IN_LINE, text);
   }
 
-  /** Replaces control characters, but keeps line breaks and tabs. */
+  /**
+   * Replaces control characters with JSON-style Unicode escapes, but keeps line breaks and tabs.
+   */
   public static String lines(String text) {
     return isPlain(text, true) ? text : escape(IN_LINES, text);
   }
 
-  /** A fast path: most text is printable ASCII, which a loop detects much faster than a regex. */
+  /**
+   * Returns whether the text is printable ASCII, and so needs no escaping. Most text is, and a loop
+   * detects that much faster than a regular expression.
+   */
   private static boolean isPlain(String text, boolean mayHaveLineBreaks) {
     for (int i = 0; i < text.length(); i++) {
       char character = text.charAt(i);
@@ -44,9 +50,12 @@ public final class Printable {
   }
 
   /**
-   * Quotes an argument for a command that users paste into a shell, where {@code $(...)} in a name
-   * must not run. The word never has a quote inside, so it also stays one word in a JSON log line,
-   * whose backslashes are doubled, and in shells that don't know {@code $'...'}.
+   * Quotes an argument for a command that users paste into a shell, so that text such as {@code
+   * $(...)} in a name doesn't run.
+   *
+   * <p>A single quote inside the argument is written as a hex escape. The result therefore stays
+   * one shell word even if it is copied from a JSON log line, which doubles backslashes, or pasted
+   * into a shell that doesn't support {@code $'...'}.
    */
   public static String shellWord(String text) {
     if (SHELL_WORD.matcher(text).matches()) {

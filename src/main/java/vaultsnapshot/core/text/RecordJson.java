@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts records to JSON and back. Times are in ISO 8601, durations in milliseconds, and enum
- * constants in lower case. The JSON omits an empty Optional.
+ * Converts Java records to JSON and back. Times are in ISO 8601, durations in milliseconds, and
+ * enum constants in lower case. The JSON omits an empty Optional.
  */
 public final class RecordJson {
   private static final Gson GSON =
@@ -51,17 +51,23 @@ public final class RecordJson {
     return (value, _, context) -> context.serialize(simpler.apply(value));
   }
 
-  /** Gives a lambda a target type, because Gson's registration methods take an Object. */
+  /**
+   * Returns its argument. The call gives a lambda a target type, because Gson's registration
+   * methods take an Object.
+   */
   private static JsonDeserializer<?> readWith(JsonDeserializer<?> reader) {
     return reader;
   }
 
-  /** Returns a record or a map as a JSON object. */
+  /** Converts a Java record or a map to a JSON object. */
   public static JsonObject tree(Object value) {
     return GSON.toJsonTree(value).getAsJsonObject();
   }
 
-  /** Returns the result of a check as text: its status, whether it passed, and its fields. */
+  /**
+   * Returns a report as indented JSON, with the members "status" and "passed", followed by the
+   * members of {@code fields}, which is a Java record or a map.
+   */
   public static String printResult(String status, boolean passed, Object fields) {
     JsonObject json = Json.of("status", status, "passed", passed);
     json.asMap().putAll(tree(fields).asMap());
@@ -74,15 +80,19 @@ public final class RecordJson {
   }
 
   /**
-   * Reads a record. Unknown fields are ignored.
+   * Converts JSON to a Java record. Unknown fields are ignored, and a missing Optional or List is
+   * read as empty.
    *
-   * @throws JsonParseException if a field is missing or has the wrong type
+   * @throws JsonParseException if any other field is missing, or a field has the wrong type
    */
   public static <T extends Record> T read(JsonObject json, Class<T> type) {
     return GSON.fromJson(json, type);
   }
 
-  /** Returns the JSON text of an enum constant, such as {@code already-stored}. */
+  /**
+   * Returns the string that represents an enum constant in JSON, such as {@code already-stored} for
+   * {@code ALREADY_STORED}.
+   */
   public static String label(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
@@ -95,7 +105,10 @@ public final class RecordJson {
         .orElseThrow(() -> new JsonParseException("the value '" + label + "' is unknown"));
   }
 
-  /** Gson doesn't support {@link Optional}, and would read a missing field as null or 0. */
+  /**
+   * Creates a Java record from JSON through its canonical constructor. Gson's own adapter isn't
+   * used, because it doesn't support {@link Optional}, and would read a missing field as null or 0.
+   */
   private static Object record(JsonObject json, Class<?> type) {
     List<RecordComponent> components = List.of(type.getRecordComponents());
     Class<?>[] types = components.stream().map(RecordComponent::getType).toArray(Class<?>[]::new);

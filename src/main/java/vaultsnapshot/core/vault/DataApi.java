@@ -32,9 +32,11 @@ import vaultsnapshot.core.vault.login.VaultToken;
  * Reads and writes secrets, keys, policies and other data with the user's token. Paths are API
  * paths without {@code /v1/}.
  *
- * <p>Each call has its own time limit, because thousands of them can take hours.
+ * <p>Each call has its own timeout instead of the client's deadline, because a recovery with
+ * thousands of calls can take hours.
  *
- * @param namespace the namespace of all paths; empty for the root namespace
+ * @param namespace the Vault namespace to which all paths are relative; empty for the root
+ *     namespace
  */
 public record DataApi(
     RequestSender sender, URI node, VaultToken token, String namespace, Duration timeout) {
@@ -46,18 +48,21 @@ public record DataApi(
     this(sender, node, token, namespace, TIMEOUT);
   }
 
-  /** Returns a copy for another namespace. */
+  /** Returns a copy whose paths are relative to the namespace {@code other}. */
   public DataApi in(String other) {
     return new DataApi(sender, node, token, other, timeout);
   }
 
-  /** Returns the last arguments of a {@code vault} command for this path, with the namespace. */
+  /**
+   * Returns the shell-quoted arguments that address this path in a suggested {@code vault} command,
+   * such as {@code -namespace=team secret/app}. The option is omitted in the root namespace.
+   */
   public String arguments(String path) {
     return (namespace.isEmpty() ? "" : "-namespace=" + Printable.shellWord(namespace) + " ")
         + Printable.shellWord(path);
   }
 
-  /** Returns how many calls may be in flight at once. Further ones wait. */
+  /** Returns how many requests may be in flight at once. Further requests wait for their turn. */
   public int parallelism() {
     return sender.transport().parallelism();
   }
@@ -67,7 +72,10 @@ public record DataApi(
     return new DataApi(sender, node, token, namespace, limit);
   }
 
-  /** Returns the response's {@code data}, or empty if Vault says that the path has no data. */
+  /**
+   * Reads a path, and returns the response's {@code data} object, or empty if Vault reports that
+   * the path has no data.
+   */
   public Optional<JsonObject> read(String path) throws VaultException, InterruptedException {
     return read(request(VaultOperation.READ_SECRET, path, ""));
   }
@@ -78,8 +86,8 @@ public record DataApi(
    */
   public boolean isOpenBao() throws VaultException, InterruptedException {
     VaultRequest request = VaultRequest.of(VaultOperation.PRODUCT);
-    // Ignore the HTTP status, which only reports the node's state, such as 474 for a standby that
-    // has missed a heartbeat.
+    // Ignore the HTTP status. It only reports the node's state, such as 474 for a standby that has
+    // missed a heartbeat, and the body has the version in either case.
     JsonObject health =
         send(request)
             .json()
@@ -88,29 +96,44 @@ public record DataApi(
     return !health.has("enterprise") && !Json.text(health, "version").orElse("").startsWith("1.");
   }
 
-  /** Returns the path's data, or an empty object if it has none or the token may not read it. */
+  /**
+   * Returns the path's data, or an empty object if the path has no data or the read fails
+   * permanently, for example with 403. Transient failures are thrown.
+   */
   public JsonObject readIfAllowed(String path) throws IOException, InterruptedException {
     return Task.unlessRefused(() -> read(path).orElse(Json.of())).orElse(Json.of());
   }
 
-  /** Fails if the node doesn't serve requests at all. A missing permission is no failure. */
+  /**
+   * Checks that the node responds, by looking up the token. Only transient failures, such as a
+   * connection error or a sealed node, are thrown. A missing permission is ignored.
+   */
   public void ping() throws IOException, InterruptedException {
     readIfAllowed("auth/token/lookup-self");
   }
 
-  /** Looks up the token, or returns {@link TokenStatus#UNKNOWN} if Vault refuses that. */
+  /**
+   * Looks up the token that this object uses, or returns {@link TokenStatus#UNKNOWN} if Vault
+   * refuses the lookup.
+   */
   public TokenStatus ownToken() throws IOException, InterruptedException {
     return TokenStatus.read(readIfAllowed("auth/token/lookup-self"));
   }
 
-  /** Returns the keys of a LIST request, or an empty list if the path has none. */
+  /**
+   * Sends a LIST request, and returns the listed keys, or an empty list if nothing is under the
+   * path.
+   */
   public List<String> list(String path) throws VaultException, InterruptedException {
     return read(request(VaultOperation.READ_SECRET, path, "?list=true"))
         .map(data -> Json.texts(data, "keys"))
         .orElse(List.of());
   }
 
-  /** Returns false if the token may not read the path, and fails after any other error. */
+  /**
+   * Tests whether the token may read a path, by reading it. Returns false after a 403, and true if
+   * the read succeeds or the path has no data. Any other error is thrown.
+   */
   public boolean tryToRead(String path) throws VaultException, InterruptedException {
     VaultResponse response = send(request(VaultOperation.READ_SECRET, path, ""));
     if (response.status() == 403) {
@@ -122,12 +145,15 @@ public record DataApi(
     return true;
   }
 
-  /** Like {@link #read}, but returns the raw response, whatever its status. */
+  /** Sends a read request for the path, and returns the raw response, whatever its status. */
   public VaultResponse answerTo(String path) throws VaultException, InterruptedException {
     return send(request(VaultOperation.READ_SECRET, path, ""));
   }
 
-  /** Fails unless the secrets engine or auth method at this path returns its help. */
+  /**
+   * Requests the path help ({@code ?help=1}) of a secrets engine or auth method, and throws unless
+   * Vault returns 200. This tests that the mount's backend works.
+   */
   public void requireHelp(String mount) throws VaultException, InterruptedException {
     VaultResponse response = send(request(VaultOperation.READ_SECRET, mount, "?help=1"));
     if (response.status() != 200) {
@@ -135,7 +161,10 @@ public record DataApi(
     }
   }
 
-  /** Like {@link #read}, for a specific version of the secret or other item. */
+  /**
+   * Reads one version of a KV v2 secret or another versioned item. Returns the response's {@code
+   * data} object, or empty if Vault reports that the version has no data.
+   */
   public Optional<JsonObject> read(String path, String version)
       throws VaultException, InterruptedException {
     return read(
@@ -145,7 +174,10 @@ public record DataApi(
             "?version=" + URLEncoder.encode(version, StandardCharsets.UTF_8)));
   }
 
-  /** Returns the paths of all namespaces below this one, each with a slash. Only for OpenBao. */
+  /**
+   * Returns the relative paths of all namespaces below this object's namespace, at any depth, each
+   * with a trailing slash. Call this only for OpenBao.
+   */
   public List<String> namespaces() throws VaultException, InterruptedException {
     try {
       return read(request(VaultOperation.READ_SECRET, "sys/namespaces", "?scan=true"))
@@ -174,16 +206,20 @@ public record DataApi(
         : Optional.of(requireSuccess(response).requireData());
   }
 
-  /** Writes settings, which aren't secret. */
+  /**
+   * Writes a body that has no secret values, so error messages may quote it. Returns the response's
+   * {@code data} object, or an empty object if the response has none.
+   */
   public JsonObject write(String path, JsonObject body)
       throws VaultException, InterruptedException {
     return write(path, body, Json.of());
   }
 
   /**
-   * Writes data, and returns the response's {@code data}, if there is any.
+   * Writes a body that has secret values. Returns the response's {@code data} object, or an empty
+   * object if the response has none.
    *
-   * @param data the part of {@code body} whose values no error message may contain
+   * @param data the secret part of {@code body}, whose values are redacted from error messages
    */
   public JsonObject write(String path, JsonObject body, JsonObject data)
       throws VaultException, InterruptedException {
@@ -197,7 +233,7 @@ public record DataApi(
     return response.json().flatMap(json -> Json.object(json, "data")).orElseGet(JsonObject::new);
   }
 
-  /** Deletes a path. Vault also reports success if it doesn't exist. */
+  /** Deletes a path. Vault also reports success if the path doesn't exist. */
   public void delete(String path) throws VaultException, InterruptedException {
     requireSuccess(send(request(VaultOperation.DELETE, path, "")));
     AcceptedWrites.add();
@@ -222,7 +258,9 @@ public record DataApi(
   private VaultRequest request(VaultOperation operation, String path, String query) {
     String root = namespace.isEmpty() ? "" : namespace + "/";
     try {
-      // URI.toASCIIString() normalizes letters such as u + \u0308, which makes another path.
+      // Percent-encode non-ASCII characters here. URI.toASCIIString() would first normalize them,
+      // for example "u" and a combining diaeresis into one letter, and so address a different Vault
+      // path.
       String encoded =
           NON_ASCII
               .matcher(new URI(null, null, "/v1/" + root + path, null).getRawPath())

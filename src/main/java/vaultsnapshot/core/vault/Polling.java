@@ -9,7 +9,8 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.http.VaultException;
 
 /**
- * Waits until a server is ready. Tests replace the clock and the sleeper, so that they don't wait.
+ * Polls until a Vault server is ready. Tests substitute the clock and the sleeper, so that they
+ * don't have to wait.
  */
 public record Polling(InstantSource clock, Sleeper sleeper) {
   public static final Polling REAL_TIME = new Polling(InstantSource.system(), Thread::sleep);
@@ -17,8 +18,9 @@ public record Polling(InstantSource clock, Sleeper sleeper) {
   private static final Duration INTERVAL = Duration.ofMillis(200);
 
   /**
-   * Returns whether the condition became true within the limit. Vault's errors mean "not yet",
-   * because servers refuse requests while they start, elect a leader or apply a snapshot.
+   * Polls the condition until it is true or the time limit has passed, and returns whether it
+   * became true. A {@code VaultException} counts as "not yet", because servers refuse requests
+   * while they start, elect a leader or apply a snapshot.
    */
   public boolean until(Duration limit, Task<Boolean> condition)
       throws IOException, InterruptedException {

@@ -23,8 +23,10 @@ import vaultsnapshot.core.vault.login.VaultToken;
  */
 public record RaftApi(RequestSender sender, URI node, VaultToken token) {
   /**
-   * The size of an archive's tail, which contains its checksums. A server restores nothing without
-   * them, but OpenBao does restore an archive that lacks only its last few bytes.
+   * The number of bytes at the end of a snapshot archive that are sure to contain its checksums. A
+   * server that has received none of these bytes can't restore the snapshot. A server that has
+   * received some of them might, because OpenBao restores an archive that lacks only its last few
+   * bytes.
    */
   public static final int END_BYTES = 8_192;
 
@@ -52,11 +54,12 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
    * Restores a snapshot. The node responds after it has checked the snapshot, but before it has
    * applied it.
    *
-   * @param snapshot is read once, on another thread
-   * @param force whether to restore a snapshot that was sealed with other keys
+   * @param snapshot the snapshot archive, which is read once, on another thread
+   * @param force whether to use snapshot-force, which also accepts a snapshot that was taken with
+   *     another seal or other unseal keys
    * @throws UnclearChangeException if the node may have received the complete snapshot, but didn't
    *     respond
-   * @throws VaultException if the cluster wasn't changed
+   * @throws VaultException if the request failed, and the cluster wasn't changed
    * @throws IOException if the archive couldn't be read; then the cluster wasn't changed
    */
   public void restore(InputStream snapshot, long sizeBytes, boolean force)
@@ -77,9 +80,11 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
   }
 
   /**
-   * Marks the cluster's current data: writes {@code value} into the token's cubbyhole.
+   * Writes {@code value} into the token's cubbyhole, as a marker with which to detect the end of a
+   * restore.
    *
-   * <p>A restore replaces all data. When {@link #isMarked} returns false, the restore is applied.
+   * <p>A restore replaces all data, including the marker. So once {@link #isMarked} returns false,
+   * the node has applied the snapshot.
    */
   public void mark(String value) throws VaultException, InterruptedException {
     sender
@@ -87,10 +92,13 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
         .requireSuccess();
   }
 
-  /** Returns whether the cluster still has the data that {@link #mark} marked. */
+  /**
+   * Returns whether the token's cubbyhole still has the marker that {@link #mark} wrote. After a
+   * restore, it doesn't.
+   */
   public boolean isMarked(String value) throws VaultException, InterruptedException {
     VaultResponse response = sender.send(node, request(VaultOperation.READ_MARK));
-    // 403: the restored data doesn't contain the token.
+    // A 403 also means that the marker is gone: the restored snapshot doesn't contain the token.
     if (response.isNotFound() || (response.status() == 403 && response.hasErrors())) {
       return false;
     }

@@ -9,11 +9,14 @@ import vaultsnapshot.core.text.Json;
 /**
  * A member of a Raft cluster.
  *
- * @param nodeId the {@code server_id} for remove-peer
- * @param address the host and port for traffic between nodes
+ * @param nodeId the node's Raft ID, which remove-peer takes as {@code server_id}
+ * @param address the node's cluster address: the host and port for traffic between nodes
  */
 public record RaftPeer(String nodeId, String address, boolean leader, boolean voter) {
-  /** Reads the response of {@code sys/storage/raft/configuration}; empty if it has no servers. */
+  /**
+   * Parses the response of {@code sys/storage/raft/configuration}. Returns empty if the response
+   * has no list of servers.
+   */
   static Optional<List<RaftPeer>> readAll(JsonObject response) {
     return Json.object(response, "data")
         .flatMap(data -> Json.object(data, "config"))

@@ -8,7 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.hc.core5.http.ContentType;
 import org.apache.hc.core5.http.io.entity.AbstractHttpEntity;
 
-/** The request body of a restore. It reads the snapshot while it sends it. */
+/**
+ * The request body of a restore, which streams the snapshot and counts the bytes that were sent.
+ */
 final class RestoreBody extends AbstractHttpEntity {
   private static final int BUFFER_BYTES = 64 * 1024;
 
@@ -38,10 +40,10 @@ final class RestoreBody extends AbstractHttpEntity {
     byte[] buffer = new byte[BUFFER_BYTES];
     while (sentBytes.get() < sizeBytes) {
       int count = read(buffer);
-      // Count first: the connection can break after it has sent the bytes.
+      // Count the bytes before writing them, because they can reach Vault even if the write fails.
       sentBytes.addAndGet(count);
       out.write(buffer, 0, count);
-      // A closed connection must fail here, before the next bytes are counted.
+      // Flush, so that a closed connection fails here, before more bytes are counted as sent.
       out.flush();
     }
   }
@@ -77,6 +79,6 @@ final class RestoreBody extends AbstractHttpEntity {
 
   @Override
   public void close() {
-    // The snapshot's stream belongs to the caller.
+    // Don't close the snapshot's stream, which belongs to the caller.
   }
 }

@@ -12,8 +12,8 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
 
 /**
- * A running snapshot download. Vault can't be sealed while it is open, because Vault holds a read
- * lock. So read fast, and always close the download.
+ * A running snapshot download. Vault holds a read lock during the download, and can't be sealed
+ * until it ends. So read fast, and always close the download.
  *
  * <p>A server that fails halfway can still end the response normally, with status 200
  * (hashicorp/vault#13130). Only the archive's content shows whether it is complete.
@@ -24,7 +24,10 @@ public final class SnapshotDownload extends BulkReadInputStream {
   private final Duration stallTimeout;
   private long bytes;
 
-  /** Throws the error that the response reports, if any. */
+  /**
+   * Starts reading a snapshot from a response. Throws if the response is an error or isn't a gzip
+   * archive.
+   */
   SnapshotDownload(OpenResponse response, Duration stallTimeout) throws IOException {
     if (response.status() != 200) {
       throw response.read().failure();
@@ -46,12 +49,14 @@ public final class SnapshotDownload extends BulkReadInputStream {
     return response.address();
   }
 
-  /** Unblocks a pending read. This method is thread-safe and idempotent. */
+  /**
+   * Closes the connection and unblocks a pending read. This method is thread-safe and idempotent.
+   */
   public void abort() {
     response.abort();
   }
 
-  /** Closes the connection unless the body was read completely. */
+  /** Ends the download. The connection is closed too, unless the whole body was read. */
   @Override
   public void close() {
     response.close();

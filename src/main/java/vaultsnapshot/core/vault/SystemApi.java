@@ -27,12 +27,18 @@ import vaultsnapshot.core.vault.http.VaultResponse;
  */
 public record SystemApi(RequestSender sender) {
 
-  /** Reads whether a node is initialized and sealed. The node can be outside the cluster. */
+  /**
+   * Reads a node's seal status. The node doesn't have to be initialized, unsealed or a member of
+   * the cluster.
+   */
   public SealStatus sealStatus(URI node) throws VaultException, InterruptedException {
     return new NodeStatusReader(sender).seal(node);
   }
 
-  /** Like {@link #sealStatus}, but behind a load balancer, it skips the sealed nodes. */
+  /**
+   * Returns the seal status of an unsealed node at this address. If a load balancer picks a sealed
+   * node, retries on a new connection. Throws if no unsealed node is found.
+   */
   public SealStatus clusterSealStatus(URI address) throws VaultException, InterruptedException {
     return new NodeStatusReader(sender).clusterSeal(address);
   }
@@ -43,7 +49,8 @@ public record SystemApi(RequestSender sender) {
    */
   public boolean isSealed(URI node) throws VaultException, InterruptedException {
     VaultResponse response = sender.send(node, VaultRequest.of(VaultOperation.SEAL_STATUS));
-    // Only the error message identifies a seal type mismatch.
+    // If the configured seal type doesn't match the storage, the node returns an error instead of
+    // its status. Count that as sealed. Only its message identifies this error.
     return (response.hasErrors() && response.body().contains("barrier seal type"))
         || response
             .requireSuccess()
@@ -53,15 +60,18 @@ public record SystemApi(RequestSender sender) {
   }
 
   /**
-   * Reads the seal status with a body of random text, which the server discards without logging it.
+   * Sends a harmless request of a given size, so that the caller can measure the connection's
+   * speed. The request reads the seal status, and its body is random text, which the server
+   * discards without logging it.
    *
-   * @param bytes Go's HTTP server reads up to 256 KiB of an unused body before it responds
+   * @param bytes the approximate size of the body, or 0 for no body. Go's HTTP server reads at most
+   *     256 KiB of an unused body before it responds
    */
   public void ping(URI node, int bytes) throws VaultException, InterruptedException {
     VaultRequest request = VaultRequest.of(VaultOperation.SEAL_STATUS);
     if (bytes > 0) {
-      // Use random bytes, because a VPN could compress a repeating pattern, but can't compress a
-      // snapshot.
+      // Use random bytes, so that the body is as incompressible as a snapshot. A VPN could compress
+      // a repeating pattern, and the connection would seem faster than it is.
       byte[] random = new byte[bytes * 3 / 4];
       ThreadLocalRandom.current().nextBytes(random);
       request = request.withBody(Json.of("padding", Base64.getEncoder().encodeToString(random)));
@@ -69,7 +79,7 @@ public record SystemApi(RequestSender sender) {
     sender.sendForJson(node, request);
   }
 
-  /** The keys of a new cluster. */
+  /** The only unseal key and the root token of a newly initialized cluster. */
   public record InitialKeys(Secret unsealKey, Secret rootToken) {}
 
   /** Initializes a new server, so that a single key unseals it. */

@@ -3,12 +3,15 @@ package vaultsnapshot.core.vault;
 import java.util.regex.Pattern;
 
 /**
- * Checks whether a Vault path can be used in a URL. Names of entities, groups and role IDs are set
- * in a request body, so not all of them can. Keycloak's group names, for example, begin with a
- * slash.
+ * Checks whether a Vault path can be used in a URL. Entity names, group names and role IDs are set
+ * in a request body, so they can contain text that a URL's path can't. Keycloak's group names, for
+ * example, begin with a slash.
  */
 public final class UrlPaths {
-  /** Servers reject or redirect empty and relative segments, and reject unprintable characters. */
+  /**
+   * Matches what a request's path can't contain: empty segments and the segments "." and "..",
+   * which servers reject or redirect, and unprintable characters, which they reject.
+   */
   private static final Pattern UNUSABLE = Pattern.compile("//|/\\.\\.?(/|$)|[\\p{C}\\p{Z}&&[^ ]]");
 
   private UrlPaths() {}
@@ -18,8 +21,8 @@ public final class UrlPaths {
   }
 
   /**
-   * Returns whether a path also works with the {@code vault} CLI, which trims trailing slashes and
-   * spaces, and would then act on another item.
+   * Returns whether a path works both in a request and as an argument of the {@code vault} CLI.
+   * That CLI trims trailing slashes and spaces, and would then act on another item.
    */
   public static boolean worksInCommand(String path) {
     return worksInRequest(path) && !path.endsWith("/") && !path.endsWith(" ");

@@ -31,15 +31,17 @@ import vaultsnapshot.core.vault.login.VaultToken;
 /**
  * Calls the HTTP API of Vault and OpenBao.
  *
- * <p>Every call retries its request only if no node has processed it, and ends at the client's
- * deadline. Only the calls of {@link #data} have their own time limits.
+ * <p>A request is retried only if no node has processed it. Every call ends at the client's
+ * deadline, except for the calls of the {@code DataApi} from {@link #data}, which each have their
+ * own timeout.
  *
- * <p>Use one client for each run, on one thread. Only {@link SnapshotDownload#abort} may be called
- * from other threads, and {@link #data} returns calls for several threads.
+ * <p>Use one client for each run, on one thread. There are two exceptions: any thread may call
+ * {@link SnapshotDownload#abort}, and several threads may share a {@code DataApi}.
  */
 public final class VaultClient implements AutoCloseable {
   /**
-   * Enough probes to detect a load balancer that picks one of three nodes at random, with 99.9%
+   * How many {@code sys/leader} requests are sent to detect a load balancer that routes each
+   * request separately. If it picks one of three nodes at random, this many detect it with 99.9%
    * probability.
    */
   private static final int PROBES_OF_BALANCER = 7;
@@ -47,24 +49,24 @@ public final class VaultClient implements AutoCloseable {
   private final RequestSender sender;
   private final Function<Login.Aws, JsonObject> awsSigner;
 
-  /** Creates a client that can't log in with {@code aws}. */
+  /** Creates a client that supports every auth method except {@code aws}. */
   public VaultClient(VaultSettings settings, Instant deadline) {
     this(settings, ParallelCalls.DEFAULT_THREADS, deadline);
   }
 
   /**
-   * Creates a client that can't log in with {@code aws}.
+   * Creates a client that supports every auth method except {@code aws}.
    *
-   * @param parallelism how many calls of {@link #data} may be in flight at once
+   * @param parallelism how many requests of the API from {@link #data} may be in flight at once
    */
   public VaultClient(VaultSettings settings, int parallelism, Instant deadline) {
     this(newSender(settings, parallelism, deadline), _ -> new JsonObject());
   }
 
   /**
-   * Creates a client for one run.
+   * Creates a client that also supports the {@code aws} auth method.
    *
-   * @param awsSigner creates the signed body of an {@code aws} login
+   * @param awsSigner the function that creates the signed body of an {@code aws} login
    */
   public VaultClient(
       VaultSettings settings, Function<Login.Aws, JsonObject> awsSigner, Instant deadline) {
@@ -86,14 +88,17 @@ public final class VaultClient implements AutoCloseable {
         Optional.empty());
   }
 
-  /** Returns the same client with another deadline. Closing either of them closes both. */
+  /**
+   * Returns a copy of this client with another deadline. The two share their connections, so
+   * closing either closes both.
+   */
   public VaultClient until(Instant deadline) {
     return new VaultClient(sender.until(deadline), awsSigner);
   }
 
   /**
-   * Returns the same client with another wait for rate limit quotas. By default, a client doesn't
-   * wait.
+   * Returns a copy of this client that waits and retries as {@code wait} specifies when a rate
+   * limit quota rejects a request. By default, a client doesn't retry such requests.
    */
   public VaultClient with(RateLimitWait wait) {
     return new VaultClient(sender.with(wait), awsSigner);
@@ -108,7 +113,7 @@ public final class VaultClient implements AutoCloseable {
     return sender.settings().addresses();
   }
 
-  /** Returns how many calls of {@link #data} may be in flight at once. */
+  /** Returns how many requests of the API from {@link #data} may be in flight at once. */
   public int parallelism() {
     return sender.transport().parallelism();
   }
@@ -130,7 +135,8 @@ public final class VaultClient implements AutoCloseable {
   }
 
   /**
-   * Finds the active node among the configured addresses and the trusted hosts in {@code others}.
+   * Finds the active node, asking the addresses in {@code others} as well as the configured
+   * addresses. Untrusted addresses in {@code others} are skipped.
    */
   public ActiveNode findActiveNode(List<URI> others) throws VaultException, InterruptedException {
     sender.transport().closeIdleConnections();
@@ -140,10 +146,11 @@ public final class VaultClient implements AutoCloseable {
   }
 
   /**
-   * Connects to the node and reads its Raft index again. Call this just before a download, because
-   * a current snapshot has at least this index, and before a restore.
+   * Checks that the node is still active, and reads its applied Raft index again. Call this just
+   * before a download, so that a snapshot with a lower index can be rejected as stale. Also call it
+   * before a restore.
    *
-   * @return the node with the higher of both indexes
+   * @return a copy of {@code node} with the higher of its previous index and the new index
    * @throws VaultException if the node no longer leads the cluster
    */
   public ActiveNode refreshRaftIndex(ActiveNode node) throws VaultException, InterruptedException {
@@ -155,8 +162,10 @@ public final class VaultClient implements AutoCloseable {
   }
 
   /**
-   * Returns whether requests on one connection reach other nodes too. A load balancer that chooses
-   * a node only for each connection doesn't count, because the client keeps the one to the leader.
+   * Returns whether a load balancer routes each request separately, so that requests on one
+   * connection reach standbys as well as the active node. A load balancer that chooses a node once
+   * for each connection doesn't count, because the client keeps using its connection to the active
+   * node.
    */
   public boolean alternatesWithStandbys(ActiveNode node)
       throws VaultException, InterruptedException {
@@ -169,20 +178,22 @@ public final class VaultClient implements AutoCloseable {
       }
       return false;
     } catch (VaultException.CannotServe otherNode) {
-      // Don't retry: that would hide a load balancer that routes each request separately, and a
-      // pause could then lose writes.
+      // A sealed, uninitialized or removed node responded, so this request reached another node
+      // than the active one. Don't retry: that would hide a load balancer that routes each request
+      // separately, and a pause could then lose writes.
       return true;
     }
   }
 
-  /** Returns whether {@code node} may receive secrets. */
+  /** Returns whether the address {@code node} is trusted to receive tokens and passwords. */
   public boolean isTrusted(URI node) {
     return sender.trustedHosts().contains(node);
   }
 
   /**
-   * Returns the address at which to reach a node, adding the configured path prefix if the node
-   * reports a gateway's address.
+   * Returns the address at which to reach a node that advertises the address {@code reported}. The
+   * two differ only if the node advertises a configured gateway without its path prefix. The result
+   * is then the gateway's first configured address.
    */
   public URI locate(URI reported) {
     return sender.trustedHosts().locate(reported).getFirst();
@@ -195,7 +206,9 @@ public final class VaultClient implements AutoCloseable {
     return response.status() == 200 && !response.body().contains("is not available in this binary");
   }
 
-  /** Sends a request to the first address, and returns the response, whatever its status. */
+  /**
+   * Sends a request to the first configured address, and returns the response, whatever its status.
+   */
   public VaultResponse send(VaultRequest request) throws VaultException, InterruptedException {
     return sender.send(addresses().getFirst(), request);
   }
@@ -206,20 +219,22 @@ public final class VaultClient implements AutoCloseable {
   }
 
   /**
-   * Returns the calls that read and write secrets and other data with {@code token}. Several
-   * threads may use them.
+   * Returns the API that reads and writes secrets and other data with {@code token}, at the first
+   * configured address. Several threads may share it.
    *
-   * @param namespace without a slash at its end; empty for the root namespace
+   * @param namespace the Vault namespace to which the API's paths are relative, without a trailing
+   *     slash; empty for the root namespace
    */
   public DataApi data(Secret token, String namespace) {
     return new DataApi(sender, addresses().getFirst(), VaultToken.given(token), namespace);
   }
 
   /**
-   * Logs in to the active node. A {@link Login.Token} is only checked.
+   * Logs in to the active node. A {@link Login.Token} needs no login, so this method only checks
+   * that it isn't a response-wrapping token.
    *
-   * @throws VaultException if Vault refused the login, or if the given token wraps another one.
-   *     Don't repeat it: five wrong passwords lock a user.
+   * @throws VaultException if Vault refused the login, or the token is a wrapping token. Don't
+   *     retry a refused login, because Vault locks a user out after five wrong passwords
    */
   public VaultSession login(ActiveNode node, Login login)
       throws VaultException, InterruptedException {

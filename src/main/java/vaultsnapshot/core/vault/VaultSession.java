@@ -51,14 +51,18 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     return new VaultSession(vault.with(wait), node, token);
   }
 
-  /** Returns the same session at another node, which has become active since. */
+  /**
+   * Returns a copy of this session that sends its requests to {@code active}, for use after the
+   * active node has changed.
+   */
   public VaultSession at(ActiveNode active) {
     return new VaultSession(vault, active, token);
   }
 
   /**
-   * Returns a session whose requests reach only the node that is active at the first of them. See
-   * {@link ActiveNodePin}.
+   * Returns a copy of this session whose requests all go to one node: the node that is active when
+   * the copy sends its first request. They don't follow a change of leader. See {@link
+   * ActiveNodePin}.
    */
   public VaultSession pinned() {
     return new VaultSession(vault.pinnedTo(Optional.of(new ActiveNodePin())), node, token);
@@ -72,12 +76,16 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     return vault.sender().pin().isPresent();
   }
 
-  /** Opens the connections for this many simultaneous requests in advance. */
+  /**
+   * Opens this many connections in advance and leaves them in the pool, so that later concurrent
+   * requests don't have to connect first.
+   */
   public void openConnections(int count) throws IOException, InterruptedException {
     if (count == 0) {
       return;
     }
-    // An unread response occupies its connection, so the next request needs another.
+    // Leave the response unread during the recursive call. It occupies its connection, which forces
+    // the next request to use another connection.
     try (OpenResponse unread =
         vault
             .sender()
@@ -92,14 +100,17 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     return new RaftApi(vault.sender(), node.address(), token);
   }
 
-  /** Like {@link VaultClient#data}, at the active node. */
+  /**
+   * Returns the API that reads and writes data at the active node with this session's token. See
+   * {@link VaultClient#data}.
+   */
   public DataApi data(String namespace) {
     return new DataApi(vault.sender(), node.address(), token, namespace);
   }
 
   /**
-   * Returns the response's {@code data}, or empty if the path doesn't exist or Vault denies the
-   * request.
+   * Sends a request, and returns the response's {@code data} object. Returns empty if Vault refuses
+   * the request with a 4xx status other than 429, as for an unknown path or a missing permission.
    */
   public Optional<JsonObject> read(VaultOperation operation)
       throws VaultException, InterruptedException {
@@ -108,8 +119,8 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
   }
 
   /**
-   * Returns the method and path of each in-flight request on the node, by its ID. Returns nothing
-   * before Vault 1.10, or if the token may not see them.
+   * Returns the node's in-flight requests, as a map from request ID to a text such as "PUT
+   * secret/app". Returns empty before Vault 1.10, or if the token may not see them.
    */
   public Optional<Map<String, String>> runningRequests()
       throws VaultException, InterruptedException {
@@ -131,7 +142,10 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     return Optional.of(requests);
   }
 
-  /** Returns the node's metrics, or nothing if it doesn't show them to this token. */
+  /**
+   * Returns the node's {@code sys/metrics}, or empty if the node refuses to show them to this
+   * token.
+   */
   public Optional<JsonObject> metrics() throws VaultException, InterruptedException {
     VaultResponse response = send(VaultOperation.METRICS);
     return isRefused(response) ? Optional.empty() : response.requireSuccess().json();
@@ -184,9 +198,9 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
   }
 
   /**
-   * Downloads a snapshot and verifies it.
+   * Downloads a snapshot to {@code out}, and verifies it on the way.
    *
-   * @param onBytes receives the number of bytes so far
+   * @param onBytes the callback that receives the number of bytes downloaded so far
    */
   public VerifiedSnapshot downloadTo(OutputStream out, LongConsumer onBytes)
       throws IOException, InterruptedException {
@@ -195,7 +209,8 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
   }
 
   /**
-   * Like {@link #downloadTo}, but unpacks the snapshot into an empty file, which the caller closes.
+   * Downloads and verifies a snapshot, and unpacks it into {@code file}. The file must be empty,
+   * and the caller closes it.
    */
   public UnpackedArchive unpackTo(StagedFile file, LongConsumer onBytes)
       throws IOException, InterruptedException {
@@ -218,14 +233,18 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     }
   }
 
-  /** Reads how long the token will work. This uses up one of its uses if they are limited. */
+  /**
+   * Looks up the token's expiry and use limit. If the token has a use limit, this request consumes
+   * one use.
+   */
   public TokenStatus tokenStatus() throws VaultException, InterruptedException {
     return TokenStatus.read(send(VaultOperation.LOOK_UP_TOKEN).requireData());
   }
 
   /**
-   * Revokes a token that comes from a login. Renews a token that the user supplied, so that it
-   * doesn't expire before the next backup. Works even if this thread was interrupted.
+   * Ends the session. Revokes the token if it comes from a login. If the user supplied the token,
+   * renews it instead, so that it doesn't expire before the next backup. Works even if this thread
+   * was interrupted.
    */
   public RevocationResult end() throws InterruptedException {
     boolean wasInterrupted = Thread.interrupted();
@@ -252,7 +271,8 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
             "The token comes from the Secrets Manager secret. Every backup reuses the token, so the function doesn't revoke it.");
       }
     } catch (VaultException unknown) {
-      // The token's policy may allow only the renewal.
+      // Try the renewal anyway, because the token's policy may allow renew-self but not
+      // lookup-self.
     }
     try {
       send(VaultOperation.RENEW).requireSuccess();
@@ -276,7 +296,8 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
         ActiveNode active = vault.findActiveNode();
         return active.clusterId().equals(node.clusterId()) ? at(active).revokeAtNode() : result;
       } catch (VaultException notFound) {
-        // The first result says why the revocation failed.
+        // No active node was found. Report the first attempt's result, which says why the
+        // revocation failed.
       }
     }
     return result;

@@ -1,6 +1,6 @@
 /**
  * The client for Vault and OpenBao. Start reading at {@code VaultClient}. A {@code VaultSession}
- * makes the calls of one token.
+ * sends requests to the active node with one token.
  */
 @NullMarked
 package vaultsnapshot.core.vault;

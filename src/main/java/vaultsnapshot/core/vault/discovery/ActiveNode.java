@@ -7,12 +7,13 @@ import vaultsnapshot.core.vault.http.VaultException;
 /**
  * The cluster's active node, which {@code sys/leader} reports as the leader.
  *
- * @param address the address that reached the node. Behind a load balancer, it can reach others too
- * @param version empty if the listener hides it ({@code redact_version})
- * @param raftAppliedIndex the highest Raft index that any node of the cluster reported; a snapshot
- *     with a lower index is stale
+ * @param address the address at which the node was reached. If that is a load balancer, it can lead
+ *     to other nodes too
+ * @param version the server's version; empty if the listener hides it ({@code redact_version})
+ * @param raftAppliedIndex the highest applied Raft index that any node of the cluster reported. A
+ *     snapshot with a lower index is stale
  * @param keyShares the number of unseal keys, or of recovery keys with auto-unseal
- * @param keyThreshold the number of keys that are needed
+ * @param keyThreshold how many of the unseal or recovery keys make a quorum
  */
 public record ActiveNode(
     URI address,
@@ -22,23 +23,29 @@ public record ActiveNode(
     String sealType,
     int keyShares,
     int keyThreshold) {
-  /** Returns this node with {@code index} if it is higher than the current one. */
+  /**
+   * Returns a copy whose applied Raft index is the higher of its current value and {@code index}.
+   */
   public ActiveNode withIndexAtLeast(long index) {
     long highest = Math.max(raftAppliedIndex, index);
     return new ActiveNode(address, clusterId, version, highest, sealType, keyShares, keyThreshold);
   }
 
-  /** Checks that a snapshot with this index contains all that the node had applied before. */
+  /**
+   * Throws if a snapshot with this Raft index is stale, because the cluster had already applied a
+   * higher index before the download.
+   */
   public void requireFresh(long index) throws VaultException {
     if (index < raftAppliedIndex) {
-      // OpenBao standbys return 200 with stale data, even after they were removed from the cluster.
+      // A snapshot can be stale although its download succeeded: OpenBao standbys return 200 with
+      // old data, even after they were removed from the cluster.
       throw VaultException.temporary(
           "The snapshot just downloaded from %s was rejected because it is stale: its Raft index is %d, but the active node had already applied index %d. A standby or a removed node may have served the request. %s"
               .formatted(address, index, raftAppliedIndex, VaultErrorHints.BALANCER));
     }
   }
 
-  /** Returns this node with the address to which a redirect led. */
+  /** Returns a copy with another address, such as the address to which a request was redirected. */
   public ActiveNode withAddress(URI other) {
     return new ActiveNode(
         other, clusterId, version, raftAppliedIndex, sealType, keyShares, keyThreshold);

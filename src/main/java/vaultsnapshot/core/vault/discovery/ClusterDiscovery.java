@@ -41,7 +41,7 @@ public final class ClusterDiscovery {
   private final List<NodeStatus> nodes = new ArrayList<>();
   private final Map<URI, VaultException> failures = new LinkedHashMap<>();
 
-  /** Creates a search that can run once. */
+  /** Creates a search for the active node. Each instance can be used only once. */
   public ClusterDiscovery(List<URI> addresses, RequestSender sender) {
     this.addresses = addresses;
     this.trustedHosts = sender.trustedHosts();
@@ -50,10 +50,11 @@ public final class ClusterDiscovery {
   }
 
   /**
-   * Asks the configured addresses, then the leaders that standbys report.
+   * Finds the active node by asking the configured addresses, and then the leaders that standbys
+   * report.
    *
    * @return the active node, with the highest Raft index that any node has applied
-   * @throws VaultException if there is no active node now, or you must change something first
+   * @throws VaultException if no active node was found, or the addresses belong to several clusters
    */
   public ActiveNode find() throws VaultException, InterruptedException {
     Set<URI> postponed = new LinkedHashSet<>();
@@ -87,8 +88,9 @@ public final class ClusterDiscovery {
   }
 
   /**
-   * Returns the targets to query now, and moves those that have never responded to {@code
-   * postponed}. Their timeouts would prolong the downtime of a pause.
+   * Returns the targets to query now. Addresses that a node advertised, and that were tried before
+   * but never responded, are added to {@code postponed} instead. Waiting for their timeouts would
+   * prolong the downtime of a pause.
    */
   private List<URI> withinReach(Collection<URI> targets, Set<URI> postponed) {
     targets.stream().filter(transport::isOutOfReach).forEach(postponed::add);
@@ -116,14 +118,18 @@ public final class ClusterDiscovery {
     }
   }
 
-  /** Searches behind load balancers and DNS names, which can lead to several nodes. */
+  /**
+   * Looks for the active node by connecting to each configured address repeatedly. A load balancer
+   * or a DNS name can lead to another node each time.
+   */
   private void searchBehindAddresses() throws InterruptedException {
     for (URI address : addresses) {
       VaultException failure = failures.get(address);
       boolean isSilent =
           failure != null && failure.canRetry() && !(failure instanceof VaultException.CannotServe);
       if (transport.isOutOfReach(address) || isSilent) {
-        // Nothing responded, and each attempt would take a full timeout.
+        // Skip an address that didn't respond or failed with a transient error, because each
+        // attempt could take a full timeout.
         continue;
       }
       try {
@@ -133,11 +139,14 @@ public final class ClusterDiscovery {
           return;
         }
         if (failure instanceof VaultException.CannotServe) {
-          // The standby shows that the cluster isn't sealed, so an election may be running.
+          // The first attempt reached a sealed, uninitialized or removed node, but this search
+          // found a standby. Record the standby, so that the error is retryable: the cluster is
+          // unsealed, and an election may be running.
           nodes.add(found);
         }
       } catch (VaultException unusable) {
-        // The first response or error from this address is already recorded.
+        // Ignore this failure, because the result of the first attempt at this address is already
+        // recorded.
       }
     }
   }
@@ -187,7 +196,8 @@ public final class ClusterDiscovery {
             .findFirst()
             .map(node ->
                 node.isStandbyBehindTunnel() ? VaultErrorHints.TUNNEL : VaultErrorHints.BALANCER);
-    // A rate-limited node may be the active node of a healthy cluster.
+    // After a 429, don't claim that there is no active node: the node that rejected the request may
+    // be the active node of a healthy cluster.
     boolean isLimited =
         failures.values().stream().anyMatch(VaultException.RateLimited.class::isInstance);
     String message =

@@ -7,17 +7,21 @@ import vaultsnapshot.core.text.Json;
 /**
  * The response of {@code sys/leader}.
  *
- * @param isLeader whether the node is the leader
+ * @param isLeader whether the responding node is the leader
  * @param leaderAddress the leader's api_addr; empty without a leader, or if the listener hides it
- * @param appliedIndex the last Raft entry that the node has applied. Applied entries are replicated
- *     to a majority, so every current snapshot contains them. This isn't true of {@code
- *     raft_committed_index}, which in Vault is the last entry that a node has received.
+ * @param appliedIndex the index of the last Raft entry that the node has applied. Applied entries
+ *     are replicated to a majority, so every up-to-date snapshot contains them. {@code
+ *     raft_committed_index} gives no such guarantee, because in Vault it is the last entry that a
+ *     node has received
  */
 public record LeaderStatus(boolean isLeader, Optional<String> leaderAddress, long appliedIndex) {
 
-  /** Returns empty if the node doesn't use Raft. */
+  /**
+   * Parses a {@code sys/leader} response. Returns empty if it has no applied Raft index, as when
+   * the node doesn't use Raft.
+   */
   static Optional<LeaderStatus> read(JsonObject json) {
-    // A standby of OpenBao 2.6.1 omits the field.
+    // A missing is_self means false, because a standby of OpenBao 2.6.1 omits the field.
     boolean isLeader = Json.flag(json, "is_self").orElse(false);
     Optional<Long> applied = Json.wholeNumber(json, "raft_applied_index");
     if (applied.isEmpty()) {

@@ -7,8 +7,9 @@ import vaultsnapshot.core.config.VaultAddressParser;
 record NodeStatus(URI address, SealStatus seal, String clusterId, LeaderStatus leadership) {
 
   /**
-   * Returns whether a standby was reached through a port on this machine, such as that of {@code
-   * kubectl port-forward}. Then its leader's address is right, but may not work here.
+   * Returns whether this standby was reached through a tunnel such as {@code kubectl port-forward}:
+   * its address is a loopback address, but the leader's isn't. The leader's address is then valid
+   * within the cluster, but may be unreachable from this machine.
    */
   boolean isStandbyBehindTunnel() {
     return VaultAddressParser.isLoopback(address)

@@ -21,17 +21,19 @@ public record NodeStatusReader(RequestSender sender) {
   /**
    * Returns the status of a node that belongs to an unsealed Raft cluster.
    *
-   * @throws vaultsnapshot.core.vault.http.VaultException for every other node
+   * @throws vaultsnapshot.core.vault.http.VaultException if the node is unreachable, sealed,
+   *     uninitialized, removed or a disaster recovery secondary, or doesn't use Raft
    */
   NodeStatus status(URI address) throws VaultException, InterruptedException {
     requireUsable(address);
-    // Read the Raft index last, so that it is current.
+    // Call sys/leader last, so that the Raft index in its response is as recent as possible.
     return status(address, unsealedStatus(address), leadership(address));
   }
 
   /**
-   * Like {@link #status}, for an address that can lead to several nodes. Returns the leader's
-   * status if the address leads to it, or a standby's.
+   * Returns a node's status at an address that can lead to several nodes, such as a load balancer.
+   * Reconnects until it reaches the active node, and returns a standby's status if that doesn't
+   * succeed.
    */
   NodeStatus search(URI address) throws VaultException, InterruptedException {
     LeaderStatus leadership = findLeader(address);
@@ -40,7 +42,8 @@ public record NodeStatusReader(RequestSender sender) {
   }
 
   /**
-   * Returns the seal status of any unsealed node, because a sealed one doesn't know its cluster.
+   * Returns the seal status of an unsealed node at this address, reconnecting if a load balancer
+   * picks a sealed node. A sealed node doesn't report its cluster's ID and name.
    */
   public SealStatus clusterSeal(URI address) throws VaultException, InterruptedException {
     return askServingNode(() -> unsealedStatus(address));
@@ -57,8 +60,8 @@ public record NodeStatusReader(RequestSender sender) {
   }
 
   /**
-   * Retries on new connections while a load balancer routes to sealed, uninitialized or removed
-   * nodes.
+   * Runs a request, and retries it on new connections while a load balancer routes it to sealed,
+   * uninitialized or removed nodes. A request that is pinned to one node isn't retried.
    */
   private <T> T askServingNode(Question<T> question) throws VaultException, InterruptedException {
     for (int i = 1; i < HttpTransport.TRIES_THROUGH_BALANCER && sender.pin().isEmpty(); i++) {
@@ -108,15 +111,16 @@ public record NodeStatusReader(RequestSender sender) {
   }
 
   /**
-   * Returns the status of the leader if {@code address} leads to it, or of a standby.
+   * Reads {@code sys/leader} on new connections until the active node responds, and returns its
+   * response. If the address doesn't lead to the active node, returns a standby's response.
    *
    * <p>Each connection through a load balancer, or to a DNS name with several IP addresses, can
    * lead to another node. The last connection stays open, so the next requests reach the same node.
    */
   public LeaderStatus findLeader(URI address) throws VaultException, InterruptedException {
     if (sender.pin().isPresent()) {
-      // A pinned session must not switch leaders, and a search would close its verified
-      // connections.
+      // Don't search if requests are pinned to one node. They must not move to a new leader, and a
+      // search would close the connections that are verified to reach the pinned node.
       return leadership(address);
     }
     Instant limit = Instant.now().plus(MAX_SEARCH_TIME);
@@ -132,7 +136,7 @@ public record NodeStatusReader(RequestSender sender) {
         }
         standby = Optional.of(status);
       } catch (VaultException unusable) {
-        // The next node may be the leader.
+        // Keep trying, because the next connection may reach the leader.
       }
       sender.transport().connectToOtherNodes(start);
     }
@@ -158,14 +162,16 @@ public record NodeStatusReader(RequestSender sender) {
   /** Returns the node's health, or throws if the node is neither active nor a standby. */
   private VaultResponse requireUsable(URI address) throws VaultException, InterruptedException {
     VaultResponse response = sender.send(address, VaultRequest.of(VaultOperation.HEALTH));
-    // Load balancers and quotas send the same status codes, but without this field.
+    // Trust the status code only if the body is Vault's health JSON. Load balancers and rate limit
+    // quotas send the same codes, such as 429 and 503, but without "initialized".
     if (response.json().flatMap(json -> Json.flag(json, "initialized")).isEmpty()) {
       response.requireSuccess();
       throw VaultOperation.HEALTH.missing(address, "health status");
     }
     String problem =
         switch (response.status()) {
-          // Active, standby, performance standby, and standby that can't reach the active node.
+          // Usable nodes: active (200), standby (429), performance standby (473), and a standby
+          // that can't reach the active node (474).
           case 200, 429, 473, 474 -> "";
           case 472 ->
               "is a disaster recovery secondary (472), which has no snapshots. Set VAULT_ADDR to the primary cluster";
@@ -179,7 +185,8 @@ public record NodeStatusReader(RequestSender sender) {
       return response;
     }
     String message = VaultOperation.HEALTH.at(address) + "the node " + problem;
-    // All nodes of a secondary respond alike, so another node wouldn't help.
+    // CannotServe makes the caller try another node. That wouldn't help for a disaster recovery
+    // secondary, all of whose nodes return 472.
     throw response.status() == 472
         ? new VaultException(message)
         : new VaultException.CannotServe(message, false);

@@ -9,10 +9,11 @@ import vaultsnapshot.core.text.Json;
  *
  * @param type the type of the seal, such as {@code shamir} or {@code awskms}
  * @param shares the number of unseal or recovery keys
- * @param threshold the number of keys that are needed
- * @param clusterId empty while the node is sealed
- * @param clusterName empty while the node is sealed, or if the listener hides it
- * @param version empty if the listener hides it
+ * @param threshold how many of the unseal or recovery keys make a quorum
+ * @param clusterId the cluster's ID; empty while the node is sealed
+ * @param clusterName the cluster's name; empty while the node is sealed, or if the listener hides
+ *     it
+ * @param version the server's version; empty if the listener hides it
  */
 public record SealStatus(
     boolean initialized,
@@ -25,7 +26,9 @@ public record SealStatus(
     Optional<String> storageType,
     String version) {
 
-  /** Returns empty if {@code json} isn't a seal status. */
+  /**
+   * Parses a {@code sys/seal-status} response. Returns empty if {@code json} isn't such a response.
+   */
   static Optional<SealStatus> read(JsonObject json) {
     return Json.flag(json, "sealed")
         .map(sealed ->

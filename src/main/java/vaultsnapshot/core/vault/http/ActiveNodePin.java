@@ -9,7 +9,8 @@ import org.apache.hc.core5.http.io.HttpClientConnection;
 import vaultsnapshot.core.text.Json;
 
 /**
- * Ties requests to one active node, for as long as that node stays active.
+ * Pins requests to one active node, so that they never move to another node, even after an
+ * election.
  *
  * <p>Behind a load balancer, each connection can lead to another node, and an OpenBao standby
  * responds with its own in-flight requests, metrics and data. So a pinned request is only sent on a
@@ -20,19 +21,23 @@ public final class ActiveNodePin {
   private final Set<HttpClientConnection> proven = ConcurrentHashMap.newKeySet();
 
   /**
-   * The pinned node's cluster address and {@code active_time}, from the first response of an active
-   * node.
+   * The identity of the pinned node: its cluster address and {@code active_time}, from the first
+   * {@code sys/leader} response of an active node. It is empty until that response arrives.
    */
   private Optional<String> leadership = Optional.empty();
 
   private int closedInARow;
 
-  /** Returns whether a response of {@code sys/leader} comes from the pinned node. */
+  /**
+   * Returns whether a response of {@code sys/leader} comes from the pinned node. The first active
+   * node that responds becomes the pinned node.
+   */
   public synchronized boolean accepts(JsonObject leader) {
     if (!Json.flag(leader, "is_self").orElse(false)) {
       return false;
     }
-    // Nodes can share an api_addr, and a listener can hide all addresses.
+    // Identify the node by its cluster address and the time at which it became active. Nodes can
+    // share an api_addr, and a listener can hide all addresses.
     Optional<String> reported =
         Optional.of(leader.get("leader_cluster_address") + " " + leader.get("active_time"));
     if (leadership.isEmpty()) {
@@ -42,16 +47,23 @@ public final class ActiveNodePin {
   }
 
   /**
-   * Returns whether a connection must first be verified with {@code sys/leader}. That is impossible
-   * behind a proxy without keep-alive, but such a proxy routes each request separately, which the
-   * caller checks for.
+   * Returns whether a {@code sys/leader} request must verify this connection before it carries a
+   * pinned request.
+   *
+   * <p>Verification stops after three connections in a row were closed after that request, as
+   * behind a proxy without keep-alive, where no connection could ever be verified. Such a proxy
+   * routes each request separately, so the caller's check for that kind of load balancer covers it.
    */
   synchronized boolean needsProof(HttpClientConnection connection) {
     boolean hasKeepAlive = closedInARow < 3;
     return hasKeepAlive && !proven.contains(connection);
   }
 
-  /** Returns whether the connection on which this response arrived may carry pinned requests. */
+  /**
+   * Verifies a connection with the {@code sys/leader} response that arrived on it, and remembers
+   * the result. Returns true if the response comes from the pinned node and the connection stays
+   * open, so that it may carry pinned requests.
+   */
   synchronized boolean prove(
       HttpClientConnection connection, JsonObject leader, boolean staysOpen) {
     boolean isPinnedNode = accepts(leader);
@@ -62,7 +74,7 @@ public final class ActiveNodePin {
     return isPinnedNode && staysOpen;
   }
 
-  /** Returns the failure for an address at which the pinned node is no longer found. */
+  /** Returns the exception that says that an address no longer leads to the active node. */
   public static VaultException lostAt(URI address) {
     return VaultException.temporary(
         VaultOperation.LEADER.at(address)

@@ -6,7 +6,10 @@ import java.io.InputStream;
 import java.net.Socket;
 import org.jspecify.annotations.Nullable;
 
-/** Reads ahead, because Java's TLS makes two system calls for each record of at most 16 KB. */
+/**
+ * A socket with a buffered input stream. Without the buffer, Java's TLS makes two system calls for
+ * each TLS record, which holds at most 16 KB.
+ */
 final class BufferedSocket extends Socket {
   private @Nullable InputStream buffered;
 

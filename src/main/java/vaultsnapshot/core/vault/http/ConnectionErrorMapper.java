@@ -23,7 +23,9 @@ import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.Failures;
 
-/** Turns connection errors into exceptions that say what to change. */
+/**
+ * Turns errors of connections to Vault into exceptions whose messages say how to fix the problem.
+ */
 public final class ConnectionErrorMapper {
   private static final String CLIENT_CERTIFICATE =
       "If the listener requires a client certificate, store a trusted one as client_cert and client_key in the Secrets Manager secret (command line: VAULT_CLIENT_CERT, VAULT_CLIENT_KEY)";
@@ -71,10 +73,12 @@ public final class ConnectionErrorMapper {
       case SocketTimeoutException _ -> late;
       case NoHttpResponseException _ ->
           "the server closed the connection without a response. Check the logs of the node and of any load balancer in front of it";
-      // A server with TLS closes the connection when it gets a long request without TLS.
+      // Suggest https, because a TLS server closes the connection when it receives a long plaintext
+      // request.
       case SocketException _ when address.getScheme().equals("http") ->
           closed + "If the server uses TLS, set VAULT_ADDR to its https:// address";
-      // The server refuses a client certificate after the TLS handshake, and closes the connection.
+      // Suggest a client certificate, because a server can reject a missing or untrusted
+      // certificate by closing the connection after the TLS handshake.
       case SocketException _ when !operation.transfersSnapshot() -> closed + CLIENT_CERTIFICATE;
       default -> "the request failed: " + failure.getMessage();
     };
@@ -92,7 +96,8 @@ public final class ConnectionErrorMapper {
           case CertificateExpiredException _ -> "The server's certificate has expired. Renew it";
           case CertificateNotYetValidException _ ->
               "The server's certificate isn't valid yet. Check the clocks of this machine and of the CA. If the certificate's start date is wrong, reissue it";
-          // The JDK has no special exception for a wrong name. Its messages begin with "No ".
+          // The JDK has no separate exception for a certificate that doesn't match the host name,
+          // but those messages begin with "No ".
           case CertificateException _ when message.startsWith("No ") ->
               wrongName(settings, address);
           case SSLPeerUnverifiedException _ -> wrongName(settings, address);
@@ -119,8 +124,9 @@ public final class ConnectionErrorMapper {
   }
 
   /**
-   * Replaces exceptions that quote received data, which can contain a secret or a part of a
-   * snapshot.
+   * Returns an exception that is safe to show. An HTTP parsing error is replaced with a generic
+   * one, because it quotes received data, which can contain a secret or a part of a snapshot. Other
+   * exceptions are returned unchanged.
    */
   public static IOException withoutContent(IOException failure) {
     return failure instanceof ClientProtocolException

@@ -47,23 +47,25 @@ import vaultsnapshot.core.config.VaultSettings;
 /**
  * Sends single HTTP/1.1 requests, without redirects, retries, cookies or decompression.
  *
- * <p>Requests to one address reuse one connection. Additional connections are for revoking the
- * token while a failed download still occupies the first, and for recovering many secrets.
+ * <p>Consecutive requests to one address reuse one connection. More connections are opened only for
+ * concurrent requests, such as those that recover many secrets, or a token revocation while a
+ * failed download still occupies its connection.
  */
 public final class HttpTransport implements Closeable {
   public static final int MAX_PARALLELISM = 64;
 
   /**
-   * The pool only opens the connections that it needs. The limit is doubled, because a rejected
-   * request can need a second connection to look up the reason.
+   * The connection pool's limit for each address. It is twice the maximum parallelism, because a
+   * rate-limited request can need a second connection to look up why it was rejected. The pool
+   * opens only the connections that it needs.
    */
   private static final int CONNECTIONS_PER_ADDRESS = 2 * MAX_PARALLELISM;
 
   private static final int CONNECTIONS = 2 * CONNECTIONS_PER_ADDRESS;
 
   /**
-   * Enough tries to reach a given one of three nodes through a random load balancer, with 99.9%
-   * probability.
+   * The maximum number of attempts to reach the active node through a load balancer. If the
+   * balancer picks one of three nodes at random, this many succeed with 99.9% probability.
    */
   public static final int TRIES_THROUGH_BALANCER = 20;
 
@@ -86,7 +88,10 @@ public final class HttpTransport implements Closeable {
   private final Set<URI> vaultAddresses = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param parallelism how many reads and writes of data may be in flight at once
+   * Creates a transport with its own connection pool.
+   *
+   * @param parallelism how many data reads, writes and deletes may be in flight at once. Other
+   *     requests don't count
    */
   public HttpTransport(VaultSettings settings, int parallelism) {
     this.parallelism = parallelism;
@@ -118,7 +123,7 @@ public final class HttpTransport implements Closeable {
             .disableCookieManagement()
             .disableContentCompression()
             .disableAuthCaching()
-            // With connection state, Apache's client never reuses a connection that has a client
+            // Without this, Apache's client never reuses a connection that has a client
             // certificate.
             .disableConnectionState()
             .build();
@@ -131,7 +136,8 @@ public final class HttpTransport implements Closeable {
     http.setConfig(config(request));
     settings.headers().byName().forEach((name, value) -> http.addHeader(name, value.value()));
     http.setHeader(HttpHeaders.ACCEPT_ENCODING, "identity");
-    // With require_request_header, Vault Agent and Vault Proxy refuse requests without it.
+    // Vault Agent and Vault Proxy refuse requests without this header if require_request_header is
+    // set.
     http.setHeader("X-Vault-Request", "true");
     request.token().ifPresent(token -> http.setHeader("X-Vault-Token", token.value()));
     request
@@ -174,7 +180,8 @@ public final class HttpTransport implements Closeable {
       } catch (RequestExecutor.UnprovenConnectionException otherNode) {
         rotateAddressAndJitter(start);
       } catch (IllegalArgumentException invalidStatus) {
-        // The HTTP client throws this for status 000.
+        // The HTTP client throws IllegalArgumentException for a response with status 000. Report it
+        // like any other invalid response.
         throw new ClientProtocolException(invalidStatus);
       } finally {
         responded.putIfAbsent(address, false);
@@ -184,8 +191,9 @@ public final class HttpTransport implements Closeable {
   }
 
   /**
-   * Returns whether an address that a node has reported was tried, and has never responded. Behind
-   * a firewall, each further try takes a full timeout.
+   * Returns whether this is an address that a node advertised, and that was tried but has never
+   * responded. Callers avoid such an address, because behind a firewall each try takes a full
+   * timeout. Always returns false for a configured address.
    */
   public boolean isOutOfReach(URI address) {
     return !settings.addresses().contains(address) && !responded.getOrDefault(address, true);
@@ -195,13 +203,17 @@ public final class HttpTransport implements Closeable {
     return parallelism;
   }
 
-  /** Makes the next requests open new connections. A load balancer may choose other nodes. */
+  /**
+   * Closes the pool's idle connections, so that the next requests open new ones, for which a load
+   * balancer may choose other nodes.
+   */
   public void closeIdleConnections() {
     connections.closeIdle(TimeValue.ZERO_MILLISECONDS);
   }
 
   /**
-   * Like {@link #closeIdleConnections}, but also uses the next IP address of a DNS name.
+   * Gives the next request a chance to reach another node. Moves on to the next IP address of DNS
+   * names, sleeps briefly, and closes the idle connections.
    *
    * @param lastTryStart when the request that reached the wrong node began
    */
@@ -211,8 +223,9 @@ public final class HttpTransport implements Closeable {
   }
 
   /**
-   * With steady traffic through a round-robin load balancer, evenly spaced tries can all reach the
-   * same standby. A random delay of up to one try's duration breaks that rhythm.
+   * Makes new connections try the next IP address of a DNS name first, and sleeps for a random time
+   * of up to the last try's duration. Without that jitter, evenly spaced tries through a
+   * round-robin load balancer with steady traffic can all reach the same standby.
    */
   private void rotateAddressAndJitter(Instant lastTryStart) throws InterruptedException {
     firstIpAddress.incrementAndGet();
@@ -223,7 +236,7 @@ public final class HttpTransport implements Closeable {
 
   @Override
   public void close() {
-    // A graceful close of a TLS connection can wait for the server.
+    // Close immediately, because a graceful close of a TLS connection can wait for the server.
     client.close(CloseMode.IMMEDIATE);
   }
 
@@ -231,7 +244,6 @@ public final class HttpTransport implements Closeable {
     return RequestConfig.custom()
         .setResponseTimeout(timeout(request.operation().timeout(settings)))
         .setConnectionRequestTimeout(connectTimeout)
-        // Enable HTTP authentication only if the proxy has credentials.
         .setAuthenticationEnabled(settings.proxy().credentials().isPresent())
         .build();
   }
@@ -253,7 +265,10 @@ public final class HttpTransport implements Closeable {
     }
   }
 
-  /** Changes which of a name's IP addresses is tried first. */
+  /**
+   * A DNS resolver that rotates a name's IP addresses by {@code firstIpAddress}, so that a retry
+   * connects to another node.
+   */
   private final class RotatingResolver extends SystemDefaultDnsResolver {
     @Override
     public InetAddress[] resolve(String host) throws UnknownHostException {

@@ -15,9 +15,10 @@ import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.io.entity.StringEntity;
 
 /**
- * A response whose body isn't read yet.
+ * An HTTP response whose body hasn't been read yet.
  *
- * @param vaultAddresses the addresses at which Vault itself has responded so far
+ * @param vaultAddresses the client's shared set of addresses at which Vault itself, rather than a
+ *     gateway, has responded so far. It selects the advice if a gateway responds
  */
 public record OpenResponse(
     VaultRequest request,
@@ -26,7 +27,10 @@ public record OpenResponse(
     ClassicHttpResponse response,
     Set<URI> vaultAddresses)
     implements Closeable {
-  /** By default, Vault accepts secrets up to this size. Most responses are small. */
+  /**
+   * The largest response body that is read into memory, in MiB. It matches Vault's default limit
+   * for a request, and so for a secret. Most responses are small.
+   */
   private static final int MAX_BODY_MIB = 32;
 
   public int status() {
@@ -69,7 +73,8 @@ public record OpenResponse(
   }
 
   /**
-   * Returns the exception for a response of a gateway or another server.
+   * Returns the exception that says that this response came from a gateway or another server, and
+   * not from Vault.
    *
    * @param answer a description of the response, such as "a web page"
    */
@@ -77,7 +82,10 @@ public record OpenResponse(
     return request.operation().notFromVault(address, answer, vaultAddresses.contains(address));
   }
 
-  /** Throws if the node is sealed, uninitialized or removed. The body stays readable. */
+  /**
+   * Throws if this response says that the node is sealed, uninitialized or removed. Otherwise, the
+   * body can still be read.
+   */
   OpenResponse requireServingNode() throws IOException {
     if (status() == 500 || status() == 503) {
       VaultResponse error = peek();
@@ -95,17 +103,18 @@ public record OpenResponse(
   }
 
   /**
-   * Returns whether a rate limit has rejected the request. The body stays readable.
+   * Returns whether a rate limit has rejected the request. The body can still be read afterwards.
    *
-   * <p>Reading a rejection to its end keeps the connection open. Behind a load balancer, a new one
-   * could lead to a standby.
+   * <p>This method reads the body of a 429 to its end, so that the connection can be reused. Behind
+   * a load balancer, a new connection could lead to a standby.
    */
   boolean isRateLimited() throws IOException {
     if (status() != 429) {
       return false;
     }
     VaultResponse rejection = peek();
-    // A standby reports its health with 429 too, but without errors.
+    // For sys/health, a 429 without an "errors" field isn't a rate limit. It is a standby's normal
+    // status.
     return !request.path().equals(VaultOperation.HEALTH.path()) || rejection.hasErrors();
   }
 
@@ -117,8 +126,8 @@ public record OpenResponse(
   }
 
   /**
-   * Closes the connection unless the body was read completely. Otherwise the HTTP client would read
-   * the rest of the body.
+   * Closes the response. If the body wasn't read completely, this closes the connection too,
+   * because the HTTP client would otherwise download the rest of the body.
    */
   @Override
   public void close() {
@@ -126,11 +135,14 @@ public record OpenResponse(
     try {
       response.close();
     } catch (IOException expected) {
-      // abort() closed the connection.
+      // Closing the response can fail, because abort() has already closed the connection.
     }
   }
 
-  /** Vault sends seconds. Dates, which some proxies send, are ignored. */
+  /**
+   * Returns the delay in the Retry-After header, or zero. Only a number of seconds is supported,
+   * which is what Vault sends. A date, which some proxies send, is ignored.
+   */
   private Duration retryAfter() {
     return header("Retry-After")
         .map(String::strip)
@@ -139,7 +151,7 @@ public record OpenResponse(
         .orElse(Duration.ZERO);
   }
 
-  /** Leaves out the headers, which can contain a token. */
+  /** Describes only the request's operation and path, because the headers can contain a token. */
   @Override
   public String toString() {
     return request.toString();

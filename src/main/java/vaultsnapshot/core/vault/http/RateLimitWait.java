@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * How long requests wait for a rate limit quota. Vault doesn't process a request that it rejects
- * with 429, so retrying is always safe.
+ * Decides whether and when to retry a request that a rate limit quota has rejected. Vault doesn't
+ * process a request that it rejects with 429, so retrying is always safe.
  */
 public final class RateLimitWait {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
@@ -22,16 +22,18 @@ public final class RateLimitWait {
   private final AtomicBoolean hasWaited = new AtomicBoolean();
 
   /**
-   * Set once a request has reached the wait limit, so that thousands of others fail without
-   * waiting.
+   * Whether a request has waited for the whole time limit without success. From then on, rejected
+   * requests fail at once, so that thousands of them don't each wait as long.
    */
   private volatile boolean wasInVain;
 
   /**
-   * Creates the wait that all requests of a client share.
+   * Creates a retry policy that all requests of a client share.
    *
-   * @param limit how long one request waits
-   * @param isBlocked whether the quota lets nothing through. It is only asked before the first wait
+   * @param limit how long one request may keep retrying
+   * @param isBlocked the check whether the quota lets no request through at all, as during a pause,
+   *     so that waiting is pointless. It is only called until a request has waited for the first
+   *     time
    */
   public RateLimitWait(Duration limit, BooleanSupplier isBlocked, Runnable onFirstWait) {
     this.isBlocked = isBlocked;
@@ -69,7 +71,10 @@ public final class RateLimitWait {
     Thread.sleep(nextPause(firstTry));
   }
 
-  /** Backs off, because the server logs every rejected request. */
+  /**
+   * Returns the delay before the next retry. It grows with the time already waited, because the
+   * server logs every rejected request.
+   */
   private static Duration nextPause(Instant firstTry) {
     long waited = Duration.between(firstTry, Instant.now()).toMillis();
     return Duration.ofMillis(

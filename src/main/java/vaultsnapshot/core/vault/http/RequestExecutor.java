@@ -22,10 +22,11 @@ import vaultsnapshot.core.text.Json;
 
 /**
  * Sends one request on an open connection. This is the only layer that knows which connection a
- * request uses, so it verifies the connections of pinned requests.
+ * request uses. So for a request that is pinned to the active node, this class first verifies with
+ * {@code sys/leader} that the connection leads to that node.
  */
 final class RequestExecutor extends HttpRequestExecutor {
-  /** The context's attribute for a {@link Pinned}. */
+  /** The name of the {@code HttpContext} attribute that holds a request's {@link Pinned} marker. */
   static final String PINNED = "vaultsnapshot.pinned";
 
   private static final int MAX_PROOF_BYTES = 64 << 10;
@@ -35,11 +36,14 @@ final class RequestExecutor extends HttpRequestExecutor {
   /**
    * Marks a request that may only use a connection verified to reach the pinned node.
    *
-   * @param path the request's path without a gateway's prefix
+   * @param path the request's Vault API path, without a gateway's path prefix
    */
   record Pinned(ActiveNodePin pin, String path) {}
 
-  /** The request wasn't sent. The HTTP client closes the connection after any exception. */
+  /**
+   * Thrown instead of sending a pinned request, if its connection couldn't be verified to lead to
+   * the pinned node. The HTTP client then closes the connection, as it does after any exception.
+   */
   static final class UnprovenConnectionException extends IOException {}
 
   RequestExecutor(VaultSettings settings) {
@@ -60,7 +64,8 @@ final class RequestExecutor extends HttpRequestExecutor {
       ClassicHttpResponse leader =
           super.execute(leaderRequest(request, path), connection, null, context);
       if (leader.getCode() == 429 || leader.getCode() == 407) {
-        // The caller waits for the quota, or logs in to the proxy, and then repeats its request.
+        // Return the rejection of sys/leader as if it were the response to the actual request. The
+        // caller then waits for the quota (429) or authenticates to the proxy (407), and retries.
         return leader;
       }
       boolean staysOpen = DefaultConnectionReuseStrategy.INSTANCE.keepAlive(null, leader, context);
@@ -70,22 +75,24 @@ final class RequestExecutor extends HttpRequestExecutor {
     }
     ClassicHttpResponse response = super.execute(request, connection, informationCallback, context);
     if (opensTunnel && isRefusal(request, response)) {
-      // The HTTP client would return the proxy's refusal as Vault's response.
+      // Throw, because the HTTP client would otherwise return the proxy's refusal as if it were
+      // Vault's response.
       throw new ConnectException("the proxy returned " + response.getCode());
     }
     if (response.getCode() == 307) {
-      // This connection leads to a standby. Through a load balancer, the next one may not.
+      // A redirect shows that this connection leads to a standby, so don't reuse it. Through a load
+      // balancer, a new connection may reach the active node.
       response.setHeader(HttpHeaders.CONNECTION, "close");
     }
-    // The headers of a snapshot can take minutes, because Vault reads its whole database first. The
-    // body gets a shorter timeout.
+    // Switch to the timeout for reading the body. The timeout for a snapshot's headers is much
+    // longer, because Vault reads its whole database before it sends them.
     connection.setSocketTimeout(HttpTransport.timeout(settings.timeouts().stall()));
     return response;
   }
 
   /**
-   * Builds the {@code sys/leader} request, with the path prefix and headers that a gateway or proxy
-   * needs.
+   * Builds the {@code sys/leader} request that verifies a connection. It copies the original
+   * request's path prefix and headers, which a gateway or proxy needs, but not its token.
    */
   private static ClassicHttpRequest leaderRequest(ClassicHttpRequest request, String path) {
     String prefix = request.getPath().substring(0, request.getPath().length() - path.length());

@@ -24,8 +24,8 @@ import vaultsnapshot.core.tasks.BoundedCall;
  *
  * <p>A Vault standby returns 307 with the leader's address if it can't serve a request.
  *
- * @param deadline when all requests end
- * @param pin the only node that may get the requests
+ * @param deadline the time at which any unfinished request is aborted
+ * @param pin the restriction of all requests to one active node; empty if any node may receive them
  */
 public record RequestSender(
     HttpTransport transport,
@@ -36,8 +36,8 @@ public record RequestSender(
   private static final int MAX_ADDRESSES = 4;
 
   /**
-   * Limits redirects to the same address. If api_addr is a load balancer, standbys redirect back to
-   * it, and it picks a node again.
+   * The number of requests after which a redirect back to the same address is no longer followed.
+   * If api_addr is a load balancer, standbys redirect back to it, and it picks a node again.
    */
   private static final int MAX_REQUESTS_TO_BALANCER = 10;
 
@@ -58,7 +58,10 @@ public record RequestSender(
     return new RequestSender(transport, trustedHosts, deadline, rateLimitWait, other);
   }
 
-  /** Reads a response on the thread that sent the request. */
+  /**
+   * Turns an open response into a value. It runs on the worker thread that sent the request, so the
+   * deadline also applies to reading the body.
+   */
   @FunctionalInterface
   public interface Reader<T> {
     T read(OpenResponse response) throws IOException;
@@ -82,9 +85,10 @@ public record RequestSender(
   }
 
   /**
-   * Sends a request that changes the cluster, so it must not be repeated blindly.
+   * Sends a request that changes the cluster, and distinguishes a clear failure from an unknown
+   * outcome, after which the request must not simply be repeated.
    *
-   * @throws UnclearChangeException if the cluster may have been changed
+   * @throws UnclearChangeException if the request failed, but the cluster may have been changed
    */
   public void sendChange(URI address, VaultRequest request)
       throws IOException, InterruptedException {
@@ -102,7 +106,8 @@ public record RequestSender(
   /**
    * Sends a request and reads the response with {@code reader}.
    *
-   * @param reader must close the response or return it, unless it throws
+   * @param reader the function that reads the response. Unless it throws, it must close the
+   *     response, or return an object through which the caller closes it
    */
   public <T> T send(URI first, VaultRequest request, Reader<T> reader)
       throws VaultException, InterruptedException {
@@ -136,10 +141,12 @@ public record RequestSender(
   }
 
   /**
-   * Retries on new connections until a load balancer picks a usable node. A standby's redirect
-   * often leads to an unreachable address, and a sealed, uninitialized or removed node says nothing
-   * about the cluster. Neither has processed the request, so a retry is safe. A gateway's own error
-   * gives no such guarantee, so it is never retried.
+   * Sends a request, and retries it on new connections until a load balancer picks a usable node.
+   *
+   * <p>Two outcomes are retried: a standby's redirect to an unreachable or untrusted address, and
+   * an error from a sealed, uninitialized or removed node, since other nodes may be fine. In both
+   * cases no node has processed the request, so a retry is safe. A gateway's own error gives no
+   * such guarantee, so it is never retried.
    */
   private <T> T reachActiveNode(URI first, VaultRequest request, Reader<T> reader)
       throws VaultException, InterruptedException {
@@ -205,10 +212,11 @@ public record RequestSender(
   }
 
   /**
-   * Sends a large body that can be read only once. It waits for the node's 100 Continue, so that
-   * the node can refuse the request before gigabytes are sent.
+   * Sends a large body that can be read only once. The client waits for the node's 100 Continue, so
+   * that the node can refuse the request before gigabytes are sent.
    *
-   * @param isUnread whether the body is still untouched, so that a rejected request can be repeated
+   * @param isUnread the check whether nothing has been read from the body yet. Only then can a
+   *     rate-limited request be retried
    */
   public VaultResponse upload(
       URI address, VaultRequest request, HttpEntity body, BooleanSupplier isUnread)
@@ -223,9 +231,9 @@ public record RequestSender(
     http.setEntity(body);
     http.setConfig(RequestConfig.copy(http.getConfig()).setExpectContinueEnabled(true).build());
     if (rateLimitWait.hasWaited()) {
-      // On a keep-alive connection, Vault consumes part of the body before it responds with 429,
-      // which prevents a retry. Close the connection only if a quota was hit, because behind a load
-      // balancer, only this connection leads to the same node.
+      // Send "Connection: close", because on a keep-alive connection Vault consumes part of the
+      // body before it responds with 429, which prevents a retry. Do so only once a quota has been
+      // hit, because behind a load balancer, a new connection may lead to another node.
       http.setHeader(HttpHeaders.CONNECTION, "close");
     }
     return exchange(address, request, http, reader)
@@ -267,12 +275,14 @@ public record RequestSender(
     String prefix = request.operation().at(response.address());
     String location = response.header("Location").orElse("");
     String leader = location.substring(0, Math.max(0, location.length() - request.path().length()));
-    // The address of a login page can end with the request's path too, as a parameter.
+    // Vault's own redirect is a 307 to the leader's address plus the request's path. Also reject a
+    // query, because a login page's URL can end with that path too, as a parameter.
     if (response.status() < 307 || !location.endsWith(request.path()) || leader.contains("?")) {
       throw response.notFromVault(
           "a redirect with status %s, probably to a login page".formatted(response.status()));
     }
-    // A gateway can have one path for each node, and the redirect doesn't say which.
+    // A gateway can have one path prefix for each node, and the redirect doesn't say which is the
+    // leader's. So pick a candidate that hasn't been tried yet.
     List<URI> targets = checkLeader(prefix, response.address(), leader);
     URI target =
         targets.stream()
@@ -296,10 +306,12 @@ public record RequestSender(
   }
 
   /**
-   * Returns the addresses that can lead to the leader, if it is trusted.
+   * Returns the addresses that can lead to the leader that a redirect points to. If the leader's
+   * address is invalid or untrusted, throws a retryable exception.
    *
-   * <p>Only the active node gets requests with tokens. So if it redirects, another node became
-   * active, or a load balancer chose a standby. Another attempt can succeed.
+   * <p>A retry can succeed, because requests with a token are only sent to the node that was found
+   * to be active. A redirect therefore means that another node has become active, or that a load
+   * balancer chose a standby.
    */
   private List<URI> checkLeader(String prefix, URI node, String leader) throws VaultException {
     try {

@@ -23,8 +23,8 @@ import vaultsnapshot.core.config.ClientCertificate;
 import vaultsnapshot.core.config.VaultSettings;
 
 /**
- * Creates TLS sockets with the configured CAs, server name and client certificate. They always
- * compare the server's name with its certificate.
+ * Creates TLS sockets with the configured CAs, server name and client certificate. Host name
+ * verification is always enabled.
  */
 public final class TlsSockets {
   private static final char[] NO_PASSWORD = {};
@@ -35,7 +35,8 @@ public final class TlsSockets {
     SSLContext context = context(settings.caCertificates(), settings.clientCertificate());
     TlsSocketStrategy checkedByJvm =
         new DefaultClientTlsStrategy(context, HostnameVerificationPolicy.BUILTIN, null);
-    // The JVM refuses all names with an underscore.
+    // The JVM's host name verification rejects every name with an underscore, so Apache's verifier
+    // checks those names.
     TlsSocketStrategy checkedByClient =
         new DefaultClientTlsStrategy(
             context, HostnameVerificationPolicy.CLIENT, new DefaultHostnameVerifier());
@@ -46,7 +47,8 @@ public final class TlsSockets {
         return (name.contains("_") ? checkedByClient : checkedByJvm)
             .upgrade(socket, name, port, attachment, http);
       } catch (SSLException failure) {
-        // Only an SSLHandshakeException tells the caller that no request was sent.
+        // Rethrow as SSLHandshakeException, because only that type tells the caller that no request
+        // was sent.
         throw new SSLHandshakeException(failure.getMessage(), failure);
       }
     };

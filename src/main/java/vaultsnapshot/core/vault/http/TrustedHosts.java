@@ -16,9 +16,9 @@ import vaultsnapshot.core.config.VaultSettings;
 /**
  * Decides whether a host that a node reports as the leader may receive tokens and passwords.
  *
- * <p>Trusted hosts are those of the configured addresses and those that match the secret's
- * allowed_hosts. If ca_cert contains a private root CA, every host is trusted, because the
- * connection succeeds only if this CA certified the host.
+ * <p>A host is trusted if it is the host of a configured address, or matches allowed_hosts in the
+ * Secrets Manager secret. If ca_cert contains only private CAs, including their roots, every host
+ * is trusted, because a connection succeeds only if one of these CAs certified the host.
  *
  * <p>A gateway can serve other applications at its other paths. So an address with a path is
  * trusted only if it is configured, and the same host and port without that path isn't trusted.
@@ -26,9 +26,9 @@ import vaultsnapshot.core.config.VaultSettings;
 public record TrustedHosts(VaultSettings settings) {
 
   /**
-   * Checks the leader's address that a node reports.
+   * Checks that the leader's address that a node reports is valid and trusted.
    *
-   * @param prefix the beginning of error messages
+   * @param prefix the text with which error messages begin
    * @param node the node that reports the address
    * @return the addresses that can lead to the leader, as in {@link #locate}
    * @throws VaultException if the address is invalid or its host isn't trusted
@@ -59,9 +59,12 @@ public record TrustedHosts(VaultSettings settings) {
   }
 
   /**
-   * Returns where to reach a node that reports this address. Vault's redirects drop the path of
-   * api_addr, and many clusters don't set one. So a configured gateway's address without a path
-   * maps to that gateway's configured addresses. Any other address is returned unchanged.
+   * Returns the addresses that can lead to a node that advertises the address {@code reported}.
+   *
+   * <p>Usually, that is only the reported address. But a node behind a gateway may be reported
+   * without the gateway's path prefix, because Vault's redirects drop the path of api_addr, and
+   * many clusters don't set a path there. For such an address, the result is all configured
+   * addresses that add a path to it.
    */
   public List<URI> locate(URI reported) {
     URI address = normalized(reported);
@@ -97,8 +100,10 @@ public record TrustedHosts(VaultSettings settings) {
   }
 
   /**
-   * A public CA certifies any host, so its certificates don't prove that a host is trusted. An
-   * intermediate certificate doesn't show whether its CA is public, so its root must be there too.
+   * Returns whether all configured CAs are private, so that a valid certificate proves that its
+   * host is trusted. A public CA, meaning one in the JVM's trust store, certifies anyone's host. An
+   * intermediate certificate doesn't show whether its root is public, so the root must be
+   * configured too.
    */
   private boolean hasPrivateCa() {
     List<X509Certificate> cas = settings.caCertificates();

@@ -2,10 +2,15 @@ package vaultsnapshot.core.vault.http;
 
 import java.io.IOException;
 
-/** A change of the cluster may or may not have been made, because Vault sent no clear response. */
+/**
+ * Thrown if a request may or may not have changed the cluster, because Vault sent no clear
+ * response.
+ */
 public final class UnclearChangeException extends IOException {
   /**
-   * @param hint what the user should check
+   * Creates an exception with the failure's message, followed by a hint.
+   *
+   * @param hint the advice on what to check before repeating the request
    */
   public UnclearChangeException(VaultException failure, String hint) {
     super(failure.getMessage() + ". " + hint, failure);

@@ -2,40 +2,52 @@ package vaultsnapshot.core.vault.http;
 
 import java.util.List;
 
-/** Says what to change after an error that Vault reports. */
+/** Provides the advice that is appended to the error messages of failed Vault requests. */
 public final class VaultErrorHints {
-  /** What to change if a load balancer also uses standbys. */
+  /** The advice for a load balancer that also routes requests to standbys. */
   public static final String BALANCER =
       "If VAULT_ADDR is a load balancer, configure it to route only to the active node: use /v1/sys/health without standbyok as the health check";
 
-  /** What to change if a port on this machine leads to a standby. */
+  /** The advice for a local port forward, such as kubectl's, that leads to a standby. */
   public static final String TUNNEL =
       "VAULT_ADDR is a local port that forwards to a standby. Forward it to the active node instead. On Kubernetes, run: kubectl port-forward service/vault-active 8200";
 
-  /** What to change if another server responds instead of Vault. */
+  /**
+   * The advice for a response that isn't Vault's, from an address at which Vault has never
+   * responded.
+   */
   static final String ADDRESS =
       "Check the host, port and path in VAULT_ADDR, and that any gateway in front of Vault forwards this request. If the gateway requires authentication, set its headers in VAULT_HEADERS (for the Lambda function, 'headers' in the Secrets Manager secret)";
 
-  /** Like {@link #ADDRESS}, if Vault itself has responded at the address before. */
+  /**
+   * The advice for a response that isn't Vault's, from an address at which Vault has responded
+   * before.
+   */
   static final String GATEWAY =
       "Vault responded to earlier requests at this address, so a gateway in front of it replaced Vault's response or rejected this request. Turn off the gateway's custom error pages for Vault, and check its limits on paths, methods and requests. If the gateway requires authentication, check its headers in VAULT_HEADERS (for the Lambda function, 'headers' in the Secrets Manager secret)";
 
   /** The placeholder for an error response without any messages. */
   static final String NO_MESSAGE = "no error message from Vault";
 
-  /** The command for a token that lasts as long as backups renew it. */
+  /**
+   * The command that creates a periodic orphan token for the backup function. Such a token stays
+   * valid for as long as backups renew it.
+   */
   public static final String CREATE_TOKEN =
       "vault token create -orphan -period=768h -policy=snapshot";
 
   private static final String UNKNOWN_TOKEN =
       "The token has expired, was revoked, or belongs to another cluster";
 
-  /** What to change if the token is invalid. OpenBao's error doesn't state this cause. */
+  /**
+   * The advice for an invalid token. OpenBao's error message doesn't say that the token is the
+   * cause.
+   */
   public static final String INVALID_TOKEN =
       UNKNOWN_TOKEN
           + ". On the command line, run 'vault login' again, and update or unset VAULT_TOKEN if it is set";
 
-  /** What to change if Vault's message contains {@code errorPart}. */
+  /** The advice to give if Vault's error message contains {@code errorPart}. */
   private record Hint(String errorPart, String text) {}
 
   private static final String NOT_RAFT =
@@ -81,7 +93,9 @@ public final class VaultErrorHints {
 
   private VaultErrorHints() {}
 
-  /** Returns the hint, or an empty string if Vault's message is clear enough. */
+  /**
+   * Returns advice on how to fix an error, or an empty string if Vault's message is clear enough.
+   */
   public static String of(VaultOperation operation, int status, String errors) {
     if (operation.path().contains("/raft/") && isUnsupported(errors)) {
       return NOT_RAFT;
@@ -97,7 +111,8 @@ public final class VaultErrorHints {
     if (status == 504 && operation.transfersSnapshot()) {
       return "A load balancer or proxy in front of Vault timed out. Vault can take minutes to respond when it takes or restores a snapshot. Increase the timeout of the load balancer or proxy, for example to 10 minutes, or connect to the nodes directly";
     }
-    // sys/health exists on every server and needs no token, so the path must be wrong.
+    // A 403 or 404 from sys/health means that the request reached Vault at a wrong path, because
+    // that endpoint exists on every server and needs no token.
     if (operation == VaultOperation.HEALTH && (status == 403 || status == 404)) {
       return "Vault received the request at the wrong path. Check that the path in VAULT_ADDR doesn't end with /v1. If a gateway serves Vault under a path prefix, such as /vault, the gateway must strip that prefix";
     }
@@ -124,7 +139,11 @@ public final class VaultErrorHints {
     };
   }
 
-  /** Adapts the hint for a 403, because 'vault login' only replaces the token of a person. */
+  /**
+   * Adapts the advice for a 403 to where the token came from. Running 'vault login' only helps with
+   * a CLI user's own token, not with a token from the function's login or its Secrets Manager
+   * secret.
+   */
   static String forOrigin(String hint, VaultRequest.TokenOrigin origin) {
     String cause = hint.equals(INVALID_TOKEN) ? UNKNOWN_TOKEN : hint;
     return switch (origin) {

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.errors.ExplainedException;
 
 /**
- * A request to Vault failed. The message contains the address, the operation, the error and what to
- * change.
+ * A failed request to Vault. The message contains the address, the operation, the error, and how to
+ * fix it.
  */
 public sealed class VaultException extends ExplainedException {
   private final boolean unanswered;
@@ -43,7 +43,7 @@ public sealed class VaultException extends ExplainedException {
   }
 
   /**
-   * Returns a failure of the connection.
+   * Returns a transient failure caused by a connection that failed or broke.
    *
    * @param sent whether the request may have reached the node
    */
@@ -82,14 +82,17 @@ public sealed class VaultException extends ExplainedException {
     }
   }
 
-  /** An upload broke off before its end, so the node has ignored it. */
+  /**
+   * The upload of a snapshot for a restore broke off before its end, so the node has restored
+   * nothing.
+   */
   public static final class CutOff extends VaultException {
     public CutOff(String message, VaultException cause) {
       super(message, cause);
     }
   }
 
-  /** A control group holds the request until someone approves it. */
+  /** A Vault Enterprise control group holds the request until someone approves it. */
   public static final class AwaitsApproval extends VaultException {
     AwaitsApproval(String message) {
       super(message);

@@ -68,8 +68,8 @@ public enum VaultOperation {
   }
 
   /**
-   * Returns whether the request concerns the node that receives it, so it must not be retried on
-   * another node.
+   * Returns whether the request concerns the particular node that receives it, as a health check or
+   * an unseal does. Such a request must not be retried on another node.
    */
   boolean isForOneNode() {
     return switch (this) {
@@ -89,26 +89,36 @@ public enum VaultOperation {
   /** Returns the maximum wait for the response headers. */
   Duration timeout(VaultSettings settings) {
     return switch (this) {
-      // Keep this short, because the search for the active node waits for every node.
+      // Use a short timeout, because the search for the active node waits for every node.
       case HEALTH, SEAL_STATUS, LEADER -> Duration.ofSeconds(10);
-      // A joining node waits for the leader's challenge before it responds.
+      // Allow more time, because a joining node waits for the leader's challenge before it
+      // responds.
       case JOIN, BOOTSTRAP -> Duration.ofMinutes(2);
       default ->
           transfersSnapshot() ? settings.timeouts().firstByte() : settings.timeouts().stall();
     };
   }
 
-  /** Returns the beginning of an error message: the address and the operation. */
+  /**
+   * Returns the prefix for an error message about this operation, such as "https://vault:8200
+   * (login): ".
+   */
   public String at(URI address) {
     return address + " (" + label + "): ";
   }
 
-  /** Returns the policy that allows this operation. */
+  /** Returns the Vault policy rule, in HCL, that allows this operation. */
   String policy() {
     return "path \"" + path + "\" { capabilities = [\"" + capabilities + "\"] }";
   }
 
-  /** See {@link OpenResponse#notFromVault}. */
+  /**
+   * Returns the exception that says that a response came from a gateway or another server, and not
+   * from Vault.
+   *
+   * @param answer a description of the response, such as "a web page"
+   * @param leadsToVault whether Vault has responded at this address before
+   */
   VaultException notFromVault(URI address, String answer, boolean leadsToVault) {
     return new VaultException(
         "%sthe response (%s) doesn't come from Vault. %s"
@@ -118,7 +128,11 @@ public enum VaultOperation {
                 leadsToVault ? VaultErrorHints.GATEWAY : VaultErrorHints.ADDRESS));
   }
 
-  /** Returns the exception for a response that lacks {@code data}. */
+  /**
+   * Returns the exception for a response that lacks some expected content.
+   *
+   * @param data the name of the missing content, such as "seal status"
+   */
   public VaultException missing(URI address, String data) {
     return new VaultException(
         "%sthe response has no %s. Check that the address and port point to Vault's API, and that a gateway isn't responding instead"

@@ -9,10 +9,10 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.config.Secret;
 
 /**
- * A request that can be sent to any address.
+ * A Vault API request, without the address of the node to which it is sent.
  *
  * @param path the path including {@code /v1}, percent-encoded
- * @param secrets values in the body or the headers that no error message may contain
+ * @param secrets the values in the body or the headers that are redacted from error messages
  */
 public record VaultRequest(
     VaultOperation operation,
@@ -24,7 +24,10 @@ public record VaultRequest(
   private static final String REDACTED = "(redacted)";
   private static final Pattern UNICODE_ESCAPE = Pattern.compile("\\\\+u([0-9a-fA-F]{4})");
 
-  /** Decides the advice if Vault rejects the token. */
+  /**
+   * Where a request's token came from: the CLI's user, the Secrets Manager secret, or a login. The
+   * origin selects the advice if Vault rejects the token.
+   */
   public enum TokenOrigin {
     USER,
     SECRET,
@@ -54,15 +57,19 @@ public record VaultRequest(
         operation, path, token, tokenOrigin, Optional.of(json), List.of(bodySecrets));
   }
 
-  /** Returns the same request with more values that no error message may contain. */
+  /**
+   * Returns a copy of this request that also redacts the values in {@code more} from error
+   * messages.
+   */
   VaultRequest hiding(List<Secret> more) {
     List<Secret> all = Stream.concat(secrets.stream(), more.stream()).toList();
     return new VaultRequest(operation, path, token, tokenOrigin, body, all);
   }
 
   /**
-   * Removes the secrets of this request from {@code text}. Proxies can repeat the request in JSON,
-   * where some characters are escaped. If an escaped secret is found, the whole text is redacted.
+   * Replaces this request's token and secret values in {@code text} with "(redacted)". A proxy's
+   * error can quote the request as JSON, where some characters are escaped. If a secret is found in
+   * such an escaped form, the whole text is replaced.
    */
   String redact(String text) {
     List<String> values =
@@ -86,8 +93,8 @@ public record VaultRequest(
   }
 
   /**
-   * Strips escapes and whitespace, so that a value matches its JSON form, even if that was escaped
-   * several times.
+   * Removes escapes and whitespace from a text. A secret then matches its JSON-encoded form, even
+   * if that was escaped several times.
    */
   private static String withoutEscapes(String text) {
     String decoded =

@@ -9,10 +9,11 @@ import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
 
 /**
- * A complete response. Its body can contain a token, so {@link #toString} omits it.
+ * A response whose body has been read completely. The body can contain a token, so {@link
+ * #toString} omits it.
  *
  * @param address the node that responded, after redirects
- * @param retryAfter the delay that the node requested; zero if it requested none
+ * @param retryAfter the delay in the Retry-After header; zero if there is no such header
  */
 public record VaultResponse(
     VaultRequest request, URI address, int status, Duration retryAfter, String body) {
@@ -23,9 +24,9 @@ public record VaultResponse(
   private static final Set<Integer> REFUSALS = Set.of(401, 403, 404, 405, 407);
 
   /**
-   * Throws if a gateway responded instead of Vault. Otherwise, its login page could look like a
-   * successful write, and its refusal like a missing policy. The message leaves out the body, which
-   * can repeat the request's headers.
+   * Throws if a gateway responded instead of Vault. Without this check, a gateway's login page
+   * could look like a successful write, and its 403 like a missing Vault policy. The exception's
+   * message leaves out the body, which can quote the request's headers.
    *
    * @param leadsToVault whether Vault has responded at this address before
    */
@@ -40,12 +41,18 @@ public record VaultResponse(
     return this;
   }
 
-  /** Returns whether this is Vault's usual JSON, which proves that the address is right. */
+  /**
+   * Returns whether the body looks like Vault's: a list of errors, or a JSON object with status
+   * 200. Such a response shows that the address leads to Vault.
+   */
   boolean looksLikeVault() {
     return hasErrors() || (status == 200 && json().isPresent());
   }
 
-  /** Throws the error that the response reports, if any. */
+  /**
+   * Returns this response if it is a success. Throws if it is an error, or if the request awaits
+   * approval by a control group.
+   */
   public VaultResponse requireSuccess() throws VaultException {
     if (status != 200 && status != 204) {
       throw failure();
@@ -59,8 +66,9 @@ public record VaultResponse(
   }
 
   /**
-   * Detects a wrapped response, which means a control group, because this client never requests
-   * wrapping. The text search avoids parsing every response twice.
+   * Returns whether the response is wrapped. This client never requests response wrapping, so a
+   * wrapped response means that a control group holds the request. The text search comes first, to
+   * avoid parsing every response twice.
    */
   private boolean isWrapped() {
     return body.contains("\"wrap_info\":{")
@@ -68,8 +76,8 @@ public record VaultResponse(
   }
 
   /**
-   * Like {@code requireSuccess}, but treats a load balancer's own 5xx as an unknown outcome,
-   * because the node may still be working.
+   * Throws unless the response is a success. A 5xx from a load balancer, rather than from Vault, is
+   * reported as an unanswered request, because the node may still be processing it.
    */
   public void requireAccepted() throws VaultException {
     if (status >= 500 && !hasErrors()) {
@@ -80,8 +88,8 @@ public record VaultResponse(
 
   /** Returns an exception with Vault's message and a hint. */
   public VaultException failure() {
-    // Also search the unredacted errors: redacting a short secret, such as "of", can remove the
-    // words that select a hint.
+    // Select the hint from the unredacted errors too, because redacting a short secret, such as
+    // "of", can remove the words that a hint is matched on.
     String unredacted = String.join("; ", Json.texts(json().orElseGet(JsonObject::new), "errors"));
     String hint = VaultErrorHints.of(request.operation(), status, errors() + unredacted);
     return failure(status == 403 ? VaultErrorHints.forOrigin(hint, request.tokenOrigin()) : hint);
@@ -105,7 +113,11 @@ public record VaultResponse(
         : new VaultException(message);
   }
 
-  /** Returns the exception for a response that lacks {@code data}. */
+  /**
+   * Returns the exception for a response that lacks some expected content.
+   *
+   * @param data the name of the missing content, such as "seal status"
+   */
   public VaultException lacks(String data) {
     return request.operation().missing(address, data);
   }
@@ -116,9 +128,9 @@ public record VaultResponse(
   }
 
   /**
-   * Returns the object {@code data} of a successful response.
+   * Returns the {@code data} object of a successful response.
    *
-   * @throws VaultException if the response is an error, or doesn't contain it
+   * @throws VaultException if the response is an error, or has no such object
    */
   public JsonObject requireData() throws VaultException {
     requireSuccess();
@@ -128,16 +140,17 @@ public record VaultResponse(
   }
 
   /**
-   * Returns whether Vault itself, not a load balancer, reports that the path has no data. For
-   * deleted versions of a secret, the response still has the version's metadata.
+   * Returns whether Vault itself, not a load balancer, reports that the path has no data. Vault's
+   * 404 has a list of errors or, for a deleted version of a KV v2 secret, the version's metadata.
    */
   public boolean isNotFound() {
     return status == 404 && (hasErrors() || json().filter(json -> json.has("data")).isPresent());
   }
 
   /**
-   * Returns whether Vault itself reports that the node can't serve any request. An uninitialized
-   * node calls itself sealed. A removed one seals itself once the active node has turned it away.
+   * Returns whether Vault itself reports that the node is sealed, uninitialized or removed from its
+   * cluster. An uninitialized node reports that it is sealed. So does a removed node, once the
+   * active node has rejected it.
    */
   boolean cannotServe() {
     return ((status == 503 && body.contains("Vault is sealed"))
@@ -145,9 +158,13 @@ public record VaultResponse(
         && hasErrors();
   }
 
-  /** Returns whether the error comes from Vault itself, not from a load balancer. */
+  /**
+   * Returns whether the body has Vault's {@code errors} list, which may be empty. That shows that
+   * an error comes from Vault itself, not from a load balancer.
+   */
   public boolean hasErrors() {
-    // Some gateways have this field too, but with objects in it.
+    // Some gateways send an "errors" field too, but with objects in it, whereas Vault's has
+    // strings.
     return json()
         .filter(json -> json.has("errors") && Json.objects(json, "errors").isEmpty())
         .isPresent();
@@ -160,7 +177,8 @@ public record VaultResponse(
   private String errors() {
     String errors =
         Json.texts(json().orElseGet(JsonObject::new), "errors").stream()
-            // Redact before and after inOneLine, because it can change a secret.
+            // Redact both before and after inOneLine, because it rewrites characters, and a secret
+            // may match only the original text or only the rewritten text.
             .map(error -> request.redact(inOneLine(request.redact(error))))
             .filter(error -> !error.isEmpty())
             .collect(Collectors.joining("; "));
@@ -177,12 +195,13 @@ public record VaultResponse(
   }
 
   /**
-   * Joins Vault's multi-line error lists, and removes control characters, which could manipulate a
-   * terminal.
+   * Converts Vault's multi-line list of errors to one line, and removes control characters, which
+   * could manipulate a terminal.
    */
   private static String inOneLine(String error) {
     return error
-        // The error count itself may have been redacted, if a secret is a digit such as "1".
+        // Remove the heading, such as "2 errors occurred:". Its number may have been redacted, if a
+        // secret is a digit such as "1".
         .replaceFirst("^(\\d|\\(redacted\\))+ errors? occurred:", "")
         .replaceAll("\\*|[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", " ")
         .replaceAll(" {2,}", ", ")
