@@ -24,7 +24,7 @@ import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.AwsAccount;
 
-/** Opens a cluster's catalog for a command, and closes its S3 client. */
+/** A command's connection to one cluster's snapshots in S3. Closing it closes the S3 client. */
 public record CatalogConnection(StorageSettings settings, S3Client s3) implements AutoCloseable {
   private static final String SCHEME = "s3://";
 
@@ -32,20 +32,27 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
       Pattern.compile(
           SCHEME + "(?<bucket>[^/]+)/(?<path>(?<parent>(.+?/)??)(?<key>([^/]+/)?[^/]+))");
 
-  /** Dates in any order, such as 22.11.2026 or 11/22/26, but not the label 2026-11-22-upgrade. */
+  /**
+   * A regex for text that looks like a date in any format, such as 22.11.2026 or 11/22/26. It
+   * doesn't match a snapshot label such as 2026-11-22-upgrade.
+   */
   private static final String DATE = "\\d{1,4}([./-])\\d{1,2}\\1\\d{1,4}+(?!-[a-z]).*";
 
   private static final int MAX_EXAMPLES = 3;
 
   /**
-   * Opens the bucket and cluster of the variables or the stack, or else the bucket's only cluster.
+   * Connects to the bucket and cluster that the environment variables or the CloudFormation stack
+   * specify. If they name no cluster, uses the only cluster in the bucket.
    */
   public static CatalogConnection open(CommandContext context)
       throws IOException, InterruptedException {
     return openFor(context, SnapshotSelector.NEWEST);
   }
 
-  /** Opens the bucket and cluster of a snapshot that isn't a local file. */
+  /**
+   * Connects to the bucket and cluster that hold the snapshot which a command's argument selects.
+   * The argument must not be a local file.
+   */
   public static CatalogConnection openFor(CommandContext context, String snapshot)
       throws IOException, InterruptedException {
     if (isAddress(snapshot)) {
@@ -96,7 +103,11 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
     }
   }
 
-  /** Snapshot keys contain a timestamp, and files have an extension or an existing directory. */
+  /**
+   * Returns whether a snapshot argument looks like a path in Vault. It is taken for an S3 key
+   * instead if it contains a timestamp, and for a file if it has an extension or starts with an
+   * existing directory.
+   */
   private static boolean isVaultPath(String text) {
     return text.matches("\\w[\\w-]*/(.*/)?[^./]*")
         && !text.matches(".*/\\d{8}T.*")
@@ -168,7 +179,8 @@ To see how it has changed, run:
             "\nIf the cluster's snapshots were deleted, set CLUSTER_NAME and run 'list' to see which ones can be undeleted.";
       }
     } catch (BucketException failure) {
-      // Credentials can be limited to one S3 prefix.
+      // Tolerate a 403, because credentials that are limited to one S3 prefix can't list the
+      // bucket.
       if (failure.status() != 403) {
         throw failure;
       }
@@ -201,32 +213,37 @@ To see how it has changed, run:
     return new CatalogConnection(settings, connect(context, settings));
   }
 
-  /** Returns a client that the caller must close. */
+  /** Creates an S3 client with the AWS credentials for the bucket. The caller closes it. */
   public static S3Client connect(CommandContext context, StorageSettings settings)
       throws InvalidInputException {
     Optional<AwsAccount> account = context.cluster().accountOf(settings.bucket());
     return (account.isPresent() ? account.get() : AwsAccount.ofShell(context.aws())).s3(settings);
   }
 
-  /** Whether {@code text} has the form {@code s3://BUCKET/CLUSTER/SNAPSHOT}. */
+  /** Returns whether {@code text} is an S3 URI, meaning that it starts with {@code s3://}. */
   static boolean isAddress(String text) {
     return text.startsWith(SCHEME);
   }
 
   /**
-   * Returns the catalog with a new deadline, because time passes while the user reads a question.
+   * Returns the cluster's snapshot catalog. Each call starts a new deadline, because an earlier one
+   * may have passed while the user was at a prompt.
    */
   public SnapshotCatalog catalog() {
     return new SnapshotCatalog(new Bucket(s3, settings, Deadlines.lookUp()));
   }
 
-  /** Returns the message for a search without results. */
+  /** Returns the error message for when no snapshot was found. */
   public String notFound() throws InterruptedException {
     return "No snapshot found in %s. Check SNAPSHOT_BUCKET, CLUSTER_NAME and any date that you specified. %s"
         .formatted(settings.location(settings.keyPrefix()), describeBucket(true));
   }
 
-  /** Names the snapshots of other tools. Returns an empty string if there is nothing to say. */
+  /**
+   * Describes what the bucket contains, for messages: examples of other tools' snapshots, and the
+   * cluster names if {@code withClusters} is true. Returns an empty string if there is nothing to
+   * report, or the bucket can't be listed.
+   */
   public String describeBucket(boolean withClusters) throws InterruptedException {
     try {
       return describe(BucketOverview.read(catalog().bucket()), withClusters);
@@ -255,7 +272,9 @@ To see how it has changed, run:
     return String.join("\n", lines);
   }
 
-  /** Returns the snapshot's name from its short name, S3 key or S3 URI. */
+  /**
+   * Parses a snapshot's S3 URI or S3 key. The key may omit the cluster's prefix and {@code .snap}.
+   */
   public SnapshotName name(String text) throws InvalidInputException {
     String key = isAddress(text) ? text.replaceFirst(".*/(?=[^/]+/[^/]+$)", "") : text;
     return catalog().name(key).orElseThrow(() -> unknownSnapshot(text));

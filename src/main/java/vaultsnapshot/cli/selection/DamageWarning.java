@@ -11,7 +11,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 
-/** Checks every record of a snapshot, and names the damaged ones. */
+/** Decrypts every storage record of a snapshot, and warns about the records that are damaged. */
 public final class DamageWarning {
   private DamageWarning() {}
 
@@ -22,9 +22,10 @@ public final class DamageWarning {
   }
 
   /**
-   * Like {@link #checkSnapshot}, for the next snapshot of a series.
+   * Warns about the damaged records of the next snapshot in a series, and returns a view that hides
+   * them. This is faster than {@link #checkSnapshot}.
    *
-   * @param previous the readable view of the one before
+   * @param previous the view that checking the previous snapshot of the series returned
    */
   public static OpenSnapshot checkNext(
       CommandContext context, String location, OpenSnapshot snapshot, OpenSnapshot previous)
@@ -56,8 +57,8 @@ public final class DamageWarning {
   }
 
   /**
-   * Warns about damaged records in a fresh snapshot of the cluster, and returns a view that hides
-   * them.
+   * Warns about damaged records in a fresh snapshot of the running cluster, and returns a view that
+   * hides them.
    */
   public static OpenSnapshot checkCluster(CommandContext context, OpenSnapshot fresh)
       throws IOException {

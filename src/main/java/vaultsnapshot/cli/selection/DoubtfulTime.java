@@ -12,12 +12,15 @@ import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
 
 /**
- * Detects an old snapshot that was copied to a newer name. Anyone who can write to the bucket can
- * choose an object's name and metadata, but the sealed checksums cover the Raft index in the
- * archive.
+ * Detects an old snapshot that was copied to a newer name, by comparing its Raft index with the
+ * previous snapshot's. Anyone who can write to the bucket can choose an object's name and metadata,
+ * but not the Raft index in the archive, which the sealed checksums cover.
  */
 public final class DoubtfulTime {
-  /** Each checked snapshot costs one S3 request. */
+  /**
+   * The most snapshots to examine when looking for the previous snapshot. Each costs one S3
+   * request.
+   */
   private static final int MAX_CHECKED = 50;
 
   private record Previous(String key, Instant takenAt, long raftIndex) {}
@@ -25,9 +28,10 @@ public final class DoubtfulTime {
   private DoubtfulTime() {}
 
   /**
-   * Warns if the cluster's previous snapshot has later data. Reads only metadata, and never fails.
+   * Warns if the cluster's previous snapshot has a higher Raft index than the selected snapshot.
+   * Reads only S3 metadata, and skips the check if S3 returns an error.
    *
-   * @param raftIndex the one in the archive
+   * @param raftIndex the Raft index in the selected snapshot's archive
    */
   public static void warn(CommandContext context, SelectedSnapshot selected, long raftIndex)
       throws InterruptedException {
@@ -52,10 +56,12 @@ public final class DoubtfulTime {
   }
 
   /**
-   * Finds the cluster's previous snapshot by its {@code taken-at} metadata, because a delayed event
-   * gives newer data an older name.
+   * Finds the cluster's last snapshot that was taken before {@code time}. Goes by the
+   * {@code taken-at} metadata instead of the name, because an event that Lambda delivers late gives
+   * newer data an older name.
    *
-   * @param clusterId empty for a copy without metadata, which then matches any cluster
+   * @param clusterId the cluster ID to look for; empty to accept any cluster, as for a snapshot
+   *     that was copied without its metadata
    */
   private static Optional<Previous> findPrevious(
       SnapshotCatalog catalog, Instant time, Optional<String> clusterId)
@@ -85,7 +91,8 @@ public final class DoubtfulTime {
   }
 
   /**
-   * Returns true if the S3 listing alone proves that the snapshot is older, which saves a request.
+   * Returns true if the S3 listing alone proves that the snapshot was taken before {@code time},
+   * which saves the request for its metadata.
    */
   private static boolean wasTakenBefore(ListedSnapshot listed, Instant time) {
     return listed.storedAt().plus(EventReader.FUTURE_TOLERANCE).isBefore(time)

@@ -13,14 +13,22 @@ import vaultsnapshot.core.errors.InvalidInputException;
  * their local time.
  */
 public final class FutureTime {
-  /** Clocks differ, and people round up. */
+  /**
+   * How far in the future a time may be and still be accepted, because clocks differ and people
+   * round up.
+   */
   private static final Duration TOLERANCE = Duration.ofMinutes(5);
 
   private static final ZoneOffset EARLIEST_ZONE = ZoneOffset.ofHours(14);
 
   private FutureTime() {}
 
-  /** Fails if the start of a comparison lies in the future, because nothing has changed since. */
+  /**
+   * Fails if the start time of a comparison is in the future, because nothing can have changed
+   * since then.
+   *
+   * @param subject the start of the error message, such as the argument's name
+   */
   public static void refuseAsStart(CommandContext context, String subject, String argument)
       throws InvalidInputException {
     if (isFuture(context, argument)) {
@@ -29,8 +37,8 @@ public final class FutureTime {
   }
 
   /**
-   * Rejects a future time on a terminal. In a script, it only warns, and the newest snapshot is
-   * used.
+   * Rejects a future time if the command runs on a terminal. In a script, only prints a warning,
+   * and the command then uses the newest snapshot.
    */
   static void check(CommandContext context, String argument) throws InvalidInputException {
     if (context.terminal()) {

@@ -15,12 +15,16 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 import vaultsnapshot.recovery.snapshot.unseal.UnsealDialog;
 import vaultsnapshot.recovery.snapshot.unseal.UnsealNotice;
 
-/** Asks for the keys that {@link SnapshotUnsealer} needs, and prints its notices. */
+/**
+ * Prompts for the unseal, recovery or static seal keys that {@link SnapshotUnsealer} needs, and
+ * prints its notices.
+ */
 public record KeyDialog(CommandContext context) implements UnsealDialog {
   /**
-   * Returns what decrypts a command's snapshots. The caller closes it.
+   * Returns an unsealer that decrypts a command's snapshots, and prompts for keys when it needs
+   * them. The caller closes it.
    *
-   * @param spareKey a file to use instead of the spare keys in the bucket
+   * @param spareKey the spare key file to use instead of the spare keys in the S3 bucket
    */
   public static SnapshotUnsealer unsealer(CommandContext context, Optional<Path> spareKey)
       throws InvalidInputException {
@@ -84,7 +88,8 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
   }
 
   /**
-   * Shows S3's upload time, which an attacker can't choose, unlike the object's name and metadata.
+   * Returns a sentence that says when the snapshot was uploaded to S3, or an empty string if that
+   * is unknown. An attacker can't choose the upload time, unlike the object's name and metadata.
    */
   private static String describeStoring(SealedSnapshot.Source source) {
     if (source.storedAt().isEmpty()) {

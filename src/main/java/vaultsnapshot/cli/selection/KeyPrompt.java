@@ -17,23 +17,26 @@ import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
 import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 
 /**
- * Reads keys from standard input until they open something. On a terminal, it hides them and asks
- * for more after a mistake.
+ * Reads unseal, recovery or static seal keys from standard input until decrypting with them
+ * succeeds. On a terminal, hides the input and prompts again after a mistake.
  */
 public record KeyPrompt(CommandContext context, KeyRequest request) {
   /**
-   * A hint to convert a raw key to base64. Raw bytes can contain line breaks, so the prompt can't
-   * read them.
+   * A hint to convert a raw static seal key to base64. Raw bytes can contain line breaks, so the
+   * prompt can't read them.
    */
   private static final String RAW_STATIC_KEY =
       " If the server has the key as 32 raw bytes or characters, convert it with 'head -c 32 KEY_FILE | base64'.";
 
-  /** Returns what {@code opener} returns for the right keys. */
+  /** Reads keys until {@code opener} can decrypt with them, and returns its result. */
   public <T> T ask(EnteredKeys.Opener<T> opener) throws IOException, InterruptedException {
     return askHidden(opener, false).orElseThrow();
   }
 
-  /** Like {@link #ask}, but returns nothing after an empty line or at the end of the input. */
+  /**
+   * Reads keys until {@code opener} can decrypt with them, and returns its result. Returns nothing
+   * if the user skips the prompt with an empty line, or the input ends.
+   */
   <T> Optional<T> askOrSkip(EnteredKeys.Opener<T> opener) throws IOException, InterruptedException {
     return askHidden(opener, true);
   }
@@ -95,8 +98,8 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
             : end.after(unreadable + tried);
       }
       boolean blank = isBlank(text);
-      // Give up at the first answer after wrong keys, because answers can be endless, as from
-      // yes(1).
+      // After wrong keys, give up at the first yes/no answer, or at a blank line that skips the
+      // prompt. Otherwise, endless input, as from yes(1), would be read forever.
       if (areWrong && ((blank && maySkip) || ScriptInput.isAnswer(text))) {
         throw new ExplainedException((tried + unreadable).strip());
       }
@@ -114,8 +117,8 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
           && !blank
           && !areWrong
           && problem.get().compareTo(clearest) >= 0) {
-        // Keep the most informative problem, so that the text which 'vault operator init' prints
-        // after its keys doesn't replace it.
+        // Keep the most informative problem, which is the latest in the enum's order. Otherwise,
+        // the text that 'vault operator init' prints after its keys would replace it.
         clearest = problem.get();
         unreadable = "The key on line %d wasn't accepted. %s\n".formatted(line, explain(clearest));
       }
@@ -134,7 +137,7 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
     }
   }
 
-  /** Returns the name of the next key, such as "unseal key 2 of 3". */
+  /** Returns how the prompt refers to the next key, such as "unseal key 2 of 3". */
   private String next(EnteredKeys keys) {
     String name =
         switch (request.owner()) {

@@ -10,12 +10,12 @@ import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.text.Amounts;
 
 /**
- * Searches older snapshots for data that a newer one doesn't have. It reads all of them until one
- * has the data, because the data may have existed only for a short time.
+ * Searches older snapshots for data that a newer snapshot doesn't have. Reads them one by one
+ * instead of bisecting, because the data may have existed only for a short time.
  */
 public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newestFirst) {
 
-  /** Lists all snapshots in the bucket. */
+  /** Lists all of the cluster's snapshots in the bucket. */
   public static OlderSnapshots all(CommandContext context)
       throws IOException, InterruptedException {
     try (CatalogConnection store = CatalogConnection.open(context)) {
@@ -27,7 +27,7 @@ public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newest
     return new OlderSnapshots(context, List.of());
   }
 
-  /** Returns the snapshots that are older than the one at this location. */
+  /** Returns the snapshots that are older than the snapshot with this S3 URI. */
   public OlderSnapshots before(String location) {
     return new OlderSnapshots(
         context,
@@ -49,14 +49,14 @@ public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newest
     return newestFirst.isEmpty();
   }
 
-  /** Returns the number of snapshots and their total size. */
+  /** Describes the number of snapshots and their total size, for a message. */
   public String describe() {
     long bytes = newestFirst.stream().mapToLong(ListedSnapshot::sizeBytes).sum();
     return "%s (%s)"
         .formatted(Amounts.count(newestFirst.size(), "older snapshot"), Amounts.size(bytes));
   }
 
-  /** Reads a snapshot, and returns whether the search can end. */
+  /** Reads the snapshot with the given S3 key, and returns whether the search can end. */
   @FunctionalInterface
   public interface Reader {
     boolean read(String key) throws IOException, InterruptedException;
@@ -72,7 +72,8 @@ public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newest
       if (unreadable.isPresent()) {
         context.note("Not searched: %s. %s".formatted(key, unreadable.get()));
       } else if (snapshot.name().beforeRestore()) {
-        // A backup taken just before a restore can contain the bad data that led to the restore.
+        // Skip a backup taken just before a restore, because it can contain the bad data that led
+        // to the restore.
         context.note(
             "Skipped %s, which was taken just before a restore and may contain bad data. To use it anyway, add --snapshot %s"
                 .formatted(key, key));
@@ -85,7 +86,8 @@ public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newest
   private Optional<String> whyNotReadable(ListedSnapshot snapshot)
       throws IOException, InterruptedException {
     if (!BucketObject.mayBeArchived(snapshot.storageClass())) {
-      // Only an archived snapshot can be unreadable, so don't connect to S3.
+      // Avoid connecting to S3: only a storage class that supports archiving can make a snapshot
+      // unreadable.
       return Optional.empty();
     }
     try (CatalogConnection store = CatalogConnection.open(context)) {

@@ -5,7 +5,7 @@ import java.time.Instant;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 
-/** A decrypted snapshot and its temporary file, which close together. */
+/** A decrypted snapshot and its temporary file. Closing this object closes both. */
 public record OpenedSnapshot(TemporarySnapshot file, OpenSnapshot snapshot)
     implements AutoCloseable {
   /** Decrypts a snapshot. */
@@ -14,7 +14,10 @@ public record OpenedSnapshot(TemporarySnapshot file, OpenSnapshot snapshot)
     OpenSnapshot unseal(SealedSnapshot sealed) throws IOException, InterruptedException;
   }
 
-  /** Takes over the file, and closes it if it can't be decrypted. */
+  /**
+   * Decrypts the snapshot in a temporary file, and takes ownership of the file. Closes the file if
+   * decryption fails.
+   */
   public static OpenedSnapshot of(TemporarySnapshot file, Unsealer unsealer)
       throws IOException, InterruptedException {
     try {

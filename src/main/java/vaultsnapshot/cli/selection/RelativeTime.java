@@ -12,7 +12,10 @@ public record RelativeTime(InstantSource clock) implements ITypeConverter<String
     this(InstantSource.system());
   }
 
-  /** Returns any other argument unchanged, including the name of an existing file. */
+  /**
+   * Converts an age or a time of day to an absolute UTC time, unless a file has that name. Returns
+   * any other argument unchanged.
+   */
   @Override
   public String convert(String argument) {
     return TimeConverter.isRelative(argument) && SnapshotFile.find(argument).isEmpty()

@@ -23,13 +23,17 @@ import vaultsnapshot.recovery.snapshot.unseal.EarlierKeys.UnknownKey;
 public final class SealKeyChange {
   private SealKeyChange() {}
 
-  /** Returns a warning if earlier snapshots have another key, or if a forger may be hiding that. */
+  /**
+   * Compares the snapshot's seal key with that of earlier snapshots. Returns a warning, which the
+   * user must accept, if the keys differ or the comparison failed in a way that a forger could have
+   * caused.
+   */
   public static Optional<String> describe(CommandContext context, String location, Seal seal)
       throws IOException, InterruptedException {
     KeyHistory history = compare(context, location, seal);
     Optional<String> warning = warning(history, seal);
-    // A 403 only gets a printed warning: a forger with write access to the bucket can't remove the
-    // user's permission to list it.
+    // If listing the bucket is denied, print the warning without requiring consent. A forger with
+    // write access to the bucket can't have removed the user's permission to list it.
     if (history instanceof NoListing(BucketException failure) && failure.status() == 403) {
       warning.ifPresent(context::warn);
       return Optional.empty();
@@ -37,7 +41,10 @@ public final class SealKeyChange {
     return warning;
   }
 
-  /** Warns of another key or a failed comparison, and returns whether it did. */
+  /**
+   * Warns if earlier snapshots have a different seal key, or if the comparison failed. Returns
+   * whether it printed a warning.
+   */
   public static boolean warn(CommandContext context, String location, Seal seal)
       throws IOException, InterruptedException {
     Optional<String> warning = warning(compare(context, location, seal), seal);
@@ -45,7 +52,10 @@ public final class SealKeyChange {
     return warning.isPresent();
   }
 
-  /** Like {@link #warn}, but another key also needs the consent of a person at a terminal. */
+  /**
+   * Warns if earlier snapshots have a different seal key, or if the comparison failed. With a
+   * different seal key, also fails unless a person at a terminal confirms.
+   */
   public static void confirm(CommandContext context, String location, Seal seal)
       throws IOException, InterruptedException {
     KeyHistory history = compare(context, location, seal);

@@ -22,7 +22,10 @@ public interface SelectedSnapshot extends AutoCloseable {
   /** Returns the file's path, or {@code s3://BUCKET/KEY}. */
   String location();
 
-  /** Returns the name of the cluster's prefix in the bucket, or of the file. */
+  /**
+   * Returns a short name for display: the snapshot's cluster name, the S3 key of another tool's
+   * snapshot, or a local file's name.
+   */
   String title();
 
   long sizeBytes();
@@ -48,14 +51,18 @@ public interface SelectedSnapshot extends AutoCloseable {
   }
 
   /**
-   * Returns the version of the server that took the snapshot, if the S3 metadata has it. After a
-   * downgrade, the snapshot's data still shows the newer version.
+   * Returns the version of the server that took the snapshot, if the S3 metadata has it. This can
+   * differ from the version in the snapshot's data, which stays at the newer version after a
+   * downgrade.
    */
   default Optional<String> reportedVersion() {
     return Optional.empty();
   }
 
-  /** Returns the snapshot's cluster, if the S3 object's metadata names one. */
+  /**
+   * Describes the snapshot's cluster by its address and cluster ID, if the S3 object's metadata
+   * contains the ID.
+   */
   default Optional<String> cluster() {
     return Optional.empty();
   }
@@ -64,9 +71,9 @@ public interface SelectedSnapshot extends AutoCloseable {
   InputStream open(Instant deadline) throws IOException, InterruptedException;
 
   /**
-   * Checks the complete snapshot and passes its entries to {@code onEntry}.
+   * Verifies the whole snapshot, and passes its storage entries to {@code onEntry}.
    *
-   * @throws vaultsnapshot.core.archive.DamagedArchiveException if it is damaged
+   * @throws vaultsnapshot.core.archive.DamagedArchiveException if the snapshot is damaged
    */
   default VerifiedSnapshot verify(CommandContext context, BiConsumer<String, byte[]> onEntry)
       throws IOException, InterruptedException {
@@ -79,7 +86,10 @@ public interface SelectedSnapshot extends AutoCloseable {
     T read(InputStream archive) throws IOException;
   }
 
-  /** Reads the snapshot within the time for a transfer, and shows the progress. */
+  /**
+   * Passes the snapshot's bytes to {@code reader} and shows the progress. Fails if reading exceeds
+   * the time limit for transfers.
+   */
   default <T> T read(CommandContext context, String stage, Reader<T> reader)
       throws IOException, InterruptedException {
     Instant deadline = Deadlines.transfer();
@@ -95,7 +105,8 @@ public interface SelectedSnapshot extends AutoCloseable {
     try {
       stream.close();
     } catch (IOException alreadyBroken) {
-      // The read ends anyway.
+      // Ignore the error. The stream is closed only to end the read, and a broken stream ends it
+      // too.
     }
   }
 

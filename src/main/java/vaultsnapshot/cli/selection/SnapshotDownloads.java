@@ -14,13 +14,14 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 
 /**
- * Downloads a series of snapshots, at most one ahead of the caller. Only the caller's thread
- * decrypts them, so a download never asks for keys.
+ * Downloads a series of snapshots, and prefetches the next snapshot in the background while the
+ * caller reads the current one. Only the caller's thread decrypts them, so a background download
+ * never prompts for keys.
  */
 public final class SnapshotDownloads implements AutoCloseable {
   /**
-   * Prefetch only with this multiple of the snapshot's size free: the caller keeps up to three
-   * unpacked snapshots, and a fourth must not take their disk space.
+   * The free disk space that a prefetch requires, as a multiple of the snapshot's size. The caller
+   * keeps up to three unpacked snapshots, and a fourth must not take the space that they need.
    */
   private static final int FREE_SPACE_FACTOR = 10;
 
@@ -32,9 +33,9 @@ public final class SnapshotDownloads implements AutoCloseable {
   private record Download(ExecutorService thread, Future<TemporarySnapshot> copy) {}
 
   /**
-   * Starts no download yet.
+   * Prepares the downloads, without starting any.
    *
-   * @param series in the order in which the caller will probably fetch them
+   * @param series the snapshots, in the order in which the caller will probably fetch them
    */
   public SnapshotDownloads(
       CommandContext context, CatalogConnection store, List<ListedSnapshot> series) {
@@ -46,8 +47,8 @@ public final class SnapshotDownloads implements AutoCloseable {
   }
 
   /**
-   * Returns a verified copy, which the caller closes. Only a plan needs the archive's hash, so that
-   * is left to {@link TemporarySnapshot#hash}.
+   * Returns a verified local copy of the snapshot with this S3 key. The caller closes the copy. Its
+   * SHA-256 isn't computed, because only a plan needs that; see {@link TemporarySnapshot#hash}.
    */
   public TemporarySnapshot fetch(String key) throws IOException, InterruptedException {
     if (!started.containsKey(key)) {
@@ -68,8 +69,8 @@ public final class SnapshotDownloads implements AutoCloseable {
         download.thread().close();
         throw damaged;
       } catch (IOException failure) {
-        // Retry without a parallel download, which frees disk space and bandwidth. Otherwise, the
-        // retry reports the same error.
+        // The prefetch may have lacked disk space or bandwidth, so cancel all background downloads
+        // and retry in the foreground. If the failure had another cause, the retry reports it.
         cancel();
       }
     }
@@ -85,8 +86,8 @@ public final class SnapshotDownloads implements AutoCloseable {
     }
     SelectedSnapshot selected;
     try {
-      // Renewing AWS credentials can prompt for an MFA code, so this thread sends the first
-      // request.
+      // Send the first request from the caller's thread, because renewing AWS credentials can
+      // prompt for an MFA code.
       selected = SnapshotInBucket.select(store, next.name().key());
     } catch (ExplainedException reportedWhenItIsFetched) {
       return;

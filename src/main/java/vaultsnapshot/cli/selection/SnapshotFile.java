@@ -44,6 +44,6 @@ public record SnapshotFile(Path path, long sizeBytes, FileTime modified)
 
   @Override
   public void close() {
-    // The callers of open() close their streams.
+    // There is nothing to close, because the callers of open() close their streams.
   }
 }

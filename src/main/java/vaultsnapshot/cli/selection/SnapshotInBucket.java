@@ -9,10 +9,12 @@ import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.s3.BucketObject;
 
-/** One version of a snapshot in S3. */
+/** One S3 object version of a snapshot. */
 public record SnapshotInBucket(CatalogConnection store, BucketObject version)
     implements SelectedSnapshot {
-  /** Selects the current version. */
+  /**
+   * Selects the current version of the object with this S3 key. Fails if the object doesn't exist.
+   */
   public static SnapshotInBucket select(CatalogConnection store, String key)
       throws IOException, InterruptedException {
     Optional<BucketObject> version = store.catalog().bucket().head(key);
@@ -54,7 +56,7 @@ public record SnapshotInBucket(CatalogConnection store, BucketObject version)
     return name().isPresent();
   }
 
-  /** Returns the parsed object key, or nothing for a snapshot that another tool named. */
+  /** Returns the snapshot name parsed from the S3 key, or nothing if another tool chose the key. */
   Optional<SnapshotName> name() {
     return SnapshotName.parse(store.settings().cluster(), version.key());
   }

@@ -15,9 +15,11 @@ import vaultsnapshot.core.config.Labels;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.foreign.ForeignFile;
 
-/** Finds the snapshot that an argument selects. */
+/**
+ * Finds the snapshot that a command-line argument selects, such as a file, S3 key, label or time.
+ */
 public final class SnapshotSelector {
-  /** The help of the argument. */
+  /** The help text for an argument that selects a snapshot. */
   public static final String DESCRIPTION =
       "Use 'newest', a file, a label, or an S3 key from 'list'. A UTC date or time (2026-11-22T14:00Z) or an age (2h) selects the last snapshot up to then.";
 
@@ -25,7 +27,10 @@ public final class SnapshotSelector {
 
   private SnapshotSelector() {}
 
-  /** Selects a snapshot, and refuses other files. The caller closes it. */
+  /**
+   * Returns the snapshot that {@code argument} selects, and fails if it selects a file that isn't a
+   * plain Raft snapshot. The caller closes the result.
+   */
   public static SelectedSnapshot select(CommandContext context, String argument)
       throws IOException, InterruptedException {
     SelectedSnapshot selected = find(context, argument);
@@ -60,7 +65,8 @@ public final class SnapshotSelector {
   }
 
   /**
-   * Fails if another tool has packed, encrypted or changed the file, or if it is something else.
+   * Fails if the selected file isn't a plain Raft snapshot, for example because another tool has
+   * compressed, encrypted or changed it. Snapshots that this program stored in S3 aren't examined.
    */
   public static void requirePlain(CommandContext context, SelectedSnapshot selected)
       throws IOException, InterruptedException {
@@ -79,7 +85,10 @@ public final class SnapshotSelector {
     }
   }
 
-  /** Like {@link #select}, without {@link #requirePlain}. */
+  /**
+   * Returns the snapshot that {@code argument} selects. Unlike {@link #select}, doesn't check that
+   * the file is a plain Raft snapshot.
+   */
   public static SelectedSnapshot find(CommandContext context, String argument)
       throws IOException, InterruptedException {
     Optional<Path> file = SnapshotFile.find(argument);

@@ -17,15 +17,19 @@ import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.unseal.SpareKeySource;
 
 /**
- * Finds a command's spare keys.
+ * Finds the spare keys that a command can use to decrypt a snapshot without KMS.
  *
- * @param given the key from {@code --spare-key}, which is used instead of those in the bucket
+ * @param given the spare key from {@code --spare-key}, which is used instead of the spare keys in
+ *     the S3 bucket
  */
 record SpareKeySearch(CommandContext context, Optional<SpareKey> given) implements SpareKeySource {
   private static final String ADVICE =
       "If you saved a file with 'vault-snapshot spare-key' while KMS still worked, add --spare-key FILE. That file and your recovery keys can decrypt the snapshot without KMS.";
 
-  /** Reads the file at once, so that a mistake shows before any download. */
+  /**
+   * Creates the search. Reads the {@code --spare-key} file immediately, so that a wrong file is
+   * reported before any download.
+   */
   static SpareKeySearch of(CommandContext context, Optional<Path> file)
       throws InvalidInputException {
     return new SpareKeySearch(

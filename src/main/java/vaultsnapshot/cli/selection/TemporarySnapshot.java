@@ -33,10 +33,13 @@ public final class TemporarySnapshot implements AutoCloseable {
   private final SealedSnapshot.Source source;
   private final ProgressLine progress;
 
-  /** Whether progress is shown in entries instead of bytes. */
+  /** Whether progress is shown as a count of processed entries instead of bytes read. */
   private boolean counts;
 
-  /** Passes can run at the same time, but only the first gets the progress line. */
+  /**
+   * Whether a pass over the snapshot is showing its progress. Several passes can run at the same
+   * time, but only the first uses the progress line.
+   */
   private final AtomicBoolean isProgressLineTaken = new AtomicBoolean();
 
   private Optional<String> sha256 = Optional.empty();
@@ -54,7 +57,10 @@ public final class TemporarySnapshot implements AutoCloseable {
     this.progress = progress;
   }
 
-  /** Copies and verifies the snapshot that {@code argument} selects, and checks its time. */
+  /**
+   * Copies and verifies the snapshot that {@code argument} selects. Warns if its data may be older
+   * than the time in its name.
+   */
   public static TemporarySnapshot fetch(CommandContext context, String argument)
       throws IOException, InterruptedException {
     try (SelectedSnapshot selected = SnapshotSelector.select(context, argument)) {
@@ -69,7 +75,10 @@ public final class TemporarySnapshot implements AutoCloseable {
     return copy(context, selected, context, UnaryOperator.identity());
   }
 
-  /** Like {@link #copy}, for a plan: computes {@link #sha256} on the way, and checks the time. */
+  /**
+   * Copies and verifies a snapshot, and computes its {@link #sha256}, which a plan needs. Warns if
+   * the snapshot's data may be older than the time in its name.
+   */
   public static TemporarySnapshot copyAndHash(CommandContext context, SelectedSnapshot selected)
       throws IOException, InterruptedException {
     MessageDigest digest = Sha256.newDigest();
@@ -79,15 +88,16 @@ public final class TemporarySnapshot implements AutoCloseable {
     return copy.checkTime(context);
   }
 
-  /** Like {@link #copy}, without showing the progress. */
+  /** Copies and verifies a snapshot without showing the progress. */
   static TemporarySnapshot copyInBackground(CommandContext context, SelectedSnapshot selected)
       throws IOException, InterruptedException {
     return copy(context, selected, context.withoutNotes(), UnaryOperator.identity());
   }
 
   /**
-   * Computes the hash and checks the time, as {@link #copyAndHash} does, by reading the original
-   * again. Does nothing if the hash is known.
+   * Computes the snapshot's SHA-256 by reading the original file or S3 object again, and warns if
+   * its data may be older than the time in its name. Does nothing if the hash is already known, as
+   * after {@link #copyAndHash}.
    */
   public void hash(CommandContext context) throws IOException, InterruptedException {
     if (sha256.isEmpty()) {
@@ -103,8 +113,8 @@ public final class TemporarySnapshot implements AutoCloseable {
   }
 
   /**
-   * Warns if the snapshot's data may be older than its name. Runs only for a snapshot that the
-   * command uses, not for each one that a search reads.
+   * Warns if the snapshot's data may be older than the time in its name. Runs only for a snapshot
+   * that the command uses, not for each snapshot that a search reads.
    */
   private TemporarySnapshot checkTime(CommandContext context)
       throws IOException, InterruptedException {
@@ -121,7 +131,7 @@ public final class TemporarySnapshot implements AutoCloseable {
     return sha256.orElseThrow();
   }
 
-  /** Two copies, which close together. */
+  /** The temporary copies of two snapshots. Closing the pair closes both. */
   public record Pair(TemporarySnapshot first, TemporarySnapshot second) implements AutoCloseable {
     @Override
     public void close() throws IOException {
@@ -131,7 +141,7 @@ public final class TemporarySnapshot implements AutoCloseable {
     }
   }
 
-  /** Copies two snapshots at the same time. They share one line of progress, that of the first. */
+  /** Copies two snapshots in parallel, and shows the progress of only the first. */
   public static Pair copyBoth(
       CommandContext context, SelectedSnapshot first, SelectedSnapshot second)
       throws IOException, InterruptedException {
@@ -173,12 +183,16 @@ public final class TemporarySnapshot implements AutoCloseable {
     }
   }
 
-  /** Returns the path or S3 URI of the original. */
+  /** Returns the file path or S3 URI that the snapshot was copied from. */
   public String location() {
     return original.location();
   }
 
-  /** Returns the time that {@code list} shows. The archive's own comes from the server's clock. */
+  /**
+   * Returns when the snapshot was taken. For this program's snapshots in S3, that is the time that
+   * {@code list} shows. Other snapshots have only the time in the archive, which comes from the
+   * Vault server's clock.
+   */
   public Instant takenAt(OpenSnapshot opened) throws IOException, InterruptedException {
     return original instanceof SnapshotInBucket stored && stored.isOurs()
         ? stored.takenAt().orElseThrow()
@@ -203,7 +217,7 @@ public final class TemporarySnapshot implements AutoCloseable {
     return cluster.isPresent() && cluster.equals(original.clusterId());
   }
 
-  /** Reads the snapshot. Each later pass over it shows its progress too. */
+  /** Returns the snapshot, not yet decrypted. Later passes over its entries show their progress. */
   public SealedSnapshot read() throws IOException {
     return new SealedSnapshot(this::openPass, source);
   }
@@ -221,9 +235,10 @@ public final class TemporarySnapshot implements AutoCloseable {
   }
 
   /**
-   * Shows the progress of work for which reading the snapshot takes only a small part of the time.
+   * Switches the progress display from bytes read to entries processed, for work in which reading
+   * the snapshot takes only a small part of the time.
    *
-   * @return receives how many entries are done
+   * @return a callback that takes the number of entries done so far
    */
   public IntConsumer count(String stage, Optional<Integer> total) {
     counts = true;

@@ -23,18 +23,23 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
   public static final String FORMS =
       "30m, 12h, 90d, 2w, or a UTC date or time such as 09:13 (today), 2026-11-22 or 2026-11-22T02:00Z.";
 
-  /** As for Vault, m means minutes. */
+  /** Matches an age such as {@code 2h}. As in Vault's durations, m means minutes. */
   private static final Pattern AGO = Pattern.compile("(\\d{1,6})([mhdw])");
 
   private static final Pattern TODAY = Pattern.compile("\\d?\\d:\\d\\d(:\\d\\d)?Z?");
 
   private static final int DATE_LENGTH = "2026-11-22".length();
 
-  /** Seconds are optional. */
+  /**
+   * The ISO 8601 format for a date with a time. Seconds are optional, and the default zone is UTC.
+   */
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ISO_DATE_TIME.withZone(ZoneOffset.UTC);
 
-  /** Returns the time, or the last second of the day for a date, or nothing for other text. */
+  /**
+   * Parses a date with an optional time. A date alone means the last second of that UTC day.
+   * Returns nothing for any other text.
+   */
   public static Optional<Instant> endOf(String text) {
     try {
       Instant time = absolute(text);
@@ -45,7 +50,10 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
     }
   }
 
-  /** Like {@link #endOf}, but returns nothing for a date without a time. */
+  /**
+   * Parses a date with a time, in whole seconds. Returns nothing for any other text, including a
+   * date without a time.
+   */
   public static Optional<Instant> timeOfDay(String text) {
     if (text.length() == DATE_LENGTH) {
       return Optional.empty();
@@ -85,8 +93,8 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
   }
 
   /**
-   * Parses a time of day as today in UTC. A future time is rejected: it could mean yesterday or
-   * another time zone.
+   * Parses a time of day as today in UTC. A future time is rejected, because the user could have
+   * meant either yesterday or another time zone.
    */
   private Instant today(String text) {
     OffsetDateTime now = clock.instant().atOffset(ZoneOffset.UTC);

@@ -9,23 +9,25 @@ import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotName;
 
 /**
- * The gap between the time that the user asked for and the earlier snapshot that it selected. Users
- * know when something happened, but not when snapshots were taken.
+ * The gap between the time that the user asked for and the earlier snapshot that this time
+ * selected. The snapshot lacks the changes in that gap. Such gaps are common, because users know
+ * when something happened, but not when snapshots were taken.
  *
- * @param snapshotTime that of the selected snapshot
- * @param next the first snapshot after the asked time, if there is one yet
+ * @param snapshotTime when the selected snapshot was taken
+ * @param next the first snapshot after the requested time, if one exists yet
  */
 public record UncoveredTime(Instant snapshotTime, Instant asked, Optional<Next> next) {
   /**
-   * A later snapshot.
+   * The first snapshot after the requested time.
    *
-   * @param key selects it
+   * @param key the snapshot's S3 key
    */
   public record Next(String key, Instant time) {}
 
   /**
-   * Returns nothing if the argument means this very snapshot: by its name, by a time that its name
-   * or {@code list} shows, or by a date.
+   * Returns the gap between the time in {@code argument} and the selected snapshot. Returns nothing
+   * if the argument identifies exactly this snapshot: by its name, by the time in its name or in
+   * the output of {@code list}, or by a date.
    */
   public static Optional<UncoveredTime> of(String argument, SelectedSnapshot selected)
       throws IOException, InterruptedException {
@@ -48,7 +50,7 @@ public record UncoveredTime(Instant snapshotTime, Instant asked, Optional<Next> 
       throws IOException, InterruptedException {
     for (ListedSnapshot listed : catalog.list().reversed()) {
       SnapshotName name = listed.name();
-      // Selecting by time skips pre-restore backups.
+      // Skip pre-restore backups, as selecting a snapshot by time does.
       if (!name.beforeRestore() && !name.scheduledAt().isBefore(selected.scheduledAt())) {
         Optional<Instant> takenAt =
             catalog.find(name).map(object -> ObjectMetadata.takenAt(name, object));

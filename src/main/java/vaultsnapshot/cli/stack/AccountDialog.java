@@ -7,7 +7,10 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.DeployTarget;
 import vaultsnapshot.stack.InheritedSettings;
 
-/** Shows which AWS account and settings a new stack gets, and confirms a change of account. */
+/**
+ * Shows which AWS account and inherited settings a new stack gets, and asks for confirmation if the
+ * account or profile differs from the one in samconfig.toml.
+ */
 record AccountDialog(CommandContext context, DeployTarget target) {
   String accountId() {
     return target.accountId().orElse("unknown (sts:GetCallerIdentity failed)");

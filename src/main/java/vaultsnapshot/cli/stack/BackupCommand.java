@@ -58,8 +58,8 @@ public final class BackupCommand implements Callable<Integer> {
   }
 
   /**
-   * Runs a new stack's first backup audit. A failure doesn't change the exit code, or a script
-   * would repeat a backup that has succeeded.
+   * Runs a new stack's first backup audit. A failed audit doesn't change the exit code, because a
+   * script would then repeat a backup that has succeeded.
    */
   private void audit(StackBackup backup) {
     context.note(

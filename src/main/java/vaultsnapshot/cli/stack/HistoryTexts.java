@@ -23,7 +23,10 @@ import vaultsnapshot.stack.status.History;
 import vaultsnapshot.stack.status.History.Day;
 import vaultsnapshot.stack.status.History.Result;
 
-/** The calendar, the gaps and the JSON of {@code status --since}. */
+/**
+ * Formats the output of {@code status --since}: a calendar of daily results and the gaps in the
+ * backups, as text or JSON.
+ */
 final class HistoryTexts {
   private static final String DAY_NUMBERS = "1   5    10   15   20   25   30";
   private static final String LEGEND =

@@ -8,7 +8,9 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.SamConfig;
 
-/** The options that choose a stack, with the same names as in SAM. */
+/**
+ * The options that choose a stack in samconfig.toml. They have the same names as in the SAM CLI.
+ */
 final class SamOptions {
   private static final Path DEFAULT_FILE = Path.of("samconfig.toml");
 
@@ -28,7 +30,7 @@ final class SamOptions {
     return file.equals(DEFAULT_FILE);
   }
 
-  /** Returns the file named by the option, or else the context's default. */
+  /** Returns the file from {@code --config-file}, or else the default samconfig.toml. */
   Path locate(CommandContext context) throws InvalidInputException {
     return hasDefaultFile()
         ? context
@@ -38,7 +40,10 @@ final class SamOptions {
         : file;
   }
 
-  /** Returns the options with which the next commands find the same stack. */
+  /**
+   * Returns the command-line options that make a suggested command use the same stack, each with a
+   * leading space.
+   */
   static String of(CommandContext context, SamConfig config) {
     return (config.file().equals(DEFAULT_FILE)
             ? ""

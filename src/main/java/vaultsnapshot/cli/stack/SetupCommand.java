@@ -137,8 +137,8 @@ public final class SetupCommand implements Callable<Integer> {
   }
 
   /**
-   * Asks before copying VAULT_HEADERS into the secret. A personal gateway token expires, and
-   * backups would then stop.
+   * Asks before copying VAULT_HEADERS into the Secrets Manager secret. The headers may contain the
+   * user's personal token for a gateway, and backups would stop when that token expires.
    */
   private SetupPlan askAboutHeaders(SetupPlan plan, GatewayHeaders headers)
       throws IOException, InterruptedException {
@@ -163,7 +163,11 @@ public final class SetupCommand implements Callable<Integer> {
     return plan;
   }
 
-  /** Unlike SAM, the command {@code backup} doesn't choose the default among several clusters. */
+  /**
+   * Returns the options for the suggested {@code backup} command. Adds {@code --cluster} for SAM's
+   * default environment, because unlike SAM, {@code backup} doesn't fall back to that environment
+   * if there are several clusters.
+   */
   private String backupOptions(SamConfig config) {
     String options = SamOptions.of(context, config);
     return config.environment().equals(SamConfig.DEFAULT)
@@ -171,7 +175,7 @@ public final class SetupCommand implements Callable<Integer> {
         : options;
   }
 
-  /** Validates the options, and returns those that are template parameters. */
+  /** Validates the options, and returns the CloudFormation template parameters that they set. */
   private Map<String, String> parameters() throws InvalidInputException {
     Problems problems = new Problems();
     if (!StorageSettings.isValidClusterName(cluster) || SecretsInArguments.hasSecret(cluster)) {

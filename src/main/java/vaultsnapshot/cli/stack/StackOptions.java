@@ -24,9 +24,10 @@ final class StackOptions {
   private Optional<String> stackName = Optional.empty();
 
   /**
-   * A stack that was found.
+   * The stack that the options selected.
    *
-   * @param config the stack's tables in samconfig.toml, if the stack was found through that file
+   * @param config the stack's environment in samconfig.toml, if the stack was found through that
+   *     file
    */
   record ChosenStack(BackupStack stack, Optional<SamConfig> config) {}
 
@@ -38,14 +39,14 @@ final class StackOptions {
     if (sam.hasDefaultFile()) {
       return context.cluster().finder(context);
     }
-    // Fail on a mistyped file name, instead of falling back to the Region's stacks.
+    // Read the file now to fail on a mistyped name, instead of falling back to the Region's stacks.
     SamConfig.read(sam.file);
     return StackFinder.of(context.aws(), sam.file);
   }
 
   /**
-   * Without options, finds the same stack as {@code sam deploy}. If SAM isn't used, searches the
-   * Region.
+   * Returns the stack that the options select. Without options, that is the stack that {@code sam
+   * deploy} would use. If the user doesn't use SAM, searches the Region.
    */
   ChosenStack find(CommandContext context) throws IOException {
     Optional<String> cluster = context.cluster().option();
@@ -76,7 +77,8 @@ final class StackOptions {
               + " has no stack_name in this environment. Check --config-env, or use --stack-name.");
     }
     AwsAccount account = AwsAccount.of(context.aws(), config);
-    // The release archive contains the example file, even if you deploy it with Terraform.
+    // Ignore the example samconfig.toml if its stack doesn't exist. The release archive contains
+    // that file, so it is also present for users who deploy with Terraform.
     if (hasNoOptions && config.isExample() && BackupStack.find(account, name.get()).isEmpty()) {
       return search(context);
     }

@@ -134,7 +134,8 @@ public final class StatusCommand implements Callable<Integer> {
   private LocalDate firstDay(Instant start) throws InvalidInputException {
     LocalDate today = LocalDate.ofInstant(context.clock().instant(), ZoneOffset.UTC);
     LocalDate first = LocalDate.ofInstant(start, ZoneOffset.UTC);
-    // CloudWatch has already deleted part of the oldest day's metrics.
+    // Allow one day less than CloudWatch keeps, because it has already deleted part of the oldest
+    // day's metrics.
     int maxDays = ClusterMetrics.KEPT_DAYS - 1;
     if (first.isAfter(today) || first.isBefore(today.minusDays(maxDays))) {
       throw new InvalidInputException(

@@ -16,7 +16,7 @@ import vaultsnapshot.stack.status.ClusterStatus;
 import vaultsnapshot.stack.status.Health;
 import vaultsnapshot.stack.status.Problem;
 
-/** The table, the problems and the JSON of {@code status}. */
+/** Formats the output of {@code status}: its table, problems and notes, or its JSON. */
 final class StatusTexts {
   private StatusTexts() {}
 
@@ -61,7 +61,10 @@ final class StatusTexts {
     return lines;
   }
 
-  /** Adds the stack and Region if two stacks have the same ClusterName. */
+  /**
+   * Returns the cluster's name for display. Adds the stack and Region if two stacks have the same
+   * ClusterName.
+   */
   private static String title(ClusterStatus status, List<ClusterStatus> all) {
     long namesakes = all.stream().filter(other -> other.cluster().equals(status.cluster())).count();
     return namesakes == 1
@@ -70,7 +73,7 @@ final class StatusTexts {
   }
 
   private static String cell(Health health, Instant now) {
-    // The alarms can have several states at once.
+    // Translate each state separately, because the alarms column can list several.
     String state =
         Stream.of(health.state().split(", "))
             .map(DisplayNames::of)
@@ -84,7 +87,7 @@ final class StatusTexts {
 
   private static String length(Duration time) {
     if (time.toHours() < 2) {
-      // This machine's clock can be behind AWS's.
+      // Never show a negative age, although this machine's clock can be behind AWS's.
       return Math.max(0, time.toMinutes()) + " min";
     }
     return time.toDays() < 2 ? time.toHours() + " h" : time.toDays() + " days";

@@ -7,7 +7,10 @@ import java.io.OutputStream;
 import java.util.Optional;
 import vaultsnapshot.core.errors.Failures;
 
-/** Remembers why a write failed, which a {@code PrintStream} hides. */
+/**
+ * Standard output that remembers why a write failed. A {@code PrintStream} alone would hide the
+ * reason.
+ */
 public final class CheckedStandardOutput extends OutputStream {
   private final OutputStream out = new FileOutputStream(FileDescriptor.out);
   private volatile Optional<String> failure = Optional.empty();
@@ -27,8 +30,8 @@ public final class CheckedStandardOutput extends OutputStream {
   }
 
   /**
-   * Returns why output is missing. A reader such as {@code head} wants no more, so that isn't a
-   * failure.
+   * Returns why a write failed, if one did. A broken pipe doesn't count as a failure, because it
+   * only means that a reader such as {@code head} wants no more output.
    */
   public Optional<String> failure() {
     return failure.filter(reason -> !reason.equals("Broken pipe"));

@@ -30,7 +30,10 @@ public final class ClusterChoice {
   private static final String BUCKET = "SNAPSHOT_BUCKET";
   private static final String CLUSTER = "CLUSTER_NAME";
 
-  /** Only commands that write nothing may guess their stack from the Region. */
+  /**
+   * The commands that may guess their stack by searching the AWS Region, if neither an option nor
+   * samconfig.toml names it. Only commands that write nothing may guess.
+   */
   private static final Set<String> READING_COMMANDS =
       Set.of("list", "verify", "kv", "diff", "usage", "open");
 
@@ -49,7 +52,10 @@ public final class ClusterChoice {
   private Optional<String> option = Optional.empty();
 
   /**
-   * @param samConfig where to look for the stacks' names. The file doesn't need to exist
+   * Creates the option's handler.
+   *
+   * @param samConfig the samconfig.toml in which to look for stack names, which doesn't need to
+   *     exist; empty to use no such file
    */
   public ClusterChoice(Optional<Path> samConfig) {
     this.samConfig = samConfig;
@@ -61,14 +67,18 @@ public final class ClusterChoice {
   }
 
   /**
-   * Returns the {@code --cluster} value for a suggested command. It includes a guessed cluster,
-   * because the suggested command may not guess.
+   * Returns the {@code --cluster} value for a suggested command. If this command guessed its
+   * cluster by searching the Region, returns that cluster, because the suggested command might not
+   * be allowed to guess.
    */
   Optional<String> optionToSuggest() {
     return isGuessed ? stack.map(BackupStack::cluster) : option;
   }
 
-  /** Returns why a search of the Region chose no stack. Empty if there was no such search. */
+  /**
+   * Returns why searching the Region for a stack failed. Empty if the search succeeded or didn't
+   * run.
+   */
   public List<String> searchProblems() {
     return searchProblems;
   }
@@ -90,7 +100,10 @@ public final class ClusterChoice {
         : new StackFinder(context.aws(), List.of());
   }
 
-  /** Finds the stack, unless the variables name a bucket. Asks CloudFormation only once. */
+  /**
+   * Looks up the CloudFormation stack that supplies the bucket, unless SNAPSHOT_BUCKET is set. Only
+   * the first successful call queries CloudFormation.
+   */
   public void findBucket(CommandContext context) throws IOException {
     Environment given = new Environment(context.variables(), new Problems());
     Optional<String> variable = given.text(CLUSTER);
@@ -138,7 +151,8 @@ public final class ClusterChoice {
   }
 
   private boolean commandOnlyReads() {
-    // Picocli only injects this mixin's own model. Its option leads to the parser that uses it.
+    // Picocli injects only this mixin's own CommandSpec, so reach the parsed command line through
+    // the command that the --cluster option belongs to.
     return Optional.ofNullable(specification.findOption("--cluster"))
         .map(cluster -> cluster.command().root().commandLine())
         .map(CommandLine::getParseResult)
@@ -149,7 +163,8 @@ public final class ClusterChoice {
   }
 
   /**
-   * A failed search only adds to the error about SNAPSHOT_BUCKET, because there may be no stack.
+   * Searches the Region for the cluster's stack. A failure isn't thrown, because the user may have
+   * no stack. It is only added to the later error that SNAPSHOT_BUCKET isn't set.
    */
   private void searchRegion(StackFinder finder, Optional<String> cluster) {
     try {
@@ -162,7 +177,10 @@ public final class ClusterChoice {
     }
   }
 
-  /** Adds the bucket and the cluster that {@link #findBucket} has found. */
+  /**
+   * Returns a copy of the environment variables, with SNAPSHOT_BUCKET and CLUSTER_NAME set from
+   * {@code --cluster} and from the stack that {@link #findBucket} found.
+   */
   public Map<String, String> forReading(Map<String, String> variables) {
     Map<String, String> all = new HashMap<>(variables);
     option.ifPresent(name -> all.put(CLUSTER, name));
@@ -174,9 +192,10 @@ public final class ClusterChoice {
   }
 
   /**
-   * Adds the stack's bucket and cluster to the variables, but only if the user has named the
-   * cluster. VAULT_ADDR can be any Vault, and staging's data must not become production's newest
-   * snapshot just because of the current directory.
+   * Adds the stack's bucket and cluster to the environment variables, but only if the user passed
+   * {@code --cluster}. VAULT_ADDR can point to any Vault, and staging's data must not become
+   * production's newest snapshot just because production's samconfig.toml is in the current
+   * directory.
    */
   Map<String, String> forWriting(Map<String, String> variables) {
     return option.isPresent() ? forReading(variables) : variables;
@@ -188,8 +207,8 @@ public final class ClusterChoice {
   }
 
   /**
-   * Returns the stack's AWS profile and Region if this is the stack's bucket. Other buckets use the
-   * shell's settings.
+   * Returns the stack's AWS profile and Region if {@code bucket} is the stack's bucket. Returns
+   * nothing for other buckets, which use the shell's AWS settings.
    */
   public Optional<AwsAccount> accountOf(String bucket) {
     return stack.filter(found -> found.bucket().equals(bucket)).map(BackupStack::account);

@@ -51,7 +51,7 @@ public record CommandContext(
     this(variables, in, out, err, terminal, clock, new ClusterChoice(Optional.empty()));
   }
 
-  /** Creates a context that prints plain text. */
+  /** Creates a context that prints plain text, without colours or line wrapping. */
   public CommandContext(
       Map<String, String> variables,
       InputStream in,
@@ -86,7 +86,10 @@ public record CommandContext(
     layouts.out().println(out, line, Layout.Colour.RED);
   }
 
-  /** Prints JSON, secrets or lines that people save, without wrapping them on a terminal. */
+  /**
+   * Prints text to standard output without wrapping or colours. This is for JSON, secrets, tables
+   * and lines that people save.
+   */
   public void printData(String text) {
     status.erase();
     out.println(text);
@@ -98,7 +101,7 @@ public record CommandContext(
     layouts.err().println(err, line, Layout.Colour.NONE);
   }
 
-  /** Says which of many steps is running. On a terminal, each replaces the one before. */
+  /** Reports which of many steps is running. On a terminal, each line replaces the previous one. */
   public void noteStep(String line) {
     if (terminal) {
       status.show(line);
@@ -113,7 +116,7 @@ public record CommandContext(
     layouts.err().println(err, line, Layout.Colour.YELLOW);
   }
 
-  /** Prints what has failed to standard error. */
+  /** Prints an error message to standard error. */
   public void fail(String line) {
     status.erase();
     layouts.err().println(err, line, Layout.Colour.RED);
@@ -122,13 +125,15 @@ public record CommandContext(
   /**
    * Prints a question and returns the answer with all whitespace removed.
    *
-   * @param expected what the user should type, for the error message
+   * @param expected a description of the expected answer, for the error message if the input ends
    */
   public String ask(String question, String expected) throws IOException, InterruptedException {
     return askForLine(question, expected).replaceAll("\\s", "");
   }
 
-  /** Like {@link #ask}, but keeps the spaces between words. */
+  /**
+   * Prints a question and returns the answer. Unlike {@link #ask}, keeps the spaces between words.
+   */
   public String askForLine(String question, String expected)
       throws IOException, InterruptedException {
     status.erase();
@@ -137,7 +142,8 @@ public record CommandContext(
     out.flush();
     RedirectedOutput.showQuestion(out);
     byte[] answer = StandardInput.readText(in, expected);
-    // A script may have sent more keys than the last prompt needed.
+    // Skip lines that contain keys, because a script may have piped more unseal keys than the last
+    // key prompt needed.
     while (!terminal && KeyLine.hasKey(answer)) {
       Arrays.fill(answer, (byte) 0);
       answer = StandardInput.readText(in, expected);
@@ -155,18 +161,23 @@ public record CommandContext(
     return ask(question + (terminal ? " [y/N] " : " [y/N]\n"), expected).matches("(?i)y|yes");
   }
 
-  /** Like {@link #confirms(String)}, but suggests {@code --yes} if standard input has ended. */
+  /**
+   * Asks a question, and returns whether the answer is yes. If standard input has ended, the error
+   * suggests {@code --yes}.
+   */
   public boolean confirmsWithYesHint(String question) throws IOException, InterruptedException {
     return confirms(question, "yes or no. To confirm without a prompt, add --yes");
   }
 
-  /** Returns the same context with another standard input. */
   public CommandContext with(InputStream input) {
     return new CommandContext(
         variables, input, out, err, terminal, clock, cluster, layouts, loginToken, aws, status);
   }
 
-  /** Returns the same context, which leaves standard output free for a JSON document. */
+  /**
+   * Returns a copy of this context that prints all text to standard error, which leaves standard
+   * output free for a JSON document.
+   */
   public CommandContext withTextOnStandardError() {
     return new CommandContext(
         variables,
@@ -182,24 +193,26 @@ public record CommandContext(
         status);
   }
 
-  /** Returns how to start the CLI again. The launcher sets the property if it isn't on the PATH. */
+  /**
+   * Returns the program's name for suggested commands. If the CLI isn't on the PATH, the launcher
+   * script passes its path in a system property.
+   */
   public static String program() {
     return Printable.shellWord(System.getProperty("vaultsnapshot.program", "vault-snapshot"));
   }
 
-  /** Returns the same context with another standard output. */
+  /** Returns a copy of this context with another standard output. */
   public CommandContext with(PrintStream output) {
     return new CommandContext(
         variables, in, output, err, terminal, clock, cluster, layouts, loginToken, aws, status);
   }
 
-  /** Returns the same context with other layouts. */
   public CommandContext with(Layout.Streams other) {
     return new CommandContext(
         variables, in, out, err, terminal, clock, cluster, other, loginToken, aws, status);
   }
 
-  /** Returns the same context, whose messages on standard error don't repeat these secrets. */
+  /** Returns a copy of this context that redacts these secrets on standard error. */
   public CommandContext hiding(SecretsInArguments secrets) {
     return new CommandContext(
         variables,
@@ -215,7 +228,7 @@ public record CommandContext(
         status);
   }
 
-  /** Returns the same context, which prints nothing to standard error. */
+  /** Returns a copy of this context that prints nothing to standard error. */
   public CommandContext withoutNotes() {
     return new CommandContext(
         variables,
@@ -231,7 +244,10 @@ public record CommandContext(
         status);
   }
 
-  /** Returns the options, each after a space, with which another command finds the same bucket. */
+  /**
+   * Returns the command-line options that make a suggested command use the same bucket, each with a
+   * leading space.
+   */
   public String sharedOptions() {
     return cluster.optionToSuggest().map(" --cluster "::concat).orElse("") + aws.typedOptions();
   }
@@ -240,19 +256,22 @@ public record CommandContext(
     return new SealAccess(environment().variables(), aws, cluster::stackProfile);
   }
 
-  /** Returns the namespace for secrets. It is empty for the root namespace. */
+  /** Returns the Vault namespace from the environment. It is empty for the root namespace. */
   public String namespace() {
     return VaultVariables.namespace(environment());
   }
 
-  /** Returns the environment variables and what {@code --cluster} sets, with no problems yet. */
+  /**
+   * Returns the environment variables, including the bucket and cluster that {@code --cluster}
+   * selects. Each call starts with an empty list of configuration problems.
+   */
   public Environment environment() {
     return VaultVariables.withBaoVariables(cluster.forWriting(variables));
   }
 
   /**
-   * Like {@link #environment}, but if VAULT_TOKEN isn't set, adds the token from the last {@code
-   * vault login}.
+   * Returns the variables of {@link #environment}. If VAULT_TOKEN isn't set, adds the token that
+   * {@code vault login} last stored.
    */
   public Environment environmentWithToken() throws InvalidInputException {
     Environment environment = environment();
@@ -265,8 +284,8 @@ public record CommandContext(
   }
 
   /**
-   * Converts a file name to a path, and expands {@code ~/}, which no shell does at a prompt or in
-   * {@code --out=~/plan.json}.
+   * Converts a file name to a path, and expands a leading {@code ~/}. The shell doesn't expand it
+   * in an answer to a prompt, or in {@code --out=~/plan.json}.
    */
   public Path file(String name) {
     String home = variables.getOrDefault("HOME", "");
@@ -281,7 +300,10 @@ public record CommandContext(
     return ZoneId.getAvailableZoneIds().contains(name) ? ZoneId.of(name) : ZoneId.systemDefault();
   }
 
-  /** Returns the directory for temporary files: {@code TMPDIR}, which Java ignores, or /tmp. */
+  /**
+   * Returns the directory for temporary files: {@code TMPDIR} if it is set, or else Java's default.
+   * Java itself ignores that variable.
+   */
   public Path temporaryFolder() {
     String folder = variables.getOrDefault("TMPDIR", "");
     return Path.of(folder.isEmpty() ? System.getProperty("java.io.tmpdir") : folder);

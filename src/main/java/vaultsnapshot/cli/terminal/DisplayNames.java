@@ -1,31 +1,32 @@
 package vaultsnapshot.cli.terminal;
 
 /**
- * Translates values of the JSON output for people. Programs match on those values, so they can't be
- * reworded at their source.
+ * Translates values of the JSON output into the terms that the text output shows. Scripts match on
+ * the JSON values, so the values themselves can't be reworded.
  */
 public final class DisplayNames {
   private DisplayNames() {}
 
   /**
-   * Returns the standard term for a state, check or category, or the value itself if it is clear.
+   * Returns the display name of a state, check or category, or the value itself if it needs no
+   * translation.
    */
   public static String of(String value) {
     return switch (value) {
-      // States in status and list
+      // The states that the commands 'status' and 'list' show
       case "no mail" -> "alerts undeliverable";
       case "switched off" -> "disabled";
       case "only by hand" -> "manual only";
       case "your own" -> "external";
       case "damaged, says the audit" -> "damaged (found by the backup audit)";
       case "the audit couldn't read it" -> "unreadable in the last backup audit";
-      // Results and names in check
+      // The results and check names that the command 'check' shows
       case "not-tried" -> "skipped";
       case "alarm mail" -> "alerts";
       case "early version" -> "legacy lifecycle rules";
       case "bucket: folder" -> "bucket: prefix";
       case "bucket: overwriting" -> "bucket: overwrite protection";
-      // Categories in diff
+      // The categories that the command 'diff' shows
       case "rewrites" -> "entries saved again unchanged";
       case "bookkeeping" -> "internal state";
       case "revocation lists" -> "CRLs";

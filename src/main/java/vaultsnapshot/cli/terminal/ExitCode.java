@@ -1,10 +1,13 @@
 package vaultsnapshot.cli.terminal;
 
-/** The exit codes of the command. After Ctrl-C, the JVM always exits with 130. */
+/** The CLI's exit codes. After Ctrl-C, the JVM always exits with 130. */
 public final class ExitCode {
   public static final int SUCCESS = 0;
 
-  /** A snapshot is damaged or doesn't match its receipt, or {@code check} found a problem. */
+  /**
+   * A snapshot is damaged or doesn't match its receipt, or {@code check} or {@code status} found a
+   * problem.
+   */
   public static final int DAMAGED = 1;
 
   /** Arguments or settings are wrong. Nothing was done. */

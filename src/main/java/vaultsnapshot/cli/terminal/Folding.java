@@ -5,28 +5,31 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * How much of each list a plan or a result shows, so that it fits on one screen.
+ * How far the lists in a plan or result are shortened, so that the text fits on one screen.
  *
- * @param limit the number of entries that a list may have. Each list counts what it leaves out
+ * @param limit the most entries that each list shows. A shortened list says how many it omits
  */
 public record Folding(int limit) {
   /** Shows every entry. Used for pipes, and for {@code --all}. */
   public static final Folding NONE = new Folding(Integer.MAX_VALUE);
 
   /**
-   * The lines for a plan on a 40-line screen. The rest is for the prompt, and for the lines that
-   * name the snapshots.
+   * The most lines that a plan should take. The rest of a 40-line screen is for the prompt, and for
+   * the lines that name the snapshots.
    */
   public static final int PLAN_LINES = 36;
 
-  /** The lines for a result. The rest of the screen is for the progress of a pause or a restore. */
+  /**
+   * The most lines that a result should take. The rest of the screen is for the progress messages
+   * of a pause or a restore.
+   */
   public static final int RESULT_LINES = 22;
 
   private static final int MOST = 20;
 
   /**
-   * Narrower terminals are treated as this wide and scroll, because even a plan's fixed text
-   * doesn't fit on them.
+   * The smallest terminal width to assume when fitting a text. Narrower terminals have to scroll,
+   * because a plan doesn't fit on them even with all lists folded.
    */
   private static final int MIN_WIDTH = 80;
 
@@ -66,7 +69,10 @@ public record Folding(int limit) {
         .toList();
   }
 
-  /** Shortens a text that can name any number of things, such as a group's members. */
+  /**
+   * Shortens a line that lists any number of names, such as a group's members, and says how many
+   * words it omits.
+   */
   public String cut(String text) {
     long length = (limit + 2L) * CHARACTERS_PER_ENTRY;
     int end = text.length() <= length ? -1 : text.lastIndexOf(' ', (int) length);

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.util.Set;
 import vaultsnapshot.core.tasks.Task;
 
-/** Keeps the keys that a user types off the screen, and away from later prompts and the shell. */
+/**
+ * Hides the unseal keys and other keys that a user types, and keeps surplus input from reaching
+ * later prompts or the shell.
+ */
 public final class HiddenInput {
   /**
    * A shell command that discards pending input until none arrives for 0.1 s. It fails if standard
@@ -14,9 +17,10 @@ public final class HiddenInput {
       "{ stty -icanon min 0 time 1 && cat >/dev/null && stty icanon min 1 time 0; }";
 
   /**
-   * The user's shell turns the echo on at Ctrl-Z, and leaves it on after 'fg'. Java has no
-   * supported API for SIGCONT, so this script handles it until its own input ends. It prints a line
-   * when it is ready. Unlike 'read', 'wait' returns for a signal in every shell.
+   * A shell script that turns the terminal's echo off again when the CLI is resumed. The user's
+   * shell turns the echo on at Ctrl-Z, and leaves it on after 'fg'. Java has no supported API for
+   * SIGCONT, so the script traps that signal until its own input ends. It prints a line when it is
+   * ready. It blocks in 'wait', which unlike 'read' returns for a signal in every shell.
    */
   private static final String HIDE_WHEN_RESUMED =
       """
@@ -45,8 +49,8 @@ public final class HiddenInput {
       interrupted = true;
       throw interruption;
     } finally {
-      // After Ctrl-C, skip discarding input: a thread is still blocked reading a line, so no other
-      // process could read first.
+      // After Ctrl-C, only restore the echo. A thread is still blocked reading a line, so the
+      // command that discards input couldn't read before that thread does.
       run(interrupted ? "stty echo" : DISCARD + "; stty echo");
     }
   }
@@ -74,7 +78,10 @@ public final class HiddenInput {
     return shell(commands).redirectInput(ProcessBuilder.Redirect.INHERIT).start().waitFor() == 0;
   }
 
-  /** Ctrl-C doesn't stop these commands, so they always restore the terminal. */
+  /**
+   * Prepares a shell that runs the commands. It ignores Ctrl-C, so that the commands always get to
+   * restore the terminal's settings.
+   */
   private static ProcessBuilder shell(String commands) {
     ProcessBuilder builder =
         new ProcessBuilder("sh", "-c", "trap '' INT; " + commands)

@@ -13,8 +13,8 @@ public final class InputEndedException extends ExplainedException {
   }
 
   /**
-   * Returns this error prefixed with the problems of earlier lines, which explain why more input
-   * was needed.
+   * Returns a copy of this exception whose message starts with the problems of earlier input lines,
+   * which explain why more input was needed.
    */
   public InputEndedException after(String problems) {
     return new InputEndedException(this, problems);

@@ -10,7 +10,7 @@ public final class InterruptHandler {
 
   private InterruptHandler() {}
 
-  /** Runs a command that Ctrl-C interrupts, and returns its exit code. */
+  /** Runs a command, and returns its exit code. Ctrl-C interrupts the command's thread. */
   public static int run(IntSupplier command) {
     Thread thread = Thread.currentThread();
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
@@ -22,7 +22,10 @@ public final class InterruptHandler {
     }
   }
 
-  /** The command's thread stays alive, because System.exit waits for this shutdown hook. */
+  /**
+   * Interrupts the command, and waits for it to clean up. Waits for a future instead of joining the
+   * thread, which stays alive because its call of System.exit waits for this shutdown hook.
+   */
   private static void interrupt(Thread command, CompletableFuture<Boolean> ended) {
     if (!ended.isDone()) {
       command.interrupt();

@@ -12,11 +12,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How the lines of one stream look. A terminal gets wrapped lines and colours. Pipes, files and
- * {@code NO_COLOR} get each line as it is.
+ * How the text of one output stream is formatted. A terminal gets wrapped lines and colours. Pipes,
+ * files and terminals with {@code NO_COLOR} get plain text.
  *
- * @param width the terminal's columns, or 0 for plain text
- * @param window the terminal's size, which also limits pages of plain text
+ * @param width the number of columns to wrap at, or 0 for plain text
+ * @param window the terminal's size, which determines how much fits on a screen even for plain text
  */
 public record Layout(int width, Window window) {
   public static final Layout PLAIN = new Layout(0);
@@ -40,7 +40,10 @@ public record Layout(int width, Window window) {
       return new Window(rows == 0 ? UNKNOWN.rows : rows, columns < 10 ? UNKNOWN.columns : columns);
     }
 
-    /** Returns how many rows a line takes. East Asian characters and emoji are twice as wide. */
+    /**
+     * Returns how many terminal rows a line takes. East Asian characters and emoji count as two
+     * columns.
+     */
     public int rowsOf(String line) {
       return Math.max(
           1, Math.ceilDiv(line.codePoints().map(each -> each < 0x1100 ? 1 : 2).sum(), columns));
@@ -51,12 +54,12 @@ public record Layout(int width, Window window) {
     this(width, width == 0 ? Window.UNKNOWN : new Window(Window.UNKNOWN.rows(), width));
   }
 
-  /** The labels that begin a warning or a failure, in a sentence or in a table. */
+  /** Matches the word that starts a warning, whether in a sentence or in a table row. */
   private static final Pattern WARNING = Pattern.compile("[Ww]arning\\b");
 
   private static final Pattern FAILURE = Pattern.compile("(failed|BAD)\\b");
 
-  /** The colours of ECMA-48. */
+  /** The text styles, with their ANSI (ECMA-48) escape codes. */
   public enum Colour {
     NONE(""),
     BOLD("\u001b[1m"),
@@ -70,7 +73,10 @@ public record Layout(int width, Window window) {
       this.code = code;
     }
 
-    /** Only the colour's own codes bypass the escaping of {@link SafeOutput}. */
+    /**
+     * Prints a line in this colour. The colour codes are written as raw bytes to bypass the
+     * escaping of {@link SafeOutput}, which still applies to the line itself.
+     */
     public void println(PrintStream stream, String line) {
       stream.writeBytes(code.getBytes(UTF_8));
       stream.print(line);
@@ -82,7 +88,7 @@ public record Layout(int width, Window window) {
   /**
    * The layouts of standard output and of standard error.
    *
-   * @param areMerged whether both go to the same terminal, pipe or file
+   * @param areMerged whether both streams go to the same terminal, pipe or file
    */
   public record Streams(Layout out, Layout err, boolean areMerged) {
     public static final Streams PLAIN = new Streams(Layout.PLAIN, Layout.PLAIN, false);
@@ -126,8 +132,8 @@ public record Layout(int width, Window window) {
   }
 
   /**
-   * Prints and wraps lines. If the caller gives no colour, a leading label such as "Warning"
-   * selects one.
+   * Prints text, wrapped and coloured unless the layout is plain. If the caller gives no colour, a
+   * line's first word, such as "Warning", selects the colour.
    */
   void println(PrintStream stream, String text, Colour given) {
     if (isPlain()) {
@@ -136,7 +142,7 @@ public record Layout(int width, Window window) {
     }
     Colour colour = given;
     for (String line : text.split("\n", -1)) {
-      // An indented line continues the one above.
+      // An indented line continues the line above, so it keeps that line's colour.
       if (given == Colour.NONE && !line.startsWith(" ")) {
         colour = colourOfLabel(line);
       }
@@ -145,7 +151,8 @@ public record Layout(int width, Window window) {
   }
 
   /**
-   * Returns how many lines of the terminal a text takes. The terminal itself breaks long commands.
+   * Returns how many terminal rows a text takes after wrapping. This includes the extra rows of
+   * long commands, which aren't wrapped here but by the terminal.
    */
   int height(String text) {
     return wrap(text).lines().mapToInt(window::rowsOf).sum();

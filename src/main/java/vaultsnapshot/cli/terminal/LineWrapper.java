@@ -6,20 +6,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Breaks long lines between words. It never breaks a command, because people copy it, and half of a
- * command can do something else.
+ * Breaks long lines between words. It never breaks a shell command, because people copy commands,
+ * and half of a command can do something else.
  */
 final class LineWrapper {
   private static final int MIN_ROOM = 24;
 
   /**
-   * Matches the start of a line that is never wrapped, and sets the hanging indent: indentation, a
-   * list marker, or a table's columns. A nine-letter label in a plan is followed by only one space.
+   * Matches a line's lead: its indentation, list marker or leading table columns. The lead is never
+   * broken, and continuation lines are indented to its width. Columns are normally two spaces
+   * apart, but a nine-letter label in a plan is followed by only one space.
    */
   private static final Pattern LEAD =
       Pattern.compile(".*  (?:- |\\d\\. )?+|- |\\d\\d?\\. |[A-Z][a-z]{8} (?=[A-Z])|");
 
-  /** A command ends with its line, or with its closing quote. */
+  /**
+   * A regex for a shell command, from the name of a known program to the end of the line. A command
+   * in single quotes is matched as a quoted word instead.
+   */
   private static final String COMMAND =
       "(?:(?:(?:\\S*/)?vault-snapshot|vault|bao|aws|sam|ssh|export) |source <|VAULT_ADDR=).*";
 
@@ -34,7 +38,8 @@ final class LineWrapper {
   }
 
   /**
-   * Returns whether a line is a shell pipeline of any programs: indented, and writing to a file.
+   * Returns whether a line looks like a shell command that redirects to a file: it is indented, and
+   * ends with a redirection. Such a line isn't wrapped, whichever programs it runs.
    */
   private static boolean isPipeline(String line) {
     return line.matches("  .* > \\S+");
@@ -63,8 +68,8 @@ final class LineWrapper {
   }
 
   /**
-   * Returns the length of the line's unwrapped start. Spaces inside a command or in quotes don't
-   * separate columns.
+   * Returns the length of the line's lead: its indentation, list marker or leading table columns.
+   * Double spaces inside a command or in quotes don't count as column separators.
    */
   private static int leadOf(String line) {
     int limit = line.length();

@@ -17,13 +17,15 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Printable;
 
-/** Finds the token that {@code vault login} or {@code bao login} has stored, at most once. */
+/**
+ * Finds the Vault token that {@code vault login} or {@code bao login} has stored, and caches it.
+ */
 public final class LoginToken {
   private static final int MAX_BYTES = 64 * 1024;
 
   /**
-   * Matches {@code token_helper} in the CLI's config file, which is HCL or JSON and can have no
-   * other setting.
+   * Matches the {@code token_helper} setting in the config file of the Vault or OpenBao CLI. The
+   * file is HCL or JSON, and can have no other setting.
    */
   private static final Pattern SETTING =
       Pattern.compile("(?m)^[ \\t{]*+\"?token_helper\"?\\s*+[=:]\\s*+\"([^\"\\n]++)\"");
@@ -38,7 +40,8 @@ public final class LoginToken {
   }
 
   /**
-   * Returns the token, or an empty string. A helper can ask for a password, so it runs only once.
+   * Returns the stored token, or an empty string if there is none. The result is cached, because a
+   * token helper can prompt for a password.
    */
   synchronized String find() throws InvalidInputException {
     if (token.isEmpty()) {
@@ -48,15 +51,17 @@ public final class LoginToken {
   }
 
   /**
-   * Prefers OpenBao's config only if BAO_ADDR is set without VAULT_ADDR, because {@code bao} reads
-   * both variables, but {@code vault} doesn't read BAO_ADDR.
+   * Gets the token from a token helper, or else from the token file. Prefers OpenBao's config file
+   * only if BAO_ADDR is set without VAULT_ADDR, because {@code bao} reads both variables, but
+   * {@code vault} doesn't read BAO_ADDR.
    */
   private String search() throws InvalidInputException {
     boolean usesBao = shell.text("VAULT_ADDR").isEmpty() && shell.text("BAO_ADDR").isPresent();
     Path vaultConfig = path(shell.text("VAULT_CONFIG_PATH").orElse("~/.vault"));
     Path baoConfig = path(baoVariable("CONFIG_PATH").orElse("~/.bao"));
 
-    // With a helper, ~/.vault-token can only have a token from before the helper was set up.
+    // If a helper is configured, use its result even if that is empty. ~/.vault-token could only
+    // have an old token from before the helper was set up.
     Optional<String> own = askHelper(usesBao ? baoConfig : vaultConfig);
     if (own.isPresent()) {
       return own.get();
@@ -78,15 +83,16 @@ public final class LoginToken {
   }
 
   /**
-   * Runs the token helper. Returns nothing if the config file names none: {@code ~/.vault} can also
-   * be an Ansible file.
+   * Runs the token helper that a config file names, and returns its output. Returns nothing if the
+   * file names no helper, for example because {@code ~/.vault} is an Ansible file.
    */
   private Optional<String> askHelper(Path config) throws InvalidInputException {
     Matcher setting = SETTING.matcher(BLOCK_COMMENT.matcher(read(config)).replaceAll(""));
     if (!setting.find()) {
       return Optional.empty();
     }
-    // Neither Vault's CLI nor OpenBao's searches the PATH for the token helper.
+    // Use an absolute path, because neither Vault's CLI nor OpenBao's searches the PATH for the
+    // token helper.
     String program = Path.of(setting.group(1)).toAbsolutePath().toString();
     String problem;
     try {
@@ -108,8 +114,8 @@ public final class LoginToken {
   }
 
   /**
-   * Passes only the first address to the helper. Helpers store a token per address, while this CLI
-   * accepts a list in VAULT_ADDR.
+   * Starts the token helper, and passes it only the first address in VAULT_ADDR. This CLI accepts a
+   * list there, but helpers store a token per address.
    */
   private Process start(String program) throws IOException {
     ProcessBuilder builder =

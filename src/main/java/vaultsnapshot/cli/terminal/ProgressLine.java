@@ -82,7 +82,7 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
     err.flush();
   }
 
-  /** Returns a stream that shows how much of it was read. Closing it closes {@code in}. */
+  /** Wraps a stream so that reading it shows the progress. Closing the result closes {@code in}. */
   public InputStream follow(InputStream in, String stage, long sizeBytes) {
     return new FilterInputStream(new ProgressInputStream(in, forStage(stage, sizeBytes))) {
       @Override
@@ -98,7 +98,7 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
     clear();
   }
 
-  /** Removes the line from the terminal. */
+  /** Erases the progress line from the terminal. */
   public synchronized void clear() {
     if (visible) {
       err.writeBytes(CLEAR_LINE);
@@ -117,7 +117,8 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
             if (context.layouts().err().isPlain()) {
               out.write(bytes, offset, length);
             } else {
-              // The log writes one whole line at a time.
+              // The log writes one whole line per call, so each call can be printed as one wrapped
+              // warning.
               context.warn(new String(bytes, offset, length, StandardCharsets.UTF_8).strip());
             }
           }

@@ -9,18 +9,25 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Standard output or standard error. If it is redirected while a person types the answers, its text
- * is repeated on their terminal before each question.
+ * Wraps standard output or standard error. If the stream is redirected while a person answers
+ * prompts on a terminal, the text since the last prompt is repeated on that terminal, so that they
+ * can see what they are answering.
  */
 public final class RedirectedOutput extends FilterOutputStream {
-  /** Only commands that prompt buffer their output. Others can print gigabytes, or secrets. */
+  /**
+   * Whether output is buffered so that it can be repeated on the terminal. This is on only for
+   * commands that may change the cluster, and therefore prompt. Other commands can print gigabytes,
+   * or secrets.
+   */
   private static volatile boolean isKeeping;
 
   private final ByteArrayOutputStream sinceLastQuestion = new ByteArrayOutputStream();
   private final int descriptor;
 
   /**
-   * @param descriptor 1 for standard output, 2 for standard error
+   * Wraps one of the process's output streams.
+   *
+   * @param descriptor the stream's file descriptor: 1 for standard output, 2 for standard error
    */
   public RedirectedOutput(OutputStream out, int descriptor) {
     super(out);
@@ -44,7 +51,10 @@ public final class RedirectedOutput extends FilterOutputStream {
     out.write(bytes, offset, length);
   }
 
-  /** Call this method after printing a question to this stream. */
+  /**
+   * Repeats a question and the text before it on the user's terminal, if the stream is redirected.
+   * Call this method after printing the question to the stream.
+   */
   public static void showQuestion(OutputStream stream) throws InterruptedException {
     if (stream instanceof SafeOutput safe) {
       showQuestion(safe.target());
@@ -54,7 +64,8 @@ public final class RedirectedOutput extends FilterOutputStream {
   }
 
   private void repeatOnTerminal() throws InterruptedException {
-    // Java only knows whether standard input and standard output are both terminals.
+    // Ask a shell whether input is a terminal while this stream isn't. Java only knows whether
+    // standard input and standard output are both terminals.
     ProcessBuilder test =
         new ProcessBuilder("sh", "-c", "test -t 0 && ! test -t " + descriptor).inheritIO();
     test.environment().clear();
@@ -63,7 +74,8 @@ public final class RedirectedOutput extends FilterOutputStream {
         Files.write(Path.of("/dev/tty"), sinceLastQuestion.toByteArray(), StandardOpenOption.WRITE);
       }
     } catch (IOException noTerminal) {
-      // Without a shell or a controlling terminal, this is a script.
+      // Without a shell or a controlling terminal, assume that a script is running, and repeat
+      // nothing.
     }
     sinceLastQuestion.reset();
   }

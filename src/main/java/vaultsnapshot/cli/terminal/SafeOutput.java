@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.text.Printable;
 
 /**
- * Prints text without control characters, because some of it comes from servers and snapshots. Only
- * {@link #writeBytes} writes them.
+ * A stream that prints text without control characters, because some text comes from servers and
+ * snapshots and could manipulate the terminal. Use {@link #writeBytes} to write control characters
+ * on purpose.
  */
 public final class SafeOutput extends PrintStream {
   private final SecretsInArguments secrets;
@@ -24,7 +25,8 @@ public final class SafeOutput extends PrintStream {
   }
 
   /**
-   * Returns whether standard output is a terminal. Java only knows if standard input is one too.
+   * Returns whether standard output is a terminal. Asks a shell, because Java detects a terminal
+   * only if standard input is a terminal too.
    */
   public static boolean isTerminal() throws IOException, InterruptedException {
     ProcessBuilder test =

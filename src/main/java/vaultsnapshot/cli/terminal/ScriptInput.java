@@ -8,12 +8,15 @@ import java.nio.charset.StandardCharsets;
 import vaultsnapshot.core.tasks.Task;
 
 /**
- * Standard input that lets keys be read before a yes/no answer that precedes them. Existing scripts
- * send the answer before the cluster's own keys, but the CLI needs those keys to build the plan
- * that it asks about.
+ * Standard input that can hold back a piped yes/no answer, so that the unseal keys after it are
+ * read first. Existing scripts send their confirmation before the cluster's keys, but the CLI needs
+ * those keys to build the plan that it asks them to confirm.
  */
 public final class ScriptInput extends InputStream {
-  /** Enough for "yes" in UTF-16 with whitespace, and much less than a key. */
+  /**
+   * The longest line that can be a yes/no answer: enough for "yes" in UTF-16 with whitespace, and
+   * much shorter than an unseal key.
+   */
   private static final int MAX_ANSWER_BYTES = 16;
 
   private final PushbackInputStream in;
@@ -42,7 +45,8 @@ public final class ScriptInput extends InputStream {
 
   @Override
   public int read() throws IOException {
-    // Check every line, because extra keys for the snapshot can precede the answer.
+    // Look for the answer at the start of every line, not only the first, because surplus keys for
+    // the snapshot can precede it.
     if (expectsKeys && atLineStart && heldAnswer.length == 0) {
       holdAnswer();
     }
@@ -58,7 +62,7 @@ public final class ScriptInput extends InputStream {
 
   /** Returns whether a line says yes or no. */
   public static boolean isAnswer(byte[] line) {
-    // A key must not be copied into a String, which can't be zeroed.
+    // Check the length first, so that a key is never copied into a String, which can't be zeroed.
     return line.length <= MAX_ANSWER_BYTES
         && new String(line, StandardCharsets.ISO_8859_1)
             .replace("\0", "")

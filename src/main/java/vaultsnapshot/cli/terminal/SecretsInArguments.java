@@ -9,8 +9,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The arguments that look like a token or a key. Many messages repeat a path or a file's name, and
- * people paste a secret into the wrong place.
+ * Finds command-line arguments that look like a Vault token or an unseal key, and hides them in
+ * messages. People paste secrets into the wrong place, and many messages repeat a path or file name
+ * from the arguments.
  */
 public final class SecretsInArguments {
   public static final SecretsInArguments NONE = new SecretsInArguments(List.of());
@@ -18,30 +19,40 @@ public final class SecretsInArguments {
   private static final Pattern TOKEN =
       Pattern.compile("(?<!\\w)(?:hv)?[sbr]\\.[\\w.-]{24,}+|hv[sbr]\\.[\\w.-]{20,}+");
 
-  /** Unseal, recovery and seal keys have 32 or 33 bytes, in hexadecimal or Base64. */
+  /**
+   * Matches a key in hexadecimal. Unseal, recovery and seal keys have 32 or 33 bytes, and are
+   * written in hexadecimal or Base64.
+   */
   private static final Pattern HEX_KEY = Pattern.compile("\\p{XDigit}{64,}+");
 
   private static final Pattern BASE64_KEY = Pattern.compile("[A-Za-z0-9+/]{43,}+=*+");
 
-  /** A long path can consist entirely of Base64 characters, but has fewer capitals than a key. */
+  /**
+   * The fewest capital letters that text needs to count as a Base64 key. A long path can consist
+   * entirely of Base64 characters, but has fewer capitals than a key.
+   */
   private static final int MIN_CAPITALS = 6;
 
-  /** A switch between lowercase, uppercase and digits that doesn't start a capitalized word. */
+  /**
+   * Matches an irregularity, which is a sign of random text: a switch between lowercase, uppercase
+   * and digits that doesn't start a capitalized word.
+   */
   private static final Pattern IRREGULARITY =
       Pattern.compile(
           "(?![A-Z][a-z]{3})((?<=[a-z])[A-Z\\d]|(?<=[A-Z])(\\d|[A-Z](?=[a-z]))|(?<=\\d)[A-Za-z])");
 
   /**
-   * The most irregularities that a key-length stretch of a path may have, plus one per slash. A
-   * random key has about 19.
+   * The most irregularities (switches between lowercase, uppercase and digits) that 43 characters
+   * may have and still count as part of a path. Each slash allows one more. A random Base64 key of
+   * that length has about 19.
    */
   private static final int MAX_IRREGULARITIES = 4;
 
   private static final int KEY_LENGTH = 43;
 
   /**
-   * The shortest slash-separated part of a secret that is hidden too, because a message may show
-   * just one segment of a path.
+   * The minimum length at which a slash-separated part of a secret is also hidden on its own. A
+   * secret that was taken for a path can appear in a message as a single path segment.
    */
   private static final int MIN_PART = 4;
 
@@ -74,7 +85,10 @@ public final class SecretsInArguments {
         .toList();
   }
 
-  /** Checks every stretch that is as long as a key, because a key can be pasted into a path. */
+  /**
+   * Returns whether text made of Base64 characters is a path, not a key. Every substring as long as
+   * a key must read like words, because a key can be pasted into a path.
+   */
   private static boolean isPath(String text) {
     return text.contains("/")
         && text.matches("[^+=]*")
@@ -88,7 +102,10 @@ public final class SecretsInArguments {
     return find(IRREGULARITY, text).count() <= MAX_IRREGULARITIES + slashes;
   }
 
-  /** An existing file isn't a secret, even if its name is a checksum that looks like a key. */
+  /**
+   * Returns whether the argument names an existing file. Such an argument isn't a secret, even if
+   * the name is a checksum that looks like a key.
+   */
   private static boolean exists(String argument) {
     return new File(argument).exists();
   }

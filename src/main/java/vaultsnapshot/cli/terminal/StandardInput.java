@@ -14,13 +14,14 @@ public final class StandardInput {
   private StandardInput() {}
 
   /**
-   * Reads a line.
+   * Reads a line, and returns its bytes without the line feed.
    *
-   * @param expected what the user should type, for the error message
+   * @param expected a description of the expected input, for the error message if the input ends
    */
   public static byte[] readText(InputStream input, String expected)
       throws IOException, InterruptedException {
-    // An interrupt doesn't end a read of standard input, so another thread reads.
+    // Read on another thread so that Ctrl-C can end the wait. An interrupt doesn't end a blocked
+    // read of standard input.
     FutureTask<byte[]> line = new FutureTask<>(() -> read(input));
     Thread.ofPlatform().daemon().name("standard-input").start(line);
     try {
@@ -40,7 +41,7 @@ public final class StandardInput {
       if (next < 0) {
         break;
       }
-      // In UTF-16, as PowerShell writes it, every second byte is 0.
+      // Drop zero bytes to accept UTF-16, as PowerShell writes it, in which every second byte is 0.
       if (next != 0 && length < line.length) {
         line[length++] = (byte) next;
       }

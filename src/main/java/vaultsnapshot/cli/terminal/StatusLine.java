@@ -3,8 +3,9 @@ package vaultsnapshot.cli.terminal;
 import java.io.PrintStream;
 
 /**
- * Says on a terminal how far a series of steps is. Unlike a {@link ProgressLine}, it outlasts code
- * that can print or prompt, because {@link CommandContext} erases it first.
+ * A terminal line that shows which of a series of steps is running. Unlike a {@link ProgressLine},
+ * it can stay visible while other code runs that may print or prompt, because
+ * {@link CommandContext} erases it before any output.
  */
 public final class StatusLine {
   private final PrintStream err;

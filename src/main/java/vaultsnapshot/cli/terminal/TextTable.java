@@ -16,7 +16,11 @@ public final class TextTable {
   private final Map<Integer, Integer> widths = new HashMap<>();
   private final Set<Integer> rightAligned;
 
-  /** Aligns the columns with these numbers, counted from 0, to the right. */
+  /**
+   * Creates an empty table.
+   *
+   * @param rightAligned the zero-based indexes of the columns to align to the right
+   */
   public TextTable(Integer... rightAligned) {
     this.rightAligned = Set.of(rightAligned);
   }

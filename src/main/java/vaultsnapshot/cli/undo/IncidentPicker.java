@@ -14,7 +14,10 @@ import vaultsnapshot.cli.undo.RecentChanges.Point;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 
-/** Lists the recent intervals with changes, and asks which to revert. */
+/**
+ * Lists the recent intervals between snapshots in which something changed, and asks the user which
+ * intervals to revert.
+ */
 final class IncidentPicker {
   private static final Pattern ROWS = Pattern.compile("(\\d{1,5})(?:\\s*-\\s*(\\d{1,5}))?");
   private static final int INDENT = "ROW  ".length() + 2 * "2026-12-24T09:23:00Z  ".length();
@@ -24,7 +27,8 @@ final class IncidentPicker {
   private final RecentChanges changes;
 
   /**
-   * The arguments FROM and TO of {@code undo}. Without {@code to}, it ends at the running cluster.
+   * The user's choice, as the arguments FROM and TO of {@code undo}. An empty {@code to} means the
+   * running cluster.
    */
   record Range(String from, Optional<String> to) {}
 
@@ -35,7 +39,10 @@ final class IncidentPicker {
     changes.readPage();
   }
 
-  /** Returns nothing if the user quits, or there is nothing to pick. */
+  /**
+   * Shows the list, and returns the range that the user picks. Returns nothing if the user quits,
+   * or there is nothing to pick.
+   */
   Optional<Range> pick() throws IOException, InterruptedException {
     show();
     while (!rows().isEmpty() || changes.hasMore()) {
@@ -53,7 +60,7 @@ final class IncidentPicker {
         changes.readPage();
         show();
       } else {
-        // The answer can be an unseal key, so it isn't repeated.
+        // Don't quote the invalid answer, because it can be an unseal key.
         context.warn("Type a row number from the list, a range such as 2-4, or q to quit.");
       }
     }

@@ -15,8 +15,8 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.undo.LostOriginal;
 
 /**
- * Searches the snapshots in the bucket between the two of an undo. After a file, nothing is
- * searched.
+ * Searches the snapshots between an undo's FROM and TO for the last copy of each deleted mount or
+ * transit key. Searches nothing if FROM is a local file or another tool's snapshot.
  */
 final class LaterSnapshots {
   private final ClusterAccess access;
@@ -26,7 +26,12 @@ final class LaterSnapshots {
   private Optional<Map<String, String>> found = Optional.empty();
 
   /**
-   * @param keys a fresh snapshot of the cluster, whose keys open the searched snapshots
+   * Prepares the search.
+   *
+   * @param keys a fresh snapshot of the running cluster, whose keyring decrypts the searched
+   *     snapshots
+   * @param first the FROM snapshot
+   * @param to the location of the TO snapshot; empty for the running cluster
    */
   LaterSnapshots(
       ClusterAccess access, OpenSnapshot keys, SelectedSnapshot first, Optional<String> to) {
@@ -37,8 +42,9 @@ final class LaterSnapshots {
   }
 
   /**
-   * Returns the last snapshot that still has each original, by its path. A narrowed plan reuses the
-   * first search.
+   * Maps the path of each deleted mount or transit key to the S3 URI of the last snapshot that
+   * still contains it. Only the first call searches. Later calls, made after the user has narrowed
+   * the plan, reuse its result.
    */
   Map<String, String> findLast(List<LostOriginal> originals)
       throws IOException, InterruptedException {

@@ -20,14 +20,16 @@ import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.undo.UndoRun;
 
-/** A plan of {@code undo} as the CLI shows and confirms it. */
+/** An {@code undo} plan, with everything that the CLI needs to show it and ask for approval. */
 record PreparedUndo(Inputs inputs, UndoArguments arguments, UndoRun planned)
     implements PreparedRun {
 
   /**
-   * @param file the first snapshot
-   * @param from FROM in a suggested command
-   * @param to TO in a suggested command
+   * The cluster and the snapshots that the plan was made for.
+   *
+   * @param file the local copy of the FROM snapshot
+   * @param from the FROM argument to use in suggested commands
+   * @param to the TO argument to use in suggested commands; empty for the running cluster
    */
   record Inputs(
       ClusterAccess access,

@@ -23,14 +23,17 @@ import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
-/** Compares each snapshot in the bucket with the next, starting at the running cluster. */
+/**
+ * Finds what changed between consecutive snapshots, going back in time one page of snapshots at a
+ * time. The first comparison is between the running cluster and the newest snapshot.
+ */
 final class RecentChanges {
-  /** Each snapshot on a page costs a download. */
+  /** How many snapshots a page reads if they show a change. Each snapshot costs a download. */
   private static final int PAGE_SNAPSHOTS = 6;
 
   /**
-   * A page reads snapshots until it finds a change, but at most this many, so that a mistyped path
-   * doesn't download the whole bucket.
+   * The most snapshots that a page reads while looking for a first change. The limit keeps a
+   * mistyped path from downloading the whole bucket.
    */
   private static final int MAX_PAGE_SNAPSHOTS = 48;
 
@@ -39,19 +42,19 @@ final class RecentChanges {
   private final Deque<ListedSnapshot> unread = new ArrayDeque<>();
   private final List<Interval> intervals = new ArrayList<>();
 
-  /** The unreadable snapshots before the oldest interval. */
+  /** The number of unreadable snapshots that were skipped since the last readable snapshot. */
   private int skipped;
 
   /**
    * What changed between two snapshots.
    *
-   * @param to empty for the running cluster
+   * @param to the later snapshot; empty for the running cluster
    */
   record Interval(Point from, Optional<Point> to, IntervalSummary summary) {}
 
   record Point(String location, Instant takenAt) {}
 
-  /** Lists the snapshots, without reading any. */
+  /** Lists the cluster's snapshots, without downloading any yet. */
   RecentChanges(ClusterAccess access, Scope scope) throws IOException, InterruptedException {
     this.access = access;
     this.scope = scope;

@@ -167,8 +167,9 @@ public final class UndoCommand implements Callable<Integer> {
   }
 
   /**
-   * An empty or declined plan returns to the list, so that a wrong guess doesn't need the keys
-   * again.
+   * Lets the user pick the incident from a list of recent changes, and undoes it. After an empty or
+   * declined plan, shows the list again, so that the user can correct a wrong guess without
+   * reentering the unseal keys.
    */
   private RunResult pickAndUndo(UndoArguments arguments, PlanExecution execution)
       throws IOException, InterruptedException {
@@ -202,7 +203,9 @@ public final class UndoCommand implements Callable<Integer> {
       PlanReport.Cluster cluster = execution.checkCluster();
       new TokenCheck(execution.access()).forUndo();
       context.note("From: " + first.location());
-      // Where the end time lies between two snapshots, the dialog says which one it takes.
+      // Print the end of the period, unless the end time lies after the selected snapshot.
+      // UndoPreparation then prints it, once it has chosen the next snapshot or the running
+      // cluster.
       if (times.uncovered().isEmpty()) {
         context.note(
             "To:   "
@@ -227,7 +230,7 @@ public final class UndoCommand implements Callable<Integer> {
     if (pathFile.isPresent() && lines.isEmpty()) {
       throw new InvalidInputException("--paths", "the file has no path");
     }
-    // A wrong argument must show before the keys are entered.
+    // Check FROM now, so that a mistake is reported before the user enters the unseal keys.
     FutureTime.refuseAsStart(context, "FROM", from);
     return new UndoArguments(
         complete(paths),
@@ -252,7 +255,8 @@ public final class UndoCommand implements Callable<Integer> {
   private List<String> typedCommand() {
     ParseResult parsed = Objects.requireNonNull(spec).commandLine().getParseResult();
     List<String> words = new ArrayList<>(parsed.originalArgs());
-    // An age such as 2h would select another snapshot when a suggested command is run.
+    // Replace an age such as 2h with its absolute time. Otherwise, a suggested command would select
+    // another snapshot when it is run later.
     for (PositionalParamSpec end : parsed.matchedPositionals()) {
       Collections.replaceAll(
           words,

@@ -33,13 +33,18 @@ import vaultsnapshot.recovery.undo.Incident;
 import vaultsnapshot.recovery.undo.SelectionCheck;
 import vaultsnapshot.recovery.undo.UndoRun;
 
-/** Opens the snapshots of an undo, and hands its plan to the {@link PlanExecution}. */
+/**
+ * Decrypts the snapshots of an undo, builds its plan, and hands the plan to {@link PlanExecution}.
+ */
 record UndoPreparation(
     PlanExecution execution, PlanReport.Cluster target, UndoTimes times, UndoArguments arguments) {
 
   /**
-   * @param end the second snapshot, unless that is the running cluster
-   * @param isRefused whether a script's end time is overrun
+   * The period that the undo reverts.
+   *
+   * @param end the snapshot at which the period ends; empty if it ends at the running cluster
+   * @param isRefused whether the undo must be refused, because it may revert changes after the
+   *     requested end time and nobody will review the plan
    */
   private record Span(Incident incident, Optional<PlanReport.Snapshot> end, boolean isRefused) {}
 
@@ -69,13 +74,17 @@ record UndoPreparation(
   private PreparedUndo prepare(
       Span span, OpenedSnapshot first, PlanReport.Snapshot start, CurrentClusterReader reader)
       throws IOException, InterruptedException {
-    // A saved plan was checked when it was made, and may already be applied.
+    // Check that each of the user's paths matches a change. Skip this for a saved plan, which was
+    // checked when it was made, and may already have been applied.
     if (execution.saved().isEmpty()) {
       SelectionCheck.require(arguments.toSelection(target.namespace()), span.incident());
     }
-    // Colleagues went on working while the keys were entered.
+    // Discard the snapshot of the running cluster if it is outdated. Other people may have written
+    // to the cluster while the user was entering keys.
     reader.forgetIfOutdated();
-    // Only typed times mark the writes outside them. In an hour, 'newest' is another snapshot.
+    // Choose FROM and TO for suggested commands. Keep the times that the user typed, because a plan
+    // needs them to flag writes outside that period. Replace 'newest' or a date, which can select
+    // another snapshot later.
     boolean mayDrift =
         arguments.window().start().isEmpty()
             && SnapshotSelector.until(times.typedFrom()).isPresent();
@@ -134,9 +143,12 @@ record UndoPreparation(
   }
 
   /**
-   * An end time between two snapshots means the later one, because only that shows the incident.
+   * Reads the state at the end of the period to revert. If the end time lies between two snapshots,
+   * uses the later snapshot, because only that one is sure to show the whole incident. Without a
+   * later snapshot, uses the running cluster.
    *
-   * @param fresh the first snapshot of the running cluster. It has the keys for the others
+   * @param from the FROM snapshot
+   * @param fresh a snapshot of the running cluster, whose keyring decrypts the stored snapshots
    */
   private Span readSpan(OpenSnapshot from, OpenSnapshot fresh)
       throws IOException, InterruptedException {
@@ -172,9 +184,8 @@ record UndoPreparation(
   }
 
   /**
-   * Only a person who reviews the plan may accept changes from after their end time.
-   *
-   * @return whether the run must be refused
+   * Returns whether the undo must be refused because it may revert changes made after the requested
+   * end time. Only a person who reviews the plan may accept that.
    */
   private boolean overrunsEnd(OpenSnapshot end, OpenSnapshot from, OpenSnapshot keys)
       throws IOException, InterruptedException {
@@ -183,7 +194,10 @@ record UndoPreparation(
         && !isSameAsSelected(end, from, keys);
   }
 
-  /** Only a person who reviews the plan may accept the loss of writes outside their times. */
+  /**
+   * Fails if the plan would revert secrets that were written only outside the requested period,
+   * unless a person reviews the plan or has reviewed it as a saved plan.
+   */
   private void refuseUnreviewedWrites(PreparedUndo prepared)
       throws IOException, InterruptedException {
     if (prepared.plan().writtenOutside().isEmpty()

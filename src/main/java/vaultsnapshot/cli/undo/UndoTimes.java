@@ -18,12 +18,13 @@ import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 
 /**
- * The two ends of an undo: what the user has typed, and which snapshots that selects.
+ * The start and end of an undo: the arguments FROM and TO as the user typed them, and the snapshots
+ * that they select.
  *
- * @param second nothing means the running cluster
- * @param uncovered present if the end time lies after that snapshot, which then may not show the
- *     incident
- * @param command the whole command line
+ * @param second the snapshot that TO selects; empty for the running cluster
+ * @param uncovered the gap between that snapshot and the typed end time, if the end time is later.
+ *     The snapshot then may not show the incident
+ * @param command the words of the command line, from which suggested commands are derived
  */
 record UndoTimes(
     String typedFrom,
@@ -34,9 +35,10 @@ record UndoTimes(
     List<String> command) {
 
   /**
-   * The secrets that a plan would revert, although they were only written outside the typed times.
+   * The secrets that a plan would revert, although they were written only outside the period that
+   * the user typed.
    *
-   * @param secrets their paths as the user types them
+   * @param secrets the secrets' paths, as the user would type them
    * @param canExclude whether {@code --exclude} can name exactly these secrets
    */
   record WritesOutside(List<String> secrets, boolean canExclude) {
@@ -59,7 +61,7 @@ record UndoTimes(
     }
   }
 
-  /** Checks the arguments, before the user enters any key. */
+  /** Validates FROM and TO, so that a mistake is reported before the user enters any unseal key. */
   static UndoTimes of(
       String typedFrom,
       SelectedSnapshot first,
@@ -89,7 +91,12 @@ record UndoTimes(
     return second.map(SelectedSnapshot::location).equals(Optional.of(first.location()));
   }
 
-  /** Says what is reverted if the undo ends at the next snapshot, or at the running cluster. */
+  /**
+   * Returns a message that explains which longer period would be reverted, because no snapshot
+   * matches the end time. That period ends at the next snapshot, or at the running cluster.
+   *
+   * @param firstTime when the FROM snapshot was taken
+   */
   String offer(Instant firstTime) {
     UncoveredTime end = uncovered.orElseThrow();
     String asked =
@@ -106,12 +113,16 @@ record UndoTimes(
                 .formatted(asked, firstTime));
   }
 
-  /** Returns the commands between which the user must choose. */
+  /**
+   * Returns the commands to suggest if no snapshot matches the end time. One ends at the next
+   * snapshot or the running cluster. The other ends at the snapshot before the end time, and is
+   * omitted if that is the FROM snapshot.
+   */
   String commands(Instant firstTime, WritesOutside outside) {
     UncoveredTime end = uncovered.orElseThrow();
     List<String> words = endingAt(end.next().map(UncoveredTime.Next::key));
-    // The command has another end time, so it would no longer notice the writes after the typed
-    // one.
+    // The suggested command no longer has the typed end time, so it won't flag the writes after
+    // that time. Exclude those secrets now if possible, or else say that they will be reverted.
     String exception =
         outside.secrets().isEmpty()
             ? ""

@@ -14,21 +14,24 @@ public interface ArchiveContent extends Closeable {
   Instant time();
 
   /**
-   * Returns the next entry of the database, or nothing after the last one.
+   * Returns the next storage entry in {@code state.bin}, or nothing after the last entry.
    *
    * @throws IOException if reading fails, or the entry is larger than {@link EntryLimit#MAX_BYTES}
    */
   Optional<byte[]> readEntry() throws IOException;
 
   /**
-   * Skips entries whose keys sort before {@code key}, as far as that is possible without reading
-   * them.
+   * Skips entries whose storage keys sort before {@code key}, as far as that is possible without
+   * reading them. The next entry can therefore still have an earlier key.
    */
   default void skipTowards(byte[] key) {}
 
   /** Returns the content of {@code SHA256SUMS}. Read all entries first. */
   byte[] readSums() throws IOException;
 
-  /** Returns the encrypted copy of {@code SHA256SUMS}, which follows it. */
+  /**
+   * Returns the content of {@code SHA256SUMS.sealed}, the encrypted copy of {@code SHA256SUMS}.
+   * Call {@code readSums} first.
+   */
   byte[] readSealedSums() throws IOException;
 }

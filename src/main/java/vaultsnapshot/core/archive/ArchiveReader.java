@@ -19,7 +19,7 @@ public final class ArchiveReader implements ArchiveContent {
   static final String STATE = "state.bin";
   static final String SUMS = "SHA256SUMS";
 
-  /** SHA256SUMS encrypted with the cluster's seal. */
+  /** The archive member that contains SHA256SUMS, encrypted with the cluster's seal. */
   static final String SEALED_SUMS = "SHA256SUMS.sealed";
 
   private final GzipContent content;
@@ -43,7 +43,10 @@ public final class ArchiveReader implements ArchiveContent {
     state.skipHash();
   }
 
-  /** Reads {@code meta.json} of an archive that {@link ArchiveVerifier#verifyEnd} will check. */
+  /**
+   * Opens an archive and reads its {@code meta.json}. The members are hashed while they are read,
+   * so that {@link ArchiveVerifier#verifyEnd} can check them.
+   */
   ArchiveReader(CompressedBytes compressed) throws IOException {
     content = GzipContent.open(compressed);
     members = new TarReader(content);
@@ -78,15 +81,20 @@ public final class ArchiveReader implements ArchiveContent {
     return length == 0 ? Optional.empty() : Optional.of(state.read(length));
   }
 
-  /** Passes {@code state.bin} to a hash that the caller closes. Call it before the first entry. */
+  /**
+   * Sets the hash that receives the bytes of {@code state.bin}. Call this method before reading the
+   * first entry. The caller closes the hash.
+   */
   void hashStateWith(StreamHash hash) {
     state.hashWith(hash);
   }
 
   /**
-   * Reads the remaining entries and returns the number of all entries.
+   * Passes the remaining entries to {@code onEntry}, and returns the total number of entries in
+   * {@code state.bin}.
    *
-   * @param shownBytes how much of each entry {@code onEntry} receives
+   * @param shownBytes the maximum number of bytes that {@code onEntry} receives from the start of
+   *     each entry
    */
   long countEntries(int shownBytes, EntryStart.Receiver onEntry) throws IOException {
     EntryStart entry = new EntryStart(shownBytes);
@@ -108,12 +116,12 @@ public final class ArchiveReader implements ArchiveContent {
     return entries;
   }
 
-  /** Call {@link #countEntries} first. */
+  /** Returns the size of the snapshot's long-lived data. Call {@link #countEntries} first. */
   LastingData lasting() {
     return lasting;
   }
 
-  /** Call {@link #countEntries} first. */
+  /** Returns which seal records the snapshot contains. Call {@link #countEntries} first. */
   SealLayout seal() {
     return seal;
   }
@@ -135,7 +143,7 @@ public final class ArchiveReader implements ArchiveContent {
     return sealedSums;
   }
 
-  /** Reads the tar archive to its end and returns its members. */
+  /** Reads the tar archive to its end, and returns the reader, which has all members' hashes. */
   TarReader finishMembers() throws IOException {
     members.finish();
     return members;

@@ -19,7 +19,10 @@ import vaultsnapshot.core.stream.Crc32c;
 public final class ArchiveVerifier {
   private static final int MAX_UNKNOWN_CONTENT = 20;
 
-  /** Callbacks receive at most this many bytes of each entry, so that memory use stays constant. */
+  /**
+   * The most bytes of each storage entry that a callback receives, so that memory use stays
+   * constant.
+   */
   static final int SHOWN_BYTES = 4 << 10;
 
   private ArchiveVerifier() {}
@@ -34,10 +37,11 @@ public final class ArchiveVerifier {
   }
 
   /**
-   * Verifies an archive on several cores, and passes on its entries in the order of their keys. Use
-   * them only after this method has returned, because a damaged archive can contain anything.
+   * Verifies an archive on several cores, and passes its storage entries to a callback in the order
+   * of their keys. Rely on the entries only after this method has returned, because a damaged
+   * archive can contain anything.
    *
-   * @param onEntry receives the key and value of each entry, cut off after 4 KiB
+   * @param onEntry receives the storage key and value of each entry, cut off after 4 KiB
    */
   public static VerifiedSnapshot verify(InputStream archive, BiConsumer<String, byte[]> onEntry)
       throws IOException {
@@ -50,7 +54,10 @@ public final class ArchiveVerifier {
         _ -> {});
   }
 
-  /** Verifies an archive, and collects its seal entries. */
+  /**
+   * Verifies an archive, and passes the stored root key, the stored recovery key and the sealed
+   * checksums to {@code seal}.
+   */
   public static VerifiedSnapshot verify(
       InputStream archive, Cores cores, SealEntries.Collector seal) throws IOException {
     return verify(
@@ -91,13 +98,14 @@ public final class ArchiveVerifier {
   }
 
   /**
-   * Verifies the checksums and the rest of the archive after the entries. Returns descriptions of
-   * any unrecognized content.
+   * Reads the rest of the archive after {@code state.bin}, and verifies all checksums. Returns
+   * descriptions of any unrecognized content.
    */
   static List<String> verifyEnd(ArchiveReader reader, Consumer<byte[]> onSealedSums)
       throws IOException {
     byte[] sums = reader.readSums();
-    // The verifier can't check the content, because only the cluster's seal decrypts it.
+    // Only check that SHA256SUMS.sealed isn't empty, because decrypting it needs the cluster's
+    // seal.
     byte[] sealedSums = reader.readSealedSums();
     onSealedSums.accept(sealedSums);
     if (sealedSums.length == 0) {

@@ -11,22 +11,22 @@ import java.util.HexFormat;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
-/** Writes the archive of a snapshot, with the same members as Vault and OpenBao. */
+/** Writes a snapshot archive with the same tar members that Vault and OpenBao write. */
 public final class ArchiveWriter {
   private static final int BLOCK_BYTES = 512;
 
-  /** The largest size that fits in a header as octal digits. */
+  /** The largest file size that fits in a tar header as octal digits. */
   private static final long MAX_OCTAL = 0_77777777777L;
 
   private ArchiveWriter() {}
 
-  /** Writes the database entries. */
+  /** Writes the content of {@code state.bin}, which is the storage entries. */
   @FunctionalInterface
   public interface State {
     void writeTo(OutputStream out) throws IOException;
   }
 
-  /** Encrypts with the seal of the cluster that will get the archive. */
+  /** Encrypts data with the seal of the cluster that the archive will be restored into. */
   @FunctionalInterface
   public interface Sealer {
     byte[] encrypt(byte[] content) throws IOException;
@@ -40,7 +40,7 @@ public final class ArchiveWriter {
    */
   public static void write(OutputStream out, String meta, long stateBytes, State state, Sealer seal)
       throws IOException {
-    // Most entries are encrypted, so compressing them only takes time.
+    // Turn compression off: most entries are encrypted, so compressing them would only take time.
     GZIPOutputStream gzip =
         new GZIPOutputStream(out, 1 << 16) {
           {
@@ -62,12 +62,13 @@ public final class ArchiveWriter {
     gzip.finish();
   }
 
-  /** Writes a member and returns its SHA-256. */
+  /** Writes one file to the tar archive, and returns the SHA-256 of its content. */
   private static String member(OutputStream out, String name, long sizeBytes, State content)
       throws IOException {
     out.write(header(name, sizeBytes));
     MessageDigest sha256 = Sha256.newDigest();
-    // Entries are small, and each write to the digest and to gzip calls native code.
+    // Buffer the writes, because entries are small, and each write to the digest and to gzip calls
+    // native code.
     OutputStream buffered = new BufferedOutputStream(new DigestOutputStream(out, sha256), 1 << 16);
     content.writeTo(buffered);
     buffered.flush();

@@ -14,7 +14,7 @@ final class CompressedBytes {
   private long sizeBytes;
   private String part = "the gzip header";
 
-  /** Receives each piece of the archive. */
+  /** Receives each chunk of compressed bytes as it is read from the stream. */
   @FunctionalInterface
   interface Receiver {
     void accept(byte[] buffer, int length) throws IOException;
@@ -55,7 +55,10 @@ final class CompressedBytes {
     return value;
   }
 
-  /** Gives the inflater the rest of the buffer, or the next bytes, without copying them. */
+  /**
+   * Gives the inflater the unread bytes in the buffer, without copying them. Refills the buffer
+   * first if it is empty.
+   */
   void feed(Inflater inflater) throws IOException {
     if (!hasMore()) {
       throw endedEarly();
@@ -69,12 +72,12 @@ final class CompressedBytes {
     position -= count;
   }
 
-  /** Returns the number of bytes received so far. */
+  /** Returns the number of bytes read from the stream so far, including those still buffered. */
   long sizeBytes() {
     return sizeBytes;
   }
 
-  /** Returns the number of bytes before the one that {@link #read} returns next. */
+  /** Returns the offset in the archive of the byte that {@link #read} returns next. */
   long usedBytes() {
     return sizeBytes - (limit - position);
   }
@@ -90,8 +93,8 @@ final class CompressedBytes {
       return true;
     }
     position = 0;
-    // Fill the buffer: a single read returns only one TLS record, which would cost a backup 5% more
-    // CPU time.
+    // Fill the whole buffer. A single read returns only one TLS record, and such small chunks would
+    // cost a backup 5% more CPU time.
     limit = in.readNBytes(buffer, 0, buffer.length);
     sizeBytes += limit;
     onBytes.accept(buffer, limit);

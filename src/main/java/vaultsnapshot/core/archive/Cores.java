@@ -1,13 +1,15 @@
 package vaultsnapshot.core.archive;
 
-/** How many processor cores may verify an archive. */
+/** How many processor cores the verification of an archive may use. */
 public enum Cores {
   /**
-   * For the Lambda functions. Lambda reports two cores but grants the CPU time of one, so more
-   * threads would only add overhead.
+   * Verifies on the calling thread, as the Lambda functions do. Lambda reports two cores but grants
+   * the CPU time of one, so more threads would only add overhead.
    */
   ONE,
 
-  /** For the CLI. Each hash runs on its own thread, while the calling thread decompresses. */
+  /**
+   * Computes each hash on its own thread while the calling thread decompresses, as the CLI does.
+   */
   SEVERAL
 }

@@ -8,8 +8,8 @@ public final class DamagedArchiveException extends ExplainedException {
   public static final String PREFIX = "Snapshot is damaged: ";
 
   /**
-   * A cluster that loses its auto-unseal service keeps working, so truncated snapshots can be the
-   * only symptom.
+   * The hint that is added when a download from Vault is truncated. A cluster that loses its
+   * auto-unseal service keeps working, so truncated snapshots can be the only symptom.
    */
   private static final String SEAL_HINT =
       "Vault cuts snapshots short when its auto-unseal service is unavailable. If you use auto-unseal, check that Vault can use its KMS key, or its transit server and token";
@@ -18,7 +18,7 @@ public final class DamagedArchiveException extends ExplainedException {
   private final boolean brokeOff;
   private long completeBytes;
 
-  /** Creates a failure that a new download can fix. */
+  /** Creates a retryable exception, for damage that a new download might not have. */
   public DamagedArchiveException(String problem) {
     this(problem, "", false);
   }
@@ -36,23 +36,27 @@ public final class DamagedArchiveException extends ExplainedException {
   }
 
   /**
-   * Returns the exception for a file that isn't a plain snapshot, but isn't necessarily damaged.
+   * Returns the exception for a file that can't be used but isn't necessarily damaged, such as a
+   * file in another format or another cluster's snapshot. The message gets no "damaged" prefix.
    */
   public static DamagedArchiveException ofOtherFile(String message) {
     return new DamagedArchiveException(message, false);
   }
 
   /**
-   * Returns the failure of an archive that no new download can fix.
+   * Returns the exception for an archive that downloading again can't fix, such as one that was
+   * tampered with. Its message advises using another snapshot.
    *
-   * @param problem without a period at its end
+   * @param problem the description of what is wrong, without a final period
    */
   public static DamagedArchiveException unusable(String problem) {
     return new DamagedArchiveException(problem, ". Use another snapshot.", false);
   }
 
   /**
-   * Returns the failure of a complete archive with damaged records. The text includes the advice.
+   * Returns the exception for a complete archive that contains damaged storage records.
+   *
+   * @param text the description of the damage, followed by advice for the user
    */
   public static DamagedArchiveException ofRecords(String text) {
     return new DamagedArchiveException(PREFIX + text, false);
@@ -63,7 +67,11 @@ public final class DamagedArchiveException extends ExplainedException {
     return new DamagedArchiveException(problem, "", true);
   }
 
-  /** Returns the failure of a verified archive that has more bytes after its end. */
+  /**
+   * Returns the exception for an intact archive that is followed by extra bytes.
+   *
+   * @param end the size of the intact archive, in bytes
+   */
   static DamagedArchiveException tooLong(long end) {
     DamagedArchiveException failure =
         new DamagedArchiveException(
@@ -73,14 +81,17 @@ public final class DamagedArchiveException extends ExplainedException {
     return failure;
   }
 
-  /** Returns the size of the snapshot, if its only fault is that more bytes follow. */
+  /**
+   * Returns the size of the intact archive, if the file's only fault is that extra bytes follow the
+   * archive.
+   */
   public OptionalLong completeBytes() {
     return completeBytes > 0 ? OptionalLong.of(completeBytes) : OptionalLong.empty();
   }
 
   /**
-   * Returns this failure for a download from Vault, with a hint about auto-unseal if the archive is
-   * truncated.
+   * Adapts this exception to a download from Vault: if the archive is truncated, adds a hint about
+   * auto-unseal.
    */
   public DamagedArchiveException inDownload() {
     return brokeOff ? new DamagedArchiveException(problem + ". " + SEAL_HINT) : this;

@@ -8,12 +8,15 @@ import vaultsnapshot.core.errors.ExplainedException;
  * load a whole entry.
  */
 public final class EntryLimit {
-  /** Vault's default limit is 1 MiB, and operators raise it to a few MiB. */
+  /**
+   * The size of the largest storage entry that can be loaded. Vault's own default limit is 1 MiB,
+   * and operators raise it to a few MiB.
+   */
   public static final int MAX_BYTES = 64 << 20;
 
   private EntryLimit() {}
 
-  /** Returns the size of an entry if it is within the limit. */
+  /** Returns an entry's size as an int, or fails if the size exceeds the limit. */
   static int require(long bytes) throws ExplainedException {
     if (bytes > MAX_BYTES) {
       throw new ExplainedException(

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.util.Arrays;
 
 /**
- * The first bytes of the Protobuf message {@code StorageEntry{1: key, 2: value}}. A field is
- * shorter if the entry is cut off or damaged. One instance is reused for all entries of an archive,
- * because there can be millions.
+ * The first bytes of one storage entry, which is the Protobuf message {@code StorageEntry{1: key,
+ * 2: value}}. The key or value is truncated if it doesn't fit in these bytes, or if the entry is
+ * damaged. One instance is reused for all entries of an archive, because there can be millions.
  */
 final class EntryStart {
   private final byte[] bytes;
@@ -25,7 +25,9 @@ final class EntryStart {
     bytes = new byte[maxBytes];
   }
 
-  /** Reads the beginning of the next entry, and returns the number of bytes. */
+  /**
+   * Reads as much of the next entry as fits in the buffer, and returns the number of bytes read.
+   */
   int read(MemberContent state, long sizeBytes) throws IOException {
     limit = (int) Math.min(sizeBytes, bytes.length);
     state.read(bytes, limit);
@@ -56,9 +58,12 @@ final class EntryStart {
     return LastingData.isShortLived(bytes, keyStart, keyEnd);
   }
 
-  /** Moves to the content of the field at {@code start}, and returns where it ends. */
+  /**
+   * Sets {@code position} to the first content byte of the Protobuf field that begins at
+   * {@code start}, and returns the offset at which the field ends.
+   */
   private int fieldEnd(int start) {
-    // The first byte has the field's number and type.
+    // Skip the tag byte, which contains the field's number and wire type.
     position = Math.min(start + 1, limit);
     long length = 0;
     byte next = -1;

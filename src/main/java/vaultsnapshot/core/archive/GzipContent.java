@@ -8,8 +8,8 @@ import java.util.zip.Inflater;
 /**
  * Decompresses an archive that is exactly one gzip member (RFC 1952).
  *
- * <p>{@link java.util.zip.GZIPInputStream} also accepts several members, and ignores bytes after
- * the last.
+ * <p>{@link java.util.zip.GZIPInputStream} is too lenient for verification: it also accepts several
+ * members, and ignores bytes after the last member.
  */
 final class GzipContent implements AutoCloseable {
   private static final int WINDOW_BYTES = 64 << 10;
@@ -26,7 +26,7 @@ final class GzipContent implements AutoCloseable {
     this.compressed = compressed;
   }
 
-  /** Reads the gzip header. */
+  /** Skips the gzip header, and returns a reader for the content that follows. */
   static GzipContent open(CompressedBytes compressed) throws IOException {
     GzipHeader.skip(compressed);
     return new GzipContent(compressed);

@@ -11,10 +11,13 @@ final class GzipHeader {
   private static final int NAME = 1 << 3;
   private static final int COMMENT = 1 << 4;
 
-  /** The fields MTIME, XFL and OS. */
+  /** The total length of the header fields MTIME, XFL and OS, which are skipped. */
   private static final int IGNORED_BYTES = 6;
 
-  /** Vault restores with Go's gzip reader, which accepts a name or comment of up to 511 bytes. */
+  /**
+   * The longest file name or comment that a gzip header may have. Vault restores snapshots with
+   * Go's gzip reader, which has this limit.
+   */
   private static final int MAX_TEXT_BYTES = 511;
 
   private GzipHeader() {}

@@ -5,13 +5,16 @@ package vaultsnapshot.core.archive;
  * counters, which change constantly and can be most of a snapshot.
  */
 public record LastingData(long entries, long bytes) {
-  /** How many bytes at the start of an entry are needed to classify it. */
+  /**
+   * How many bytes from the start of a storage entry are needed to tell whether the entry is
+   * short-lived.
+   */
   static final int START_BYTES = 128;
 
   /**
-   * Returns whether the entry whose key is in this range is short-lived. It compares raw bytes,
-   * because with the C1 compiler, a String and a regex match for each entry would cost more than
-   * the checksums.
+   * Returns whether the storage key between {@code start} and {@code end} belongs to short-lived
+   * data, such as a token or lease. Compares raw bytes, because with the C1 JIT compiler, a String
+   * and a regex match for each entry would cost more than the checksums.
    */
   static boolean isShortLived(byte[] key, int start, int end) {
     int root = Math.max(start, afterName(key, after(key, start, end, "namespaces/"), end));
@@ -24,7 +27,10 @@ public record LastingData(long entries, long bytes) {
         || after(key, login, end, "accessor/") >= 0;
   }
 
-  /** Returns the position after {@code text}, or -1 if it isn't at {@code start}, or that is -1. */
+  /**
+   * Returns the position after {@code text} if the storage key has that text at {@code start}, and
+   * -1 otherwise. A {@code start} of -1 also gives -1, so that calls can be chained.
+   */
   private static int after(byte[] key, int start, int end, String text) {
     if (start < 0 || end - start < text.length()) {
       return -1;
@@ -37,7 +43,10 @@ public record LastingData(long entries, long bytes) {
     return start + text.length();
   }
 
-  /** Like {@link #after}, but matches any one path segment and its trailing slash. */
+  /**
+   * Returns the position after the path segment at {@code start} and its trailing slash. Returns -1
+   * if there is no such segment, or if {@code start} is -1.
+   */
   private static int afterName(byte[] key, int start, int end) {
     for (int i = start; i >= 0 && i < end; i++) {
       if (key[i] == '/') {

@@ -21,7 +21,10 @@ final class MemberContent {
     this.bytesAfterWindow = sizeBytes;
   }
 
-  /** Passes the content to a hash that the caller closes. Call it before the first byte. */
+  /**
+   * Sets the hash that receives the content. Call this method before reading the first byte. The
+   * caller closes the hash.
+   */
   void hashWith(StreamHash other) {
     hash = other;
   }

@@ -8,9 +8,12 @@ import java.util.regex.Pattern;
 /**
  * The facts about a cluster's seal that can be read from a snapshot without decrypting it.
  *
- * @param rootKeySha256 the hash of the entry {@value #ROOT_KEY}; empty if there is none
- * @param recoveryKeySha256 the hash of the entry {@value #RECOVERY_KEY}; empty if there is none
- * @param kmsKeyArn the KMS key that encrypted {@code SHA256SUMS.sealed}; absent with other seals
+ * @param rootKeySha256 the hash of the storage entry {@value #ROOT_KEY}; empty if the snapshot has
+ *     no such entry
+ * @param recoveryKeySha256 the hash of the storage entry {@value #RECOVERY_KEY}; empty if the
+ *     snapshot has no such entry
+ * @param kmsKeyArn the KMS key that encrypted {@code SHA256SUMS.sealed}; absent unless the seal is
+ *     AWS KMS
  */
 public record SealEntries(
     String rootKeySha256, String recoveryKeySha256, Optional<String> kmsKeyArn) {
@@ -26,7 +29,7 @@ public record SealEntries(
     return arn.replaceFirst("^(arn:[^:]+:kms:)[^:]+(?=:\\d+:key/mrk-)", "$1");
   }
 
-  /** Collects the seal's entries while {@link ArchiveVerifier} reads an archive. */
+  /** Collects the facts about the seal while {@link ArchiveVerifier} reads an archive. */
   public static final class Collector {
     private static final byte[] ROOT_KEY_BYTES = ROOT_KEY.getBytes(StandardCharsets.US_ASCII);
     private static final byte[] RECOVERY_KEY_BYTES =
@@ -45,8 +48,8 @@ public record SealEntries(
     }
 
     /**
-     * Extracts the KMS key's ARN, which the sealed checksums contain in plaintext. The byte after
-     * it is never a letter or a digit.
+     * Extracts the KMS key's ARN from {@code SHA256SUMS.sealed}, which contains the ARN in
+     * plaintext. A regex finds its end, because the next byte is never a letter or a digit.
      */
     void addSealedSums(byte[] message) {
       kmsKeyArn =
@@ -57,7 +60,7 @@ public record SealEntries(
               .findFirst();
     }
 
-    /** Returns the collected entries, which are only valid if the archive was intact. */
+    /** Returns the collected facts, which are only valid if the archive passed verification. */
     public SealEntries result() {
       return new SealEntries(rootKey, recoveryKey, kmsKeyArn);
     }

@@ -16,8 +16,9 @@ public final class SealLayout {
   private static final String SEVERAL_SEALS = "core/seals/";
 
   /**
-   * Either of these records implies a stored root key. Only Shamir seals from before Vault 1.3 have
-   * neither, because their unseal keys are shares of the root key itself.
+   * The storage keys of records that exist only if the cluster also stores its root key. Only
+   * Shamir seals from before Vault 1.3 have neither record, because their unseal keys are shares of
+   * the root key itself.
    */
   private static final Set<String> NEED_ROOT_KEY =
       Set.of("core/shamir-kek", "core/recovery-config");
@@ -37,7 +38,10 @@ public final class SealLayout {
     needsRootKey |= NEED_ROOT_KEY.contains(key);
   }
 
-  /** Decodes only keys under {@code core/}, because there can be millions of others. */
+  /**
+   * Notes an entry's storage key if it is under {@code core/}. Other keys aren't converted to
+   * strings, because there can be millions.
+   */
   void add(EntryStart entry) {
     if (entry.keyStartsWith(CORE)) {
       add(new String(entry.key(), StandardCharsets.UTF_8));
@@ -45,8 +49,9 @@ public final class SealLayout {
   }
 
   /**
-   * Describes the layout if it is unsupported. A multi-seal layout is unsupported even if the usual
-   * records exist too, because they can be stale.
+   * Returns a description of the seal records' layout if this program doesn't support it. A
+   * multi-seal layout is unsupported even if the single-seal records exist too, because those
+   * records can be stale.
    */
   public Optional<String> unknown() {
     if (hasSeveralSeals) {

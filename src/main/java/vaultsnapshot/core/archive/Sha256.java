@@ -7,7 +7,7 @@ import java.util.HexFormat;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Creates SHA-256 digests. */
+/** Computes SHA-256 hashes and HMACs. */
 public final class Sha256 {
   private Sha256() {}
 
@@ -19,7 +19,7 @@ public final class Sha256 {
     }
   }
 
-  /** Returns the hash in lower-case hexadecimal. */
+  /** Returns the SHA-256 of the bytes in lower-case hexadecimal. */
   public static String hex(byte[] bytes) {
     return HexFormat.of().formatHex(newDigest().digest(bytes));
   }

@@ -11,17 +11,20 @@ import java.util.regex.Pattern;
 
 /** Compares the hashes in {@code SHA256SUMS}, one line for each member, with the computed ones. */
 final class Sha256Sums {
-  /** Servers write lower case, but accept both when they restore. */
+  /**
+   * Matches a line of {@code SHA256SUMS}: a hash and a file name. Servers write the hash in lower
+   * case, but also accept upper case when they restore.
+   */
   private static final Pattern LINE = Pattern.compile("([0-9a-fA-F]{64})  (\\S+)");
 
   private Sha256Sums() {}
 
   /**
-   * Checks all listed hashes.
+   * Compares each hash that SHA256SUMS lists with the computed hash.
    *
    * @param content the content of SHA256SUMS
-   * @param members the SHA-256 of each member by its name, in lower-case hexadecimal
-   * @return the lines that are malformed or name an unknown member
+   * @param members the computed SHA-256 of each tar member by its name, in lower-case hexadecimal
+   * @return a description of each line that is malformed or names a file that the archive lacks
    * @throws DamagedArchiveException if a hash differs, or meta.json or state.bin isn't listed
    */
   static List<String> verify(byte[] content, Map<String, String> members)

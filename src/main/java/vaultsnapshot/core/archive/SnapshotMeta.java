@@ -17,13 +17,13 @@ import vaultsnapshot.core.text.Json;
  */
 public record SnapshotMeta(
     long version, String id, long index, long term, long stateSizeBytes, Set<String> nodes) {
-  /** The only version that Vault and OpenBao have ever written. */
+  /** The only version of the snapshot format that Vault and OpenBao have ever written. */
   static final long KNOWN_VERSION = 1;
 
   /**
-   * Parses the member.
+   * Parses the text of {@code meta.json}.
    *
-   * @throws DamagedArchiveException if it isn't JSON, or a field is missing or out of range
+   * @throws DamagedArchiveException if the text isn't JSON, or a field is missing or out of range
    */
   static SnapshotMeta parse(String text) throws DamagedArchiveException {
     JsonObject json =

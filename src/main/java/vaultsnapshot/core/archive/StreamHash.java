@@ -7,7 +7,10 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import vaultsnapshot.core.stream.BackgroundOutputStream;
 
-/** Computes the SHA-256 of bytes that arrive in pieces. Closing it ends its thread. */
+/**
+ * Computes the SHA-256 of bytes that arrive in chunks, optionally on a background thread. Closing
+ * the hash ends that thread.
+ */
 final class StreamHash implements AutoCloseable {
   private final MessageDigest sha256 = Sha256.newDigest();
   private final OutputStream out;
@@ -17,7 +20,9 @@ final class StreamHash implements AutoCloseable {
   }
 
   /**
-   * @param copy also receives the bytes, and stays open
+   * Creates a hash that also copies its input to a stream.
+   *
+   * @param copy the stream that receives all hashed bytes. Closing the hash leaves it open
    */
   StreamHash(Cores cores, OutputStream copy) {
     OutputStream both = new DigestOutputStream(copy, sha256);
@@ -28,7 +33,10 @@ final class StreamHash implements AutoCloseable {
     out.write(bytes, offset, length);
   }
 
-  /** Flushes the copy, and returns the hash in hexadecimal. Call it once. */
+  /**
+   * Flushes the stream that receives a copy of the bytes, and returns the hash in hexadecimal. Call
+   * this method only once.
+   */
   String finish() throws IOException {
     out.flush();
     return HexFormat.of().formatHex(sha256.digest());

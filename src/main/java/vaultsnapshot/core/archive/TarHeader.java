@@ -24,7 +24,7 @@ public record TarHeader(String name, char type, long sizeBytes, Instant time) {
   /**
    * Parses a header block.
    *
-   * @param part the part of the archive that follows, for error messages
+   * @param part the name of the archive part that is expected after this header, for error messages
    * @throws DamagedArchiveException if the checksum or a field is wrong
    */
   public static TarHeader parse(byte[] block, String part) throws DamagedArchiveException {
@@ -53,7 +53,10 @@ public record TarHeader(String name, char type, long sizeBytes, Instant time) {
         Instant.ofEpochSecond(time.matches("[0-7]{1,11}") ? Long.parseLong(time, 8) : 0));
   }
 
-  /** Sizes of 8 GiB and more can be binary (base-256), which the field's high bit indicates. */
+  /**
+   * Parses the size field. It is normally octal, but sizes of 8 GiB and more can be binary
+   * (base-256), which the field's high bit indicates.
+   */
   private static long size(byte[] block, String part) throws DamagedArchiveException {
     long binary = ByteBuffer.wrap(block).getLong(128);
     return block[124] == (byte) 0x80 && binary >= 0 ? binary : octal(block, 124, 12, part, "size");

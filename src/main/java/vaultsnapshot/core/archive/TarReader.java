@@ -15,18 +15,27 @@ import java.util.regex.Pattern;
 /** Reads the members of a snapshot's tar archive and computes their SHA-256. */
 final class TarReader {
   /**
-   * Vault and OpenBao refuse to restore a snapshot if a member other than state.bin has 8 KiB or
-   * more ("possible truncation", copyEOFOrN in archive.go of hashicorp/raft-snapshot).
+   * The maximum size of the members that are read into memory. Vault and OpenBao refuse to restore
+   * a snapshot if a member other than state.bin has 8 KiB or more ("possible truncation",
+   * copyEOFOrN in archive.go of hashicorp/raft-snapshot).
    */
   private static final long MAX_SMALL_MEMBER_BYTES = (8 << 10) - 1;
 
-  /** Bounds the memory used for the members' names and hashes. */
+  /**
+   * The most members that an archive may have, which bounds the memory for their names and hashes.
+   */
   private static final int MAX_MEMBERS = 100;
 
-  /** Tar writers fill their last record, by default 10 KiB, with zeros. */
+  /**
+   * The most zero padding that may follow the end of the tar archive. Tar writers fill their last
+   * record, by default 10 KiB, with zeros.
+   */
   private static final long MAX_ZEROS_AFTER_END_BYTES = 64 << 10;
 
-  /** Go's tar writer uses pax records for sizes of 8 GiB and more, and for long names. */
+  /**
+   * Matches one record of a pax extended header. Go's tar writer uses such records for sizes of 8
+   * GiB and more, and for long names.
+   */
   private static final Pattern PAX_RECORD =
       Pattern.compile("\\G\\d+ ([^=\n]+)=([^\n]*)\n", Pattern.DOTALL);
 
@@ -126,13 +135,16 @@ final class TarReader {
         .toList();
   }
 
-  /** Shortens a name and replaces unprintable characters, for messages. */
+  /** Shortens a member's name and replaces its unprintable characters, for use in messages. */
   static String printable(String name) {
     String visible = name.replaceAll("[^\\x21-\\x7e]", "?");
     return visible.length() <= 40 ? visible : visible.substring(0, 40) + "...";
   }
 
-  /** Skips unknown members. Returns nothing at the end of the archive. */
+  /**
+   * Skips unknown members, and returns the header of the next known member. Returns nothing at the
+   * end of the archive.
+   */
   private Optional<TarHeader> nextKnown(String part) throws IOException {
     for (byte[] block = nextBlock(); !TarHeader.isZero(block); block = nextBlock()) {
       TarHeader header = TarHeader.parse(block, part);

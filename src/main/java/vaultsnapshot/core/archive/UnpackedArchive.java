@@ -15,11 +15,12 @@ import vaultsnapshot.core.stream.BulkReadInputStream;
 import vaultsnapshot.core.stream.StagedFile;
 
 /**
- * A verified snapshot whose {@code state.bin} is in a temporary file. The archive is read once.
- * Later passes neither decompress nor hash it, and they jump to the keys that they want.
+ * A verified snapshot whose {@code state.bin} is unpacked in a temporary file. The archive is read
+ * only once. Later passes over the entries need no decompression or hashing, and use a sparse index
+ * to seek to the storage keys that they want.
  */
 public final class UnpackedArchive {
-  /** The minimum distance between two keys of the sparse index. */
+  /** The minimum distance in {@code state.bin} between two entries of the sparse index. */
   private static final int INDEX_STEP_BYTES = 256 << 10;
 
   private final StagedFile state;
@@ -34,9 +35,10 @@ public final class UnpackedArchive {
   private long nextIndexed;
 
   /**
-   * Reads and verifies an archive to its end. Doesn't close the stream.
+   * Reads, verifies and unpacks an archive. Doesn't close the stream.
    *
-   * @param state an empty file, which the caller closes after the last pass
+   * @param state an empty file that receives {@code state.bin}. The caller closes it after the last
+   *     pass
    * @throws DamagedArchiveException if the archive is damaged
    */
   public UnpackedArchive(InputStream archive, StagedFile state) throws IOException {
@@ -58,25 +60,29 @@ public final class UnpackedArchive {
 
   private void addToIndex(EntryStart entry, long offset, long entryBytes) throws IOException {
     EntryLimit.require(entryBytes);
-    // Don't index a truncated key: it would sort too early, and make readers skip too far.
+    // An entry without a value may have a truncated storage key. Don't index it: the key would sort
+    // too early, and make readers skip too far.
     if (offset >= nextIndexed && entry.value().length > 0) {
       index.putIfAbsent(entry.key(), offset);
       nextIndexed = offset + INDEX_STEP_BYTES;
     }
   }
 
-  /** Returns the index of the last write that the snapshot certainly contains. */
+  /**
+   * Returns the snapshot's Raft index. The snapshot contains every write up to this index, and
+   * possibly later writes.
+   */
   public long raftIndex() {
     return raftIndex;
   }
 
-  /** Returns the size of all entries. */
+  /** Returns the size of the unpacked {@code state.bin}. */
   public long sizeBytes() {
     return sizeBytes;
   }
 
   /**
-   * Begins a pass. Several can run at the same time.
+   * Begins a pass over the storage entries. Several passes can run at the same time.
    *
    * @param onPosition receives the pass's current offset in {@code state.bin}
    */
@@ -85,8 +91,9 @@ public final class UnpackedArchive {
   }
 
   /**
-   * One pass through the unpacked archive. Read it as {@link ArchiveContent}: it extends a stream
-   * only so that it can be passed where an archive is expected.
+   * One pass over the entries of the unpacked archive. Use only its {@link ArchiveContent} methods.
+   * It extends {@code InputStream} only so that it can be passed where an archive stream is
+   * expected, and fails if it is read as bytes.
    */
   public final class Pass extends BulkReadInputStream implements ArchiveContent {
     private final LongConsumer onPosition;
@@ -110,7 +117,8 @@ public final class UnpackedArchive {
       if (position == sizeBytes) {
         return Optional.empty();
       }
-      // The lengths were verified, and nobody else can write to the file.
+      // Decode the entry's varint length without checks. The lengths were verified during
+      // unpacking, and nobody else can write to the file.
       int length = 0;
       for (int shift = 0, next = 0x80; next >= 0x80; shift += 7, position++) {
         next = in.read();
@@ -138,7 +146,10 @@ public final class UnpackedArchive {
       }
     }
 
-    /** Returns what {@link VerifiedSnapshot#unknownContent} would. */
+    /**
+     * Returns descriptions of content that this program doesn't recognize, as in
+     * {@link VerifiedSnapshot#unknownContent}.
+     */
     public List<String> unknownContent() {
       return unknownContent;
     }

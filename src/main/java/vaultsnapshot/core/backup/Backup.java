@@ -26,8 +26,9 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
 /** Takes one backup: downloads a snapshot from Vault, verifies it, and stores it in S3. */
 public final class Backup {
   /**
-   * Longer than three Lambda attempts of 30 minutes each. If an older snapshot has no receipt, no
-   * running backup will still write it.
+   * The time after which no backup of an event is still running: longer than three Lambda attempts
+   * of 30 minutes each. If a snapshot older than this has no receipt, no running backup will write
+   * one.
    */
   public static final Duration MAX_RUN_TIME = Duration.ofHours(2);
 
@@ -44,11 +45,13 @@ public final class Backup {
   /**
    * Backs up the cluster once.
    *
-   * <p>Running a scheduled event again returns the first run's receipt. It fails if the snapshot of
-   * this name comes from another cluster, because then this cluster has no backup.
+   * <p>If a scheduled event is delivered again, returns the first run's receipt. Fails if a
+   * snapshot with the event's name exists but comes from another cluster, because then this cluster
+   * has no backup.
    *
-   * @param deadline when the backup gives up, to abort the upload, revoke the token and report
-   * @param cleanUpDeadline when these last steps must be done
+   * @param deadline when the backup gives up, leaving time to clean up
+   * @param cleanUpDeadline when the cleanup must be done: aborting the upload, revoking the Vault
+   *     token and reporting the result
    * @throws BackupException if the snapshot or its receipt wasn't stored; the message says why and
    *     what to do
    */
@@ -67,8 +70,9 @@ public final class Backup {
   }
 
   /**
-   * Returns whether the event's snapshot exists without a receipt. The backup audit then tells
-   * users to resend the event, which works even if the cluster has been rebuilt since.
+   * Returns whether an old event's snapshot exists without a receipt. The backup audit tells users
+   * to resend such an event. The run then writes only the receipt and doesn't contact Vault, so
+   * this works even if the cluster has been rebuilt since.
    */
   private static boolean needsOnlyAReceipt(SnapshotName named, Run run)
       throws IOException, InterruptedException {
@@ -79,11 +83,13 @@ public final class Backup {
 
   private Receipt backUp(Run run) throws IOException, InterruptedException {
     Optional<BucketObject> existing = run.time("lookup", () -> run.catalog().find(run.name()));
-    // Lambda retries a failed event with the same request ID, so this is the run's own snapshot.
+    // Lambda retries a failed event with the same request ID. A snapshot with this ID therefore
+    // comes from an earlier attempt at this backup, and its cluster needs no check.
     if (existing.flatMap(BucketObject::runId).equals(Optional.of(run.requestId()))) {
       return useExisting(run.name(), run);
     }
-    // A comparison with the previous snapshot shows whether the cluster was rebuilt.
+    // Find the previous snapshot, because a comparison with it shows whether the cluster was
+    // rebuilt.
     Optional<BucketObject> previous =
         run.time("previous-snapshot", () -> findPreviousSnapshot(run));
     ClusterSecret secret =
@@ -108,8 +114,8 @@ public final class Backup {
   }
 
   /**
-   * Returns the receipt of a snapshot that another run of the same event stored. Fails if that was
-   * a run of another cluster.
+   * Returns the receipt of a snapshot that another run has stored under this run's S3 key. Fails if
+   * that snapshot comes from another cluster.
    */
   private Receipt useExistingOfThisCluster(Run run, BucketObject existing, VaultClient vault)
       throws IOException, InterruptedException {
@@ -134,7 +140,10 @@ public final class Backup {
     return receipt;
   }
 
-  /** Finds the snapshot to compare with. The backup succeeds even if this fails. */
+  /**
+   * Finds the newest stored snapshot, which is needed to detect a rebuilt or different cluster. The
+   * backup succeeds even if this lookup fails.
+   */
   private Optional<BucketObject> findPreviousSnapshot(Run run) throws InterruptedException {
     Instant limit = run.now().plus(MAX_COMPARISON_TIME);
     SnapshotCatalog catalog =

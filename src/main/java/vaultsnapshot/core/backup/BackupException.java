@@ -12,7 +12,9 @@ public final class BackupException extends Exception {
   private final boolean isExpected;
 
   /**
-   * @param state a sentence that says what is in the bucket now
+   * Creates the exception for a failure in one stage of a backup.
+   *
+   * @param state a sentence that tells the user what the backup has left in the S3 bucket
    */
   BackupException(String stage, String state, Exception cause) {
     super(
@@ -25,7 +27,10 @@ public final class BackupException extends Exception {
     return stage;
   }
 
-  /** Returns whether the message explains the failure. If not, the program has a bug. */
+  /**
+   * Returns whether the failure is an anticipated one, which the message explains. Any other
+   * failure is a bug in this program.
+   */
   public boolean isExpected() {
     return isExpected;
   }

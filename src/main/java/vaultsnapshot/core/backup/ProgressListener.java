@@ -3,23 +3,26 @@ package vaultsnapshot.core.backup;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
-/** Receives the progress of long stages. */
+/** Receives the progress of a backup's long stages, such as the download and the upload. */
 @FunctionalInterface
 public interface ProgressListener {
   /** Ignores the progress. */
   ProgressListener NONE = (stage, bytes, sizeBytes) -> {};
 
   /**
-   * Reports how many bytes of a stage are done. A stage begins with 0 bytes.
+   * Reports how many bytes of a stage are done. A stage begins with a call for 0 bytes.
    *
-   * <p>It is called often, and never by two threads at the same time.
+   * <p>This method is called often, and never by two threads at the same time.
    *
    * @param stage the name of the stage, as in the log
-   * @param sizeBytes the total size; empty for downloads from Vault, which doesn't send it
+   * @param sizeBytes the total size; empty for downloads from Vault, which doesn't send a size
    */
   void reached(String stage, long bytes, Optional<Long> sizeBytes);
 
-  /** Returns a receiver for one stage of known size. */
+  /**
+   * Returns a callback that takes the bytes done so far, and reports them for one stage of known
+   * size.
+   */
   default LongConsumer forStage(String stage, long sizeBytes) {
     return bytes -> reached(stage, bytes, Optional.of(sizeBytes));
   }

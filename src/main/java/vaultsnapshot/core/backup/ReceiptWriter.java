@@ -15,7 +15,10 @@ import vaultsnapshot.core.s3.BucketObject;
 
 /** Writes the receipts of snapshots, and rebuilds lost ones. */
 record ReceiptWriter(Run run) {
-  /** Another run may have stored the snapshot just now, and may still be writing its receipt. */
+  /**
+   * The delay between checks for a missing receipt. Another run may have stored the snapshot just
+   * now, and may still be writing its receipt.
+   */
   private static final Duration WAIT_FOR_OTHER_RUN = Duration.ofSeconds(1);
 
   private static final int MAX_WAITS = 3;
@@ -49,8 +52,8 @@ record ReceiptWriter(Run run) {
   }
 
   /**
-   * Stores the receipt. If that fails, an existing receipt for the same snapshot counts as success,
-   * because S3's response can be lost.
+   * Stores the receipt. If the request fails but S3 has a receipt for the same snapshot, that
+   * counts as success, because S3's response may have been lost.
    */
   private void put(Receipt receipt, SnapshotCatalog catalog)
       throws IOException, InterruptedException {

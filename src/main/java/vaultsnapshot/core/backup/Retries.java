@@ -75,9 +75,12 @@ final class Retries {
     return task.run();
   }
 
-  /** Returns the longer of Vault's Retry-After and {@code pauseLength} with jitter. */
+  /**
+   * Returns the delay before the next attempt: {@code pauseLength} with jitter, or Vault's
+   * Retry-After if that is longer.
+   */
   private static Duration waitAfter(Exception failure, Duration pauseLength) {
-    // Functions that failed at the same time must not all retry at the same time.
+    // Add jitter, so that Lambda functions that failed at the same time don't all retry together.
     long percent = ThreadLocalRandom.current().nextLong(75, 126);
     Duration withJitter = pauseLength.multipliedBy(percent).dividedBy(100);
     Duration requested = failure instanceof VaultException busy ? busy.retryAfter() : Duration.ZERO;

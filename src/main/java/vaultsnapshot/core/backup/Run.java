@@ -21,7 +21,7 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.login.RevocationResult;
 
-/** One run of a backup or a check: its time limits, and what it has done so far. */
+/** One run of a backup or a setup check: its deadlines, and what it has done so far. */
 public final class Run {
   private static final Duration MAX_REVOCATION_TIME = Duration.ofSeconds(10);
 
@@ -36,22 +36,28 @@ public final class Run {
   private final Retries transferAttempts;
   private Optional<Boolean> tokenRevoked = Optional.empty();
 
-  /** The running stage, or the one that failed. */
+  /** The name of the stage that is running, or of the stage that failed. */
   private String stage = "start";
 
   /** The innermost stage that is running; empty between stages. */
   private Optional<String> running = Optional.empty();
 
-  /** What is in the bucket now. */
+  /** What this run has stored in the S3 bucket so far, as an error message reports it. */
   enum Result {
     NOTHING("Nothing was stored."),
-    /** S3 may complete a commit after this run has stopped waiting for the response. */
+    /**
+     * The outcome of the upload's commit is unknown. S3 may complete the commit after this run has
+     * stopped waiting for the response.
+     */
     UNCLEAR("The snapshot may still have reached S3. To find out, run 'vault-snapshot list'."),
     COMMITTED(
         "The snapshot is stored and complete, and you can restore it. Only its receipt (a .json metadata file) is missing. The next daily backup audit will tell you how to create that file."),
     WITH_RECEIPT(
         "The snapshot and its receipt (.json metadata file) were stored before this happened, so the backup is usable."),
-    /** The existing snapshot was deleted or damaged, or comes from another cluster. */
+    /**
+     * A snapshot with this run's name already existed, but it was deleted, is damaged, or comes
+     * from another cluster.
+     */
     UNUSABLE("This run stored nothing."),
     EXISTING("An earlier run had stored the snapshot, so this run stored nothing.");
 
@@ -63,9 +69,11 @@ public final class Run {
   }
 
   /**
+   * Creates a run.
+   *
    * @param deadline when the work must end, so that time is left to clean up
-   * @param cleanUpDeadline when the upload must be aborted, the token revoked and the result
-   *     reported
+   * @param cleanUpDeadline when the cleanup must be done: aborting the upload, revoking the Vault
+   *     token and reporting the result
    */
   public Run(
       RunDependencies dependencies,
@@ -87,12 +95,15 @@ public final class Run {
 
   /**
    * Returns the snapshot name for the event's original time, if the event is more than a day old.
+   * For such an event, {@code name()} has the current time instead.
    */
   Optional<SnapshotName> oldEvent() {
     return request.oldEventTime().map(this::name);
   }
 
-  /** Continues with an existing snapshot instead of a new one. */
+  /**
+   * Switches this run to a snapshot that an earlier run stored, instead of taking a new snapshot.
+   */
   void useExisting(SnapshotName existing) {
     name = existing;
     result = Result.EXISTING;
@@ -144,7 +155,10 @@ public final class Run {
     return transferAttempts.attempts();
   }
 
-  /** Revokes or renews the session's token, and warns if that fails. */
+  /**
+   * Ends the Vault session: revokes a token that the run logged in for, or renews a token that it
+   * was given. Logs a warning if that fails.
+   */
   void end(VaultSession session) throws InterruptedException {
     switch (session.until(revocationDeadline()).end()) {
       case RevocationResult.Revoked _ -> tokenRevoked = Optional.of(true);
@@ -166,17 +180,20 @@ public final class Run {
     }
   }
 
-  /** Returns whether the token was revoked; empty if there was none to revoke. */
+  /** Returns whether the Vault token was revoked; empty if there was no token to revoke. */
   Optional<Boolean> tokenRevoked() {
     return tokenRevoked;
   }
 
-  /** Returns the time spent in each stage over all attempts, in the order of the first attempt. */
+  /**
+   * Returns the time spent in each stage, summed over all attempts, in the order in which the
+   * stages first completed.
+   */
   Map<String, Duration> durations() {
     return new LinkedHashMap<>(durations);
   }
 
-  /** Returns the running stage, or the one that failed. */
+  /** Returns the name of the stage that is running, or of the stage that failed. */
   String stage() {
     return stage;
   }
@@ -219,7 +236,7 @@ public final class Run {
     }
   }
 
-  /** Returns when the revocation must end, so that time is left to write the receipt. */
+  /** Returns the deadline for revoking the Vault token, which leaves time to write the receipt. */
   public Instant revocationDeadline() {
     return revocationDeadline(now(), cleanUpDeadline);
   }

@@ -22,10 +22,12 @@ import vaultsnapshot.core.vault.login.AwsIamLoginRequest;
 import vaultsnapshot.core.vault.login.VaultToken;
 
 /**
- * The services and settings that a run uses. The Lambda handler or the command line creates them.
+ * The services and settings that a backup or setup check uses. The Lambda handler or the CLI
+ * creates them.
  *
- * @param buffers shared by all uploads of this process
- * @param temporaryDirectory for the snapshot's file if {@code STAGING} is {@code tmp}
+ * @param buffers the buffers for multipart upload parts, shared by all uploads of this process
+ * @param temporaryDirectory the directory for the downloaded snapshot if {@code STAGING} is
+ *     {@code tmp}
  */
 public record RunDependencies(
     Settings settings,
@@ -38,12 +40,12 @@ public record RunDependencies(
     Sleeper sleeper,
     Path temporaryDirectory) {
   /**
-   * How long to wait for a rate limit quota. Short enough to report a persistent 429 within the
-   * setup check's time limit.
+   * How long a request waits when one of Vault's rate limit quotas rejects it. Short enough to
+   * report a persistent 429 within the setup check's time limit.
    */
   private static final Duration QUOTA_WAIT = Duration.ofSeconds(30);
 
-  /** Returns a client for the cluster. The caller closes it. */
+  /** Returns a Vault client for the cluster. The caller closes it. */
   public VaultClient connect(ClusterSecret secret, Instant deadline) {
     return new VaultClient(
             secret.settings(settings.vaultAddresses(), settings.proxy()),
@@ -52,7 +54,10 @@ public record RunDependencies(
         .with(RateLimitWait.upTo(QUOTA_WAIT));
   }
 
-  /** Logs in, and marks a token from Secrets Manager, so that errors say where to replace it. */
+  /**
+   * Logs in to Vault. If the credentials are a Vault token from the Secrets Manager secret, marks
+   * the token as stored, so that error messages tell the user to replace it there.
+   */
   public VaultSession logIn(VaultClient vault, ActiveNode node, Login login)
       throws VaultException, InterruptedException {
     VaultSession session = vault.login(node, login);

@@ -26,9 +26,10 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
 
 /**
  * Transfers one snapshot: logs in to the active node, downloads and verifies the snapshot, and
- * uploads it to S3. The snapshot becomes visible in the bucket only with the last request.
+ * uploads it to S3. The snapshot becomes visible in the bucket only when the multipart upload is
+ * completed.
  *
- * <p>The token is revoked afterwards, or before the upload if {@code STAGING} is {@code tmp}.
+ * <p>The Vault token is revoked afterwards, or before the upload if {@code STAGING} is {@code tmp}.
  */
 final class Transfer {
   private final Run run;
@@ -36,7 +37,10 @@ final class Transfer {
   private final Login login;
   private final Optional<BucketObject> previous;
 
-  /** All attempts use the same login, because a secret_id may be valid for one login only. */
+  /**
+   * The Vault session that all attempts share, because an AppRole secret ID may be valid for one
+   * login only. Empty before the login and after the session has ended.
+   */
   private Optional<VaultSession> session = Optional.empty();
 
   /**
@@ -103,7 +107,8 @@ final class Transfer {
     try (download) {
       runStage("download", () -> read(download).transferTo(file), download.body()::abort);
     }
-    // Verifying during the download would slow it down and keep Vault busy for longer.
+    // Verify only after the download. Doing both at once would slow the download, and keep Vault
+    // busy for longer.
     VerifiedSnapshot snapshot =
         runStage("verify", () -> ArchiveVerifier.verify(file.open()), () -> {});
     download.node().requireFresh(snapshot.meta().index());
@@ -156,7 +161,10 @@ final class Transfer {
     return run.catalog().startUpload(run.name(), metadata, run.dependencies().buffers());
   }
 
-  /** S3 compares the uploaded bytes with the size and checksum of the verified ones. */
+  /**
+   * Completes the multipart upload. S3 rejects the request unless the uploaded bytes have the size
+   * and CRC32C of the verified snapshot.
+   */
   private CommittedSnapshot commit(SnapshotUpload upload, VerifiedSnapshot snapshot)
       throws IOException, InterruptedException {
     try {
@@ -173,9 +181,9 @@ final class Transfer {
   }
 
   /**
-   * Runs a stage until the run's deadline.
+   * Runs a stage, and fails if it isn't done by the run's deadline.
    *
-   * @param abort unblocks a pending read when the deadline passes
+   * @param abort an action that unblocks a pending read when the deadline passes
    */
   private <T> T runStage(String stage, Callable<T> call, Runnable abort)
       throws IOException, InterruptedException {
@@ -190,7 +198,10 @@ final class Transfer {
     return withProgress(download.body(), Optional.empty());
   }
 
-  /** Reports progress for the current stage, so call this within the stage. */
+  /**
+   * Wraps a stream so that reading it reports progress. The progress is attributed to the stage
+   * that is running now, so call this method within that stage.
+   */
   private InputStream withProgress(InputStream stream, Optional<Long> sizeBytes) {
     String stage = run.stage();
     ProgressListener progress = run.dependencies().progress();

@@ -7,18 +7,18 @@ import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.BucketException;
 
 /**
- * The snapshots under all top-level prefixes of a bucket. A shared bucket can be huge, so only the
- * first page of each prefix is listed.
+ * The snapshots under all top-level prefixes of an S3 bucket. A shared bucket can be huge, so only
+ * the first page of each prefix is listed.
  *
- * @param clusters the prefixes that contain this program's snapshots
- * @param foreignKeys snapshots that other tools stored
- * @param complete whether all prefixes were listed
+ * @param clusters the cluster names, which are the prefixes that contain this program's snapshots
+ * @param foreignKeys the S3 keys of snapshots that other tools stored
+ * @param complete whether all top-level prefixes were listed
  */
 public record BucketOverview(List<String> clusters, List<String> foreignKeys, boolean complete) {
   private static final String PACKED =
       "\\.(gz|zip|xz|zst|bz2|lz4|7z|tar|tgz|gpg|pgp|asc|age|enc|b64)";
 
-  /** Each prefix costs one S3 list request. */
+  /** The most top-level prefixes to list. Each prefix costs one S3 request. */
   private static final int MAX_FOLDERS = 30;
 
   private static final int FULL_PAGE = 1_000;
@@ -40,8 +40,8 @@ public record BucketOverview(List<String> clusters, List<String> foreignKeys, bo
   }
 
   /**
-   * Returns whether a key has a snapshot's file extension, optionally followed by those of
-   * compression or encryption.
+   * Returns whether an S3 key ends in {@code .snap} or {@code .snapshot}, optionally followed by
+   * file extensions for compression or encryption.
    */
   private static boolean looksLikeSnapshot(String key) {
     return key.matches("(?s).*\\.snap(shot)?(" + PACKED + ")*");

@@ -14,26 +14,32 @@ import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.tasks.Task;
 
 /**
- * The snapshots whose retention period has expired. Most get a tag that lets S3 delete them at the
- * next midnight, but some are kept longer.
+ * Finds the snapshots whose retention period has expired. Most of them get a tag that lets S3
+ * delete them at the next midnight. A snapshot is kept longer if its existing tag says so, or if it
+ * is next to a change of the cluster, such as a rebuild.
  */
 public record DueSnapshots(SnapshotCatalog catalog, SnapshotListing folder, RetentionDays days) {
-  /** S3 can take two extra days to apply a lifecycle rule. */
+  /**
+   * How long a snapshot can normally remain in the bucket after its retention period has expired.
+   * S3 can take two extra days to apply a lifecycle rule.
+   */
   public static final Duration MAX_DELAY = Duration.ofDays(3);
 
   /**
-   * Returns the retention periods to apply. A shorter period applies only if the function already
-   * had it a day ago, which leaves time to correct a mistake.
+   * Returns the retention periods to apply: for each tier, the longer of the current setting and
+   * the setting of a day ago. A shortened period thus takes effect after a day, which leaves time
+   * to correct a mistake.
    *
-   * @return empty if the settings of today or a day ago are unknown
+   * @return the periods, or empty if the current settings or those of a day ago are unknown
    */
   public static Optional<RetentionDays> days(
       SnapshotCatalog catalog, SnapshotListing folder, Instant now)
       throws IOException, InterruptedException {
     Optional<RetentionDays> today = catalog.bucket().settings().retentionDays();
     Instant dayAgo = now.minus(Duration.ofDays(1));
-    // CLI snapshots record no retention settings, so fall back to scheduled ones. Those aren't
-    // tried first, because the schedule may have stopped long ago.
+    // Take the earlier settings from the newest snapshot that is at least a day old. A snapshot
+    // taken by the CLI records none, so fall back to scheduled snapshots. They aren't tried first,
+    // because the schedule may have stopped long ago.
     for (List<ListedSnapshot> kind : List.of(folder.snapshots(), folder.scheduled())) {
       Optional<ListedSnapshot> old =
           kind.stream().filter(each -> !each.storedAt().isAfter(dayAgo)).findFirst();
@@ -60,15 +66,19 @@ public record DueSnapshots(SnapshotCatalog catalog, SnapshotListing folder, Rete
   }
 
   /**
-   * Returns when a backup may tag a snapshot for expiration. An existing tag or an adjacent cluster
-   * change can extend the retention period. Costs up to three S3 requests. If a snapshot can't be
-   * read, the longest period applies, because a failed read must never shorten retention.
+   * Returns when a backup may tag a snapshot for expiration. The snapshot's existing retention tag
+   * can extend its retention period, and so can a change of the cluster just before or after it.
+   * Costs up to three S3 requests. If the snapshot or a neighbor can't be read, the longest period
+   * applies, because a failed read must never shorten retention.
    */
   public Instant end(Stay stay, Optional<String> tag) throws IOException, InterruptedException {
     return knownEnd(stay, tag).orElse(stay.atLeastLongest(days).end());
   }
 
-  /** Like {@link #end}, but returns nothing if it depends on a snapshot that can't be read. */
+  /**
+   * Returns when a backup may tag a snapshot for expiration, or nothing if the answer depends on a
+   * snapshot that can't be read. {@link #end} assumes the longest period in that case.
+   */
   public Optional<Instant> knownEnd(Stay stay, Optional<String> tag)
       throws IOException, InterruptedException {
     Instant storedAt = stay.snapshot().storedAt();
@@ -81,8 +91,9 @@ public record DueSnapshots(SnapshotCatalog catalog, SnapshotListing folder, Rete
   }
 
   /**
-   * Returns whether a snapshot is the last one before a change of the cluster, or the first one
-   * after it. Returns nothing if the snapshot or a neighbor is gone or can't be read.
+   * Returns whether a snapshot is the last one before a change of the cluster, such as a rebuild,
+   * or the first one after the change. Returns nothing if the snapshot or a neighbor is gone or
+   * can't be read.
    */
   private Optional<Boolean> isAtClusterChange(ListedSnapshot snapshot)
       throws IOException, InterruptedException {
@@ -91,7 +102,8 @@ public record DueSnapshots(SnapshotCatalog catalog, SnapshotListing folder, Rete
     List<BucketObject> oldestFirst = new ArrayList<>();
     for (int i = Math.min(index + 1, newestFirst.size() - 1); i >= index - 1; i--) {
       SnapshotName name = newestFirst.get(i).name();
-      // S3 refuses if the KMS key is disabled, for example.
+      // Treat a refused request like a missing snapshot. S3 refuses it if the KMS key is disabled,
+      // for example.
       Optional<BucketObject> stored =
           Task.unlessRefused(() -> catalog.find(name)).flatMap(found -> found);
       if (stored.isEmpty()) {
@@ -99,8 +111,8 @@ public record DueSnapshots(SnapshotCatalog catalog, SnapshotListing folder, Rete
       }
       oldestFirst.add(stored.get());
     }
-    // Ignore the older neighbor's cluster-change metadata, which refers to the snapshot before that
-    // neighbor.
+    // Check the cluster-change metadata of only this snapshot and its newer neighbor. The older
+    // neighbor's metadata describes an earlier change, between that neighbor and its predecessor.
     return Optional.of(
         oldestFirst.reversed().stream().limit(2).anyMatch(ObjectMetadata::afterChange)
             || IntStream.range(1, oldestFirst.size())

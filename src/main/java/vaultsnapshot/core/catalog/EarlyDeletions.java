@@ -19,15 +19,18 @@ import vaultsnapshot.core.tasks.Task;
  * still be undeleted.
  *
  * <p>An attacker can set tags, and can upload snapshots with any metadata, even to the replica
- * bucket. But nobody can change the metadata of a stored version. So tags are ignored, and a later
- * snapshot can't shorten the retention period that a deleted one was stored with. Only
- * RETENTION_DAYS can.
+ * bucket. But nobody can change the metadata of a stored object version. So tags are ignored, and
+ * the settings in a later snapshot's metadata can't shorten the retention period that a deleted
+ * snapshot was stored with. Only the environment variable RETENTION_DAYS can shorten it.
  */
 public record EarlyDeletions(SnapshotCatalog catalog) {
-  /** The template's default. It applies if a deleted snapshot's own settings are unknown. */
+  /**
+   * The default of the stack parameter RetentionDays. It applies if the settings that a deleted
+   * snapshot was stored with are unknown.
+   */
   private static final RetentionDays USUAL_DAYS = new RetentionDays(2, 14, 60, 400);
 
-  /** Returns the keys of the snapshots that were deleted early, the oldest first. */
+  /** Returns the S3 keys of the snapshots that were deleted early, oldest first. */
   public List<String> find() throws IOException, InterruptedException {
     Map<SnapshotName, DeletedObject> deleted = new TreeMap<>(SnapshotName.OLDEST_FIRST);
     for (DeletedObject object : catalog.bucket().listDeleted()) {
@@ -58,7 +61,7 @@ public record EarlyDeletions(SnapshotCatalog catalog) {
     return early.stream().sorted().toList();
   }
 
-  /** Returns the settings that apply to each deleted snapshot. */
+  /** Returns the retention periods that apply to each deleted snapshot. */
   private Map<SnapshotName, RetentionDays> days(
       Map<SnapshotName, DeletedObject> deleted, SnapshotListing folder)
       throws IOException, InterruptedException {
@@ -69,7 +72,8 @@ public record EarlyDeletions(SnapshotCatalog catalog) {
       return days;
     }
     Optional<RetentionDays> newest = newestDays(folder);
-    // Read each deleted snapshot's own settings, because any other snapshot could be forged.
+    // Read the retention settings from each deleted snapshot's own metadata, because any other
+    // snapshot could be forged. The newest snapshot's settings can only lengthen the periods.
     ParallelCalls.run(calls -> {
       for (Map.Entry<SnapshotName, DeletedObject> each : deleted.entrySet()) {
         calls.add(() -> {
@@ -81,7 +85,10 @@ public record EarlyDeletions(SnapshotCatalog catalog) {
     return days;
   }
 
-  /** This needs s3:GetObjectVersion, which read-only credentials can lack. */
+  /**
+   * Returns the retention settings in a deleted snapshot's metadata, or nothing if they can't be
+   * read. The request needs s3:GetObjectVersion, which read-only credentials can lack.
+   */
   private Optional<RetentionDays> storedDays(DeletedObject object)
       throws IOException, InterruptedException {
     return Task.unlessRefused(() -> catalog.bucket().headOriginal(object))

@@ -9,11 +9,12 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 
 /**
- * The part of the latest backup audit's record that the CLI reads.
+ * The result of the latest backup audit: those fields of its JSON record in S3 that the CLI reads.
  *
- * @param problems each with its subject and its remedy
- * @param copy the replication status; absent if the stack had no replica, or if the audit function
- *     is an older version
+ * @param problems the messages about the problems found, each saying what is affected and how to
+ *     fix it
+ * @param copy the replication status; absent if the stack had no replica bucket, or if the audit
+ *     function is an older version
  * @param toolVersion the audit function's version; absent in records that the earliest version
  *     wrote
  */
@@ -23,7 +24,9 @@ public record LastAudit(
     List<String> problems,
     Optional<ReplicaCopy> copy,
     Optional<String> toolVersion) {
-  /** With 100,000 snapshots, a record has about 15 MB. */
+  /**
+   * The size limit for reading an audit record. With 100,000 snapshots, a record has about 15 MB.
+   */
   public static final int MAX_BYTES = 64 << 20;
 
   /**
@@ -39,13 +42,15 @@ public record LastAudit(
   public static final String UNREADABLE = "The audit couldn't read the snapshot";
 
   /**
-   * What the audits know about a snapshot.
+   * What the backup audits have found out about one snapshot.
    *
-   * @param storedAt changes if something replaces the object
+   * @param key the snapshot's S3 key
+   * @param storedAt when S3 stored the object. A different time shows that the object was replaced
+   * @param defect the problem that an audit found with the snapshot, if any
    */
   public record Reading(String key, Instant storedAt, Optional<String> defect) {}
 
-  /** Returns nothing if no audit has stored a record. */
+  /** Reads the newest audit record from S3. Returns nothing if no audit has stored a record. */
   public static Optional<LastAudit> read(SnapshotCatalog catalog, SnapshotListing folder)
       throws IOException, InterruptedException {
     List<String> keys = folder.auditRecords();
@@ -65,7 +70,7 @@ public record LastAudit(
     }
   }
 
-  /** Returns in a few words why the audit doesn't trust this snapshot, if it doesn't. */
+  /** Returns a short reason if the backup audit found this snapshot damaged or couldn't read it. */
   public Optional<String> objectionTo(ListedSnapshot listed) {
     for (Reading reading : snapshots) {
       if (reading.key().equals(listed.name().key())

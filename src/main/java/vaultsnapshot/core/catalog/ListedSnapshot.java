@@ -17,8 +17,8 @@ public record ListedSnapshot(
     SnapshotName name, Instant storedAt, long sizeBytes, String storageClass, boolean hasReceipt) {
 
   /**
-   * Says why the snapshot can't be read now. Sends a request only if objects of its storage class
-   * can be archived.
+   * Returns why the snapshot can't be read now, or nothing if it is readable. Sends an S3 request
+   * only if objects of its storage class can be archived.
    */
   public Optional<String> whyNotReadable(SnapshotCatalog catalog)
       throws BucketException, InterruptedException {
@@ -29,16 +29,16 @@ public record ListedSnapshot(
   }
 
   /**
-   * Returns whether the snapshot has an archive storage class. It can still be readable: see {@link
-   * #whyNotReadable}.
+   * Returns whether the snapshot is in an archive storage class, such as Glacier. It can still be
+   * readable: see {@link #whyNotReadable}.
    */
   public boolean isArchived() {
     return BucketObject.ARCHIVES.contains(storageClass);
   }
 
   /**
-   * Whether the name contains a later time than the one at which the object was stored. A normal
-   * backup never does that, but a machine with a wrong clock or a manual copy can.
+   * Returns whether the time in the snapshot's name is later than the time when S3 stored it. That
+   * never happens in a normal backup, but a wrong clock or a manual copy can cause it.
    */
   public boolean isMisdated() {
     return name.scheduledAt().isAfter(storedAt.plus(EventReader.FUTURE_TOLERANCE));

@@ -11,19 +11,25 @@ import java.util.function.Consumer;
 import vaultsnapshot.core.s3.BucketObject;
 
 /**
- * Finds the snapshot with the newest data up to a time.
+ * Finds the snapshot with the newest data up to a given time.
  *
- * @param notes receives a message if there are snapshots from several clusters. After a rebuild,
- *     people may want the data of the old one
+ * @param notes receives a message if the snapshots have several cluster IDs. After a rebuild, users
+ *     may want the old cluster's data
  */
 public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> notes) {
-  /** Label prefix of the backups that {@code restore} takes. The search skips them. */
+  /**
+   * The label prefix of the backups that {@code restore} takes before it replaces a cluster's data.
+   * The search for the newest snapshot skips these backups.
+   */
   public static final String BEFORE_RESTORE = "before-restore";
 
-  /** Each snapshot checked costs one S3 request. */
+  /** The most snapshots whose metadata a search reads. Each costs one S3 request. */
   private static final int MAX_CHECKED = 100;
 
-  /** A download starts some seconds after the time in the name, and later after an election. */
+  /**
+   * How long after the time in a snapshot's name its download can begin, if the event arrived on
+   * time. The delay is normally a few seconds, and longer after a Raft election.
+   */
   private static final Duration MAX_START = Duration.ofMinutes(5);
 
   /**

@@ -13,8 +13,8 @@ import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 
 /**
- * The metadata of snapshot objects. A lost receipt is rebuilt from it, and the next backup uses it
- * to detect a change of the cluster. It contains no secrets.
+ * The S3 user metadata of snapshot objects. A lost receipt is rebuilt from it, and the next backup
+ * uses it to detect a rebuilt or different cluster. It contains no secrets.
  */
 public final class ObjectMetadata {
   public static final String CLUSTER_ID = BucketObject.CLUSTER_ID;
@@ -34,10 +34,10 @@ public final class ObjectMetadata {
   private ObjectMetadata() {}
 
   /**
-   * Returns the metadata of a snapshot.
+   * Returns the metadata to store with a new snapshot.
    *
-   * @param requestId identifies the run
-   * @param previous the newest stored snapshot
+   * @param requestId the ID of the backup run, which in Lambda is the request ID
+   * @param previous the newest snapshot that is already stored
    * @param days the current retention settings, which later backups compare with their own
    */
   public static Map<String, String> of(
@@ -64,7 +64,7 @@ public final class ObjectMetadata {
     metadata.put(CRYPTO_PROVIDER, NativeCrypto.provider());
     metadata.put(TOOL_VERSION, Version.NUMBER);
     days.ifPresent(present -> metadata.put(RETENTION_DAYS, present.text()));
-    // Vault can hide its version, and S3 stores no empty metadata.
+    // Drop empty values, because S3 doesn't store them. The version is empty if Vault hides it.
     metadata.values().removeIf(String::isEmpty);
     return metadata;
   }
@@ -74,18 +74,22 @@ public final class ObjectMetadata {
     return text(stored, RETENTION_DAYS).flatMap(RetentionDays::parse);
   }
 
-  /** Returns whether the cluster changed between the previous snapshot and this one. */
+  /**
+   * Returns whether the backup that took this snapshot recorded a different or rebuilt cluster
+   * since the previous snapshot.
+   */
   static boolean afterChange(BucketObject stored) {
     return text(stored, CLUSTER_CHANGE).isPresent();
   }
 
   /**
    * Returns whether two consecutive snapshots come from different clusters, or from before and
-   * after a rebuild. The newer one lacks the cluster-change metadata if its backup couldn't read
-   * the older one.
+   * after a rebuild. Compares their cluster IDs and Raft indexes, because the newer snapshot lacks
+   * the cluster-change metadata if its backup couldn't read the older snapshot.
    */
   static boolean showChange(BucketObject older, BucketObject newer) {
-    // After a late event, the snapshot with the earlier name has the later data.
+    // Compare in the order in which the snapshots were taken. If Lambda delivered an event late,
+    // the snapshot with the earlier name has the later data.
     boolean late = takenAt(older).flatMap(time -> takenAt(newer).map(time::isAfter)).orElse(false);
     BucketObject after = late ? older : newer;
     return findChange(late ? newer : older, after.clusterId(), number(after, APPLIED_INDEX))
@@ -97,19 +101,22 @@ public final class ObjectMetadata {
     return Optional.ofNullable(stored.metadata().get(name));
   }
 
-  /** Returns a number; empty if another program wrote something else. */
+  /** Returns a metadata value as a number; empty if the value is missing or isn't a number. */
   public static Optional<Long> number(BucketObject stored, String name) {
     return text(stored, name).filter(value -> value.matches("\\d{1,18}")).map(Long::valueOf);
   }
 
-  /** Returns a number that fits in an int. */
+  /**
+   * Returns a metadata value as an int; empty if the value is missing, too large or not a number.
+   */
   public static Optional<Integer> integer(BucketObject stored, String name) {
     return number(stored, name).filter(value -> value <= Integer.MAX_VALUE).map(Long::intValue);
   }
 
   /**
-   * Returns the time of the snapshot's data, in whole seconds like all times that users type. The
-   * time in its name can be a day earlier, because Lambda delivers some events late.
+   * Returns when the snapshot was taken, in whole seconds like all times that users type. Falls
+   * back to the time in the snapshot's name, which can be up to a day earlier, because Lambda
+   * delivers some events late.
    */
   public static Instant takenAt(SnapshotName name, BucketObject stored) {
     return takenAt(stored).orElse(name.scheduledAt()).truncatedTo(ChronoUnit.SECONDS);
@@ -124,7 +131,7 @@ public final class ObjectMetadata {
     }
   }
 
-  /** Names the cluster of a snapshot, for messages. */
+  /** Describes a snapshot's cluster by its address and cluster ID, for messages. */
   public static String describeCluster(BucketObject stored) {
     return stored
         .clusterId()
@@ -138,8 +145,9 @@ public final class ObjectMetadata {
   }
 
   /**
-   * Returns the reason if a later cluster ID or Raft index indicates a different or rebuilt
-   * cluster. A restore into a running cluster increases the index, so it isn't detected.
+   * Compares a snapshot's cluster ID and Raft index with later values, and describes the difference
+   * if it indicates a different or rebuilt cluster. A restore into a running cluster increases the
+   * index, so it isn't detected.
    */
   private static Optional<String> findChange(
       BucketObject before, Optional<String> id, Optional<Long> index) {

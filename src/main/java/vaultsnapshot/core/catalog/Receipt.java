@@ -20,15 +20,19 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 
 /**
- * Describes a stored snapshot. The function stores the receipt next to the snapshot and returns it.
+ * Describes a stored snapshot. The backup function stores the receipt as JSON next to the snapshot,
+ * and returns it.
  *
- * <p>In the JSON, the fields of all parts are on the top level. Receipts are stored for 400 days,
- * so don't rename their fields. Make a new field optional, and fill it in {@link #of}. If only the
- * running backup knows its value, store it in {@link ObjectMetadata}.
+ * <p>The JSON is flat: the fields of the nested records are on its top level. Receipts are stored
+ * for 400 days, so don't rename their fields. Make a new field optional, and fill it in
+ * {@link #of}. If only the running backup knows the field's value, store the value in
+ * {@link ObjectMetadata}.
  *
  * @param toolVersion the version of the program that took the snapshot
- * @param previousKey the key of the previous snapshot; absent for the first one
- * @param clusterChange how the cluster changed since the previous snapshot; absent if it didn't
+ * @param previousKey the S3 key of the previous snapshot; absent for the first snapshot, or if the
+ *     previous snapshot couldn't be read
+ * @param clusterChange how the cluster ID or Raft index shows a different or rebuilt cluster since
+ *     the previous snapshot; absent if no change was detected
  */
 public record Receipt(
     ReceiptStatus status,
@@ -40,13 +44,14 @@ public record Receipt(
     Optional<String> previousKey,
     Optional<String> clusterChange) {
   /**
-   * The run that wrote the receipt.
+   * The backup run that wrote the receipt.
    *
    * @param scheduledAt the time in the snapshot's name
    * @param takenAt when the download began
-   * @param attempts the number of attempts, including the last one
-   * @param tokenRevoked absent if there was no token to revoke, for example with batch tokens
-   * @param cryptoProvider name and version of the provider for TLS and hashing
+   * @param attempts the number of transfer attempts, including the successful one
+   * @param tokenRevoked whether the run revoked its Vault token; absent if there was no token to
+   *     revoke, for example with batch tokens
+   * @param cryptoProvider the name and version of the Java security provider for TLS and hashing
    * @param durations the duration of each stage, in milliseconds in the JSON
    */
   public record Run(
@@ -56,7 +61,7 @@ public record Receipt(
       Optional<Boolean> tokenRevoked,
       String cryptoProvider,
       Map<String, Duration> durations) {
-    /** Copies the map and keeps its order. */
+    /** Copies the durations, and keeps their order. */
     public Run {
       durations = Collections.unmodifiableMap(new LinkedHashMap<>(durations));
     }
@@ -81,7 +86,7 @@ public record Receipt(
   /**
    * The snapshot's object in S3.
    *
-   * @param versionId absent if the bucket has no versioning
+   * @param versionId the S3 version ID; absent if the bucket has no versioning
    * @param sha256 the object's hash, in hexadecimal
    * @param crc32c the object's checksum, in base64 like S3's
    */
@@ -96,10 +101,11 @@ public record Receipt(
   /**
    * The content that the verifier found in the snapshot.
    *
-   * @param fresh whether the Raft index is at least the one that the active node had applied before
-   *     the download; absent if that index is unknown
-   * @param entries the number of database entries
-   * @param lasting absent in receipts of earlier versions
+   * @param fresh whether the snapshot's Raft index is at least the index that the active node had
+   *     applied before the download; absent if the node's index is unknown
+   * @param entries the number of storage entries
+   * @param lasting the size of the long-lived data, without tokens and leases; absent in receipts
+   *     that earlier versions wrote
    * @param unknownContent parts of the archive that this program doesn't know, for example after a
    *     Vault upgrade
    */
@@ -112,8 +118,8 @@ public record Receipt(
       List<String> unknownContent) {}
 
   /**
-   * Describes a stored snapshot. The facts about the cluster come from the object's metadata, so
-   * that a lost receipt can be rebuilt with the same content.
+   * Creates the receipt for a stored snapshot. The facts about the cluster come from the S3
+   * object's metadata, so that a lost receipt can be rebuilt with the same content.
    */
   public static Receipt of(
       SnapshotName name,
@@ -160,16 +166,15 @@ public record Receipt(
         ObjectMetadata.text(stored, ObjectMetadata.CLUSTER_CHANGE));
   }
 
-  /** Returns the same receipt with another status. */
   public Receipt with(ReceiptStatus newStatus) {
     return new Receipt(
         newStatus, toolVersion, run, cluster, object, content, previousKey, clusterChange);
   }
 
   /**
-   * Returns by how many percent this snapshot is smaller than the previous one, in bytes or in
-   * entries, whichever is more. If both receipts record the size of the long-lived data, only that
-   * is compared.
+   * Returns the percentage by which this snapshot is smaller than the previous snapshot, in bytes
+   * or in entries, whichever dropped more. If both receipts record the size of the long-lived data,
+   * only those sizes are compared.
    */
   public long sizeDropPercent(Receipt previous) {
     if (content.lasting.isPresent() && previous.content.lasting.isPresent()) {
@@ -183,17 +188,23 @@ public record Receipt(
         dropPercent(previous.content.entries, content.entries));
   }
 
-  /** Returns by how many percent this snapshot has fewer bytes than the previous one. */
+  /** Returns the percentage by which this snapshot has fewer bytes than the previous snapshot. */
   long sizeDropPercent(long previousBytes) {
     return dropPercent(previousBytes, object.sizeBytes);
   }
 
-  /** Rounds up, so that a drop of slightly more than the alarm's threshold is above it. */
+  /**
+   * Returns the decrease in percent, or 0 if there is none. Rounds up, so that a drop slightly
+   * above the alarm's threshold still triggers the alarm.
+   */
   private static long dropPercent(long before, long now) {
     return now >= before ? 0 : Math.ceilDiv((before - now) * 100, before);
   }
 
-  /** Returns the receipt as indented JSON. It begins with what people look for first. */
+  /**
+   * Returns the receipt as flat, indented JSON. The status, location and size come first, because
+   * people look for them first.
+   */
   public String toJson() {
     JsonObject json = new JsonObject();
     for (Map.Entry<String, JsonElement> field : RecordJson.tree(this).entrySet()) {
@@ -212,10 +223,11 @@ public record Receipt(
   }
 
   /**
-   * Reads the receipt of a stored snapshot. Unknown fields are ignored.
+   * Parses a receipt's JSON. Unknown fields are ignored.
    *
-   * @param subject the receipt's key, for the error message
-   * @throws InvalidInputException if it isn't JSON, or a field is missing or has the wrong type
+   * @param subject the receipt's S3 key, for the error message
+   * @throws InvalidInputException if the text isn't JSON, or a field is missing or has the wrong
+   *     type
    */
   public static Receipt fromJson(String subject, String text) throws InvalidInputException {
     JsonObject json = Json.object(text).orElseThrow(() -> invalid(subject, "isn't a JSON object"));

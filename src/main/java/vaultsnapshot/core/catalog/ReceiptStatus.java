@@ -2,7 +2,7 @@ package vaultsnapshot.core.catalog;
 
 import vaultsnapshot.core.text.RecordJson;
 
-/** The result of a successful run. */
+/** The result of a successful backup run. */
 public enum ReceiptStatus {
   /** The run stored a snapshot. */
   STORED,

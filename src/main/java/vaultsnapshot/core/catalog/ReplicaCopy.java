@@ -7,14 +7,17 @@ import java.util.Optional;
 import vaultsnapshot.core.s3.BucketObject;
 
 /**
- * Whether S3 still copies new snapshots to the replica bucket.
+ * The status of S3 replication to the replica bucket.
  *
- * @param replica the ARN of that bucket
- * @param expectedSince a time at which replication was already turned on. S3 doesn't replicate
- *     snapshots that were stored before it was enabled
+ * @param replica the ARN of the replica bucket
+ * @param expectedSince a time at which replication was known to be enabled. S3 doesn't replicate
+ *     snapshots that were stored before replication was enabled
  */
 public record ReplicaCopy(String replica, Instant expectedSince, State state) {
-  /** S3 copies most objects within 15 minutes, but large ones can take hours. */
+  /**
+   * How long replication may take before it counts as stuck. S3 copies most objects within 15
+   * minutes, but large objects can take hours.
+   */
   private static final Duration MAX_DELAY = Duration.ofHours(6);
 
   public enum State {
@@ -23,7 +26,10 @@ public record ReplicaCopy(String replica, Instant expectedSince, State state) {
     WAITING,
     /** No replication rule applies to the snapshot, so S3 reports no status. */
     STOPPED,
-    /** While the replica bucket is unavailable, the status stays PENDING. */
+    /**
+     * A snapshot's replication status is still PENDING after the allowed delay, for example because
+     * the replica bucket is unavailable.
+     */
     STUCK,
     FAILED
   }
@@ -73,7 +79,10 @@ public record ReplicaCopy(String replica, Instant expectedSince, State state) {
     };
   }
 
-  /** Returns what is wrong and how to fix it. The text stays the same while the problem lasts. */
+  /**
+   * Returns what is wrong with replication and how to fix it, or nothing if it works. The text
+   * stays the same while the problem lasts.
+   */
   public Optional<String> problem() {
     String batch =
         " Then copy the missing snapshots with S3 Batch Replication (docs/setup/replica.md).";

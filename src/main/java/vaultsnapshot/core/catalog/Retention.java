@@ -13,12 +13,15 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.config.RetentionDays;
 
 /**
- * Calculates how long each snapshot is retained. The first snapshot of a day, week or month is kept
- * as that period's snapshot. If the period's first day has none, the last earlier snapshot is kept
- * instead, so a gap in the backups needs no special rule.
+ * Calculates how long each snapshot is retained. The first scheduled snapshot of a day, week or
+ * month is kept as that period's daily, weekly or monthly snapshot. If the period's first day has
+ * no snapshot, the last snapshot before that day is kept for the period too, so a gap in the
+ * backups needs no special rule.
  */
 public final class Retention {
-  /** The number of scheduled snapshots, and of manual ones, that never expire. */
+  /**
+   * How many of the newest snapshots never expire. Scheduled and manual snapshots count separately.
+   */
   private static final int NEWEST_COUNT = 3;
 
   private Retention() {}
@@ -26,12 +29,14 @@ public final class Retention {
   /**
    * The retention period of one snapshot.
    *
-   * @param tier the retention tier that determines the period; empty for the newest ones
-   * @param end when the period expires; {@link Instant#MAX} for the newest ones
+   * @param tier the retention tier that determines the period; empty for the newest snapshots,
+   *     which never expire
+   * @param end when the period expires; {@link Instant#MAX} for the newest snapshots
    */
   public record Stay(ListedSnapshot snapshot, Optional<Tier> tier, Instant end) {
     static Stay forDays(ListedSnapshot snapshot, Tier tier, Instant start, RetentionDays days) {
-      // Lambda can deliver an event hours late.
+      // Never start the period before the snapshot was stored. That can be hours after the time in
+      // its name, because Lambda can deliver an event late.
       Instant first = start.isAfter(snapshot.storedAt()) ? start : snapshot.storedAt();
       return new Stay(snapshot, Optional.of(tier), first.plus(Duration.ofDays(tier.days(days))));
     }
@@ -41,8 +46,8 @@ public final class Retention {
     }
 
     /**
-     * Extends the retention to the longest tier's period, for a snapshot whose data no later
-     * snapshot contains.
+     * Extends the retention to the longest tier's period. This is for a snapshot whose data no
+     * later snapshot contains, such as the last one before a restore or rebuild.
      */
     Stay atLeastLongest(RetentionDays days) {
       return atLeast(snapshot.storedAt().plus(Duration.ofDays(days.longest())));
@@ -53,14 +58,15 @@ public final class Retention {
     }
 
     /**
-     * Returns the tag that lets the snapshot expire. The tag's lifecycle rule is already due when
-     * the tag is set, because no snapshot is retained for less than that rule's days.
+     * Returns the value of the retention tag that makes S3 delete the snapshot. The tag's lifecycle
+     * rule applies as soon as the tag is set, because by then the snapshot is at least as old as
+     * the rule's expiration days.
      */
     public String expiryTag() {
       return (name().manual() ? Tier.MANUAL : Tier.HOURLY).tagValue();
     }
 
-    /** Returns whether S3 deletes the snapshot with this tag. */
+    /** Returns whether {@code tag} is the retention tag that makes S3 delete this snapshot. */
     public boolean expiresWith(Optional<String> tag) {
       return tag.equals(Optional.of(expiryTag()));
     }
@@ -85,8 +91,8 @@ public final class Retention {
           stays.add(new Stay(snapshot, Optional.empty(), Instant.MAX));
         } else if (manual) {
           Stay stay = Stay.forDays(snapshot, Tier.MANUAL, snapshot.storedAt(), days);
-          // A restore replaces the cluster's data. Only the backup before it contains the last
-          // state.
+          // Keep a pre-restore backup for the longest period, because it is the only copy of the
+          // data that the restore replaced.
           stays.add(snapshot.name().beforeRestore() ? stay.atLeastLongest(days) : stay);
         } else {
           LocalDate dayBefore = i == 0 ? LocalDate.MIN : day(oldestFirst.get(i - 1), 0);
@@ -98,12 +104,16 @@ public final class Retention {
   }
 
   /**
-   * @param dayBefore the day of the snapshot before this one
+   * Returns a scheduled snapshot's retention period, which is the longest among the tiers that the
+   * snapshot qualifies for.
+   *
+   * @param dayBefore the UTC date of the previous scheduled snapshot
+   * @param next the next scheduled snapshot
    */
   private static Stay scheduled(
       LocalDate dayBefore, ListedSnapshot snapshot, ListedSnapshot next, RetentionDays days) {
-    // The hourly period starts at the next snapshot, because until then this one is the latest
-    // backup.
+    // Count the hourly tier's period from when the next snapshot was stored, because until then
+    // this snapshot was the latest backup.
     Stay hourly = Stay.forDays(snapshot, Tier.HOURLY, next.storedAt(), days);
     return Stream.of(Tier.DAILY, Tier.WEEKLY, Tier.MONTHLY)
         .flatMap(tier ->
@@ -112,12 +122,16 @@ public final class Retention {
         .reduce(hourly, (longest, other) -> other.end().isBefore(longest.end()) ? longest : other);
   }
 
-  /** Returns the start of the last day, week or month that a snapshot represents. */
+  /**
+   * Returns when a snapshot's retention period in the daily, weekly or monthly tier starts, or
+   * nothing if the snapshot doesn't qualify for the tier. If the snapshot stands in for later days,
+   * weeks or months that began without a snapshot, the period starts with the last of them.
+   */
   private static Optional<Instant> represented(
       Tier tier, LocalDate dayBefore, ListedSnapshot snapshot, ListedSnapshot next) {
     LocalDate day = day(snapshot, 0);
-    // When daylight saving time begins, two daily backups can be 23 hours apart, on the same day in
-    // UTC.
+    // Go back only 23 hours for the daily tier. When daylight saving time begins, two daily backups
+    // can be 23 hours apart, on the same UTC day, and the second must count as the next day's.
     LocalDate missing = tier.periodStart(day(next, tier == Tier.DAILY ? 23 : 24));
     if (missing.isAfter(day)) {
       return Optional.of(missing.atStartOfDay().toInstant(ZoneOffset.UTC));

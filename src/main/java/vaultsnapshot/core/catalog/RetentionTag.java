@@ -7,15 +7,19 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
 import vaultsnapshot.core.config.RetentionDays;
 
-/** Interprets the values of the tag {@value Tier#TAG} that users or earlier versions set. */
+/**
+ * Interprets the value of a snapshot's S3 object tag {@value Tier#TAG}, including values that users
+ * or earlier versions set.
+ */
 public final class RetentionTag {
   private static final String UNTIL = "until-";
 
   private RetentionTag() {}
 
   /**
-   * Returns when a snapshot with this tag may expire: after the tier's period for a tier name, at
-   * the end of the date for {@code until-2028-01-31}, and never for any other value.
+   * Returns when a snapshot with this tag value may expire. For a tier's name, that is after the
+   * tier's period. For a value such as {@code until-2028-01-31}, it is the end of that UTC day.
+   * With any other value, the snapshot never expires.
    */
   public static Instant end(String value, Instant storedAt, RetentionDays days) {
     for (Tier tier : Tier.values()) {

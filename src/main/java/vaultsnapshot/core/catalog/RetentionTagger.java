@@ -15,31 +15,38 @@ import vaultsnapshot.core.s3.BucketException;
  * Tags the snapshots whose retention period has expired, so that S3 deletes them at the next
  * midnight.
  *
- * <p>A listing doesn't contain tags, and reading each costs a request. So a run reads only some,
- * and the cost of a backup doesn't grow with the bucket.
+ * <p>An S3 listing doesn't contain tags, and reading each object's tags costs a request. So a
+ * backup reads the tags of only some snapshots, and its cost doesn't grow with the bucket.
  */
 public final class RetentionTagger {
 
-  /** Tagging one snapshot costs up to six S3 requests. */
+  /**
+   * The limit on the snapshots that one backup examines. It applies separately to recently expired
+   * and to long-overdue snapshots. Tagging one snapshot costs up to six S3 requests.
+   */
   private static final int MAX_TAGGED = 1_000;
 
-  /** Tagging stops after this many snapshots that couldn't be tagged or didn't need a tag. */
+  /**
+   * How many snapshots in a list may fail to be tagged, or need no tag, before the tagger skips the
+   * rest of that list.
+   */
   private static final int MAX_UNCHANGED = 5;
 
   private final SnapshotCatalog catalog;
   private final List<BucketException> failures = new ArrayList<>();
   private int tagged;
 
-  /** Creates a tagger for one run. */
+  /** Creates a tagger, which is used for one backup only. */
   public RetentionTagger(SnapshotCatalog catalog) {
     this.catalog = catalog;
   }
 
   /**
-   * Tags snapshots and their receipts.
+   * Tags the expired snapshots and their receipts.
    *
    * @return how many snapshots were tagged
-   * @throws IOException if some couldn't be tagged. This doesn't stop the others
+   * @throws IOException if some snapshots couldn't be tagged. One failure doesn't stop the tagging
+   *     of the other snapshots
    */
   public int tagDue() throws IOException, InterruptedException {
     SnapshotListing folder = catalog.listFolder();
@@ -49,10 +56,12 @@ public final class RetentionTagger {
     DueSnapshots due = new DueSnapshots(catalog, folder, days);
     List<Stay> overdue = new ArrayList<>(due.at(now.minus(DueSnapshots.MAX_DELAY)));
     List<Stay> all = due.at(now);
-    // Start with the most recently expired: earlier runs have tagged everything older than a tagged
-    // snapshot, unless S3 refused.
+    // Start with the most recently expired snapshot, so that tagging can stop once it finds
+    // existing tags. Earlier backups have tagged all snapshots that expired before those, unless S3
+    // refused.
     tag(all.subList(0, all.size() - overdue.size()), due, now);
-    // Shuffle, so that snapshots that are kept on purpose can't block the others forever.
+    // Overdue snapshots should be gone by now, but some are kept on purpose. Shuffle the list, so
+    // that the kept snapshots can't stop the tagger from ever reaching the rest.
     Collections.shuffle(overdue, new Random(now.getEpochSecond()));
     tag(overdue, due, now);
     tagAuditRecords(folder.auditRecords());
@@ -85,9 +94,9 @@ public final class RetentionTagger {
   }
 
   /**
-   * Tags the backup audit's records for expiration, except the newest record and the oldest object,
-   * which is a marker. The audit function has no permission to tag, because it could then expire
-   * snapshots.
+   * Tags the backup audit's JSON records for expiration, except the newest record and the oldest
+   * object, which is a permanent marker. Backups do this for the audit function, which has no
+   * permission to tag because that would let it expire snapshots.
    */
   private void tagAuditRecords(List<String> oldestFirst) throws IOException, InterruptedException {
     for (int i = oldestFirst.size() - 2; i > 0; i--) {

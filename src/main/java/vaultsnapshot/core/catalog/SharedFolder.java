@@ -11,12 +11,16 @@ import vaultsnapshot.core.s3.BucketObject;
 
 /** Finds out whether several clusters store their snapshots under the same S3 prefix. */
 public record SharedFolder(SnapshotCatalog catalog) {
-  /** Each snapshot costs one S3 request. This covers two days of hourly snapshots. */
+  /**
+   * How many of the newest snapshots to check: about two days of hourly snapshots. Each costs one
+   * S3 request.
+   */
   private static final int MAX_CHECKED = 50;
 
   /**
-   * Returns a message if the clusters of the newest snapshots alternate. After a rebuild followed
-   * by a restore of the old data, only one cluster ID reappears, which isn't reported.
+   * Returns a warning if the newest snapshots alternate between clusters, meaning that at least two
+   * cluster IDs reappear after another ID. A rebuild followed by a restore of the old data makes
+   * only one ID reappear, so it isn't reported.
    */
   public Optional<String> findProblem() throws IOException, InterruptedException {
     Map<String, String> clusters = new TreeMap<>();

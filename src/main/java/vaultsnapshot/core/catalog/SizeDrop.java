@@ -13,10 +13,10 @@ public final class SizeDrop {
   private SizeDrop() {}
 
   /**
-   * Returns by how many percent the snapshot is smaller than the previous one. If that one can't be
-   * read, logs a warning, because the backup itself succeeded.
+   * Returns the percentage by which the snapshot is smaller than the previous snapshot. A failed
+   * read only logs a warning, because the backup itself succeeded.
    *
-   * @return empty for the first snapshot
+   * @return the percentage; empty if there is no previous snapshot, or its size can't be read
    */
   public static Optional<Long> percent(Receipt receipt, SnapshotCatalog catalog, Log log)
       throws InterruptedException {

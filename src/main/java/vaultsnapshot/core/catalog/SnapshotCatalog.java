@@ -29,29 +29,29 @@ import vaultsnapshot.core.stream.ProgressInputStream;
 import vaultsnapshot.core.tasks.BoundedCall;
 
 /**
- * Finds, uploads, reads and tags one cluster's snapshots in the bucket. Each method fails if it
- * isn't done by the bucket's deadline.
+ * Finds, uploads, reads and tags one cluster's snapshots in the S3 bucket. Each method fails if it
+ * isn't done by the deadline that {@code bucket} carries.
  */
 public record SnapshotCatalog(Bucket bucket) {
   private static final String AUDIT_FOLDER = "audit/";
 
   /**
-   * Matches only the backup audit's records, because Vault's audit logs can be under the same
-   * prefix.
+   * A regex for the S3 keys of the backup audit's records. It matches their exact format, because
+   * Vault's audit logs can be under the same prefix.
    */
   private static final String AUDIT_RECORD = AUDIT_FOLDER + "\\d{8}T\\d{6}Z-\\d{3}\\.json";
 
   private static final Comparator<ListedSnapshot> NEWEST_FIRST =
       Comparator.comparing(ListedSnapshot::name, SnapshotName.OLDEST_FIRST).reversed();
 
-  /** Returns the same catalog with another deadline. */
   public SnapshotCatalog until(Instant deadline) {
     return new SnapshotCatalog(bucket.until(deadline));
   }
 
   /**
-   * Finds a snapshot. Also returns nothing if the bucket doesn't exist, because S3 returns 404 in
-   * both cases. {@link #list} reports a missing bucket.
+   * Returns a snapshot's S3 object, or nothing if it doesn't exist. Also returns nothing if the
+   * bucket doesn't exist, because S3 returns 404 in both cases. {@link #list} reports a missing
+   * bucket.
    */
   public Optional<BucketObject> find(SnapshotName name)
       throws BucketException, InterruptedException {
@@ -59,9 +59,10 @@ public record SnapshotCatalog(Bucket bucket) {
   }
 
   /**
-   * Starts an upload. The deadline says when to stop sending parts.
+   * Starts a multipart upload, which stops sending parts at this catalog's deadline.
    *
-   * @param metadata must contain {@value BucketObject#RUN_ID}. S3 accepts up to 2 KB of ASCII
+   * @param metadata the object's user metadata, which must contain {@value BucketObject#RUN_ID}. S3
+   *     accepts up to 2 KB of ASCII
    */
   public SnapshotUpload startUpload(
       SnapshotName name, Map<String, String> metadata, PartBuffers buffers)
@@ -85,7 +86,7 @@ public record SnapshotCatalog(Bucket bucket) {
     for (S3Object object : objects) {
       Optional<SnapshotName> name = SnapshotName.parse(cluster, object.key());
       if (name.isPresent()) {
-        // The receipts left in the set afterwards are orphaned.
+        // Remove each snapshot's receipt from the set, so that only orphaned receipts remain.
         boolean hasReceipt = receipts.remove(name.get());
         String storage = Objects.requireNonNullElse(object.storageClassAsString(), "STANDARD");
         all.add(
@@ -102,7 +103,7 @@ public record SnapshotCatalog(Bucket bucket) {
         objects.stream().map(S3Object::key).filter(auditRecord.asMatchPredicate()).toList());
   }
 
-  /** Returns the snapshots in {@code all} whose data is from {@code time} or later. */
+  /** Returns the snapshots in {@code all} that were taken at or after {@code time}. */
   public List<ListedSnapshot> since(Instant time, List<ListedSnapshot> all)
       throws BucketException, InterruptedException {
     List<ListedSnapshot> snapshots = new ArrayList<>();
@@ -119,13 +120,15 @@ public record SnapshotCatalog(Bucket bucket) {
   /**
    * Returns the snapshots that were deleted before they expired, and whose receipts still exist.
    *
-   * @param relevant selects the snapshots to examine. Each needs s3:GetObjectTagging on its receipt
+   * @param relevant a filter for the missing snapshots to examine. Examining one needs
+   *     s3:GetObjectTagging on its receipt
    */
   public List<SnapshotName> findDeleted(Predicate<SnapshotName> relevant)
       throws BucketException, InterruptedException {
     List<SnapshotName> deleted = new ArrayList<>();
     for (SnapshotName name : listFolder().withoutSnapshot()) {
-      // S3 can delete an expired snapshot some days before its receipt, which has the same tag.
+      // A receipt with a retention tag means that the snapshot expired normally. Both objects get
+      // the tag, but S3 can delete the snapshot some days before its receipt.
       if (relevant.test(name) && !bucket.tags(name.receiptKey()).containsKey(Tier.TAG)) {
         deleted.add(name);
       }
@@ -133,7 +136,7 @@ public record SnapshotCatalog(Bucket bucket) {
     return deleted;
   }
 
-  /** Returns the time of a snapshot's data. */
+  /** Returns when a snapshot was taken, according to its S3 metadata or else its name. */
   public Instant takenAt(SnapshotName name) throws BucketException, InterruptedException {
     return find(name)
         .map(stored -> ObjectMetadata.takenAt(name, stored))
@@ -162,7 +165,10 @@ public record SnapshotCatalog(Bucket bucket) {
     return verify(version, onBytes, Cores.ONE, new SealEntries.Collector());
   }
 
-  /** Like {@link #verify(BucketObject, LongConsumer)}, and collects the snapshot's seal entries. */
+  /**
+   * Reads and verifies one S3 object version of a snapshot, and collects the facts about its seal
+   * in {@code seal}.
+   */
   public VerifiedSnapshot verify(
       BucketObject version, LongConsumer onBytes, Cores cores, SealEntries.Collector seal)
       throws IOException, InterruptedException {
@@ -192,15 +198,19 @@ public record SnapshotCatalog(Bucket bucket) {
         : Optional.empty();
   }
 
-  /** Returns the key of the record of an audit. It sorts after older ones. */
+  /**
+   * Returns the S3 key for the record of a backup audit that ended at this time. The keys sort by
+   * time.
+   */
   public String auditRecordKey(Instant time) {
-    // Two audits can end in the same second, and nothing may overwrite a record.
+    // Include the milliseconds, because two audits can end in the same second, and a record must
+    // never be overwritten.
     return keyPrefix()
         + AUDIT_FOLDER
         + "%s-%03d.json".formatted(SnapshotName.stamp(time), time.toEpochMilli() % 1000);
   }
 
-  /** Returns a snapshot's retention tag, or nothing if it doesn't expire. */
+  /** Returns the value of a snapshot's retention tag, or nothing if it has no such tag. */
   public Optional<String> retention(SnapshotName name)
       throws BucketException, InterruptedException {
     return Optional.ofNullable(bucket.tags(name.key()).get(Tier.TAG));
@@ -208,7 +218,8 @@ public record SnapshotCatalog(Bucket bucket) {
 
   /**
    * Replaces the tags of a snapshot and its receipt with the retention tag. Tags the receipt first:
-   * if tagging the snapshot fails, the next backup finds it without a tag and tags both again.
+   * if tagging the snapshot then fails, the next backup finds the snapshot untagged and tags both
+   * again.
    *
    * @param tagValue the value of the tag {@value Tier#TAG}
    */
@@ -235,8 +246,8 @@ public record SnapshotCatalog(Bucket bucket) {
   }
 
   /**
-   * Returns a snapshot name for testing permissions. Its key is like those of snapshots, so that
-   * the same policy statements apply.
+   * Returns a snapshot name for testing permissions. Its S3 key has the same form as a real
+   * snapshot's, so that the same policy statements apply.
    */
   public SnapshotName testName() {
     return new SnapshotName(bucket.settings().cluster(), Instant.EPOCH, Optional.of("check"));
@@ -248,8 +259,8 @@ public record SnapshotCatalog(Bucket bucket) {
   }
 
   /**
-   * Returns the name for a key, or nothing if it isn't a key of this cluster's snapshots. The
-   * prefix and {@code .snap} are optional.
+   * Parses the S3 key of one of this cluster's snapshots, or returns nothing for any other key. The
+   * key may omit the cluster's prefix and {@code .snap}.
    */
   public Optional<SnapshotName> name(String key) {
     String suffix = key.endsWith(".snap") ? "" : ".snap";

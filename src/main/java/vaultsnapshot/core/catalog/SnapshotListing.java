@@ -7,11 +7,11 @@ import java.util.List;
 /**
  * The objects under a cluster's S3 prefix.
  *
- * @param snapshots the snapshots, newest first
- * @param misdated snapshots that only look like the newest ones; see {@link
- *     ListedSnapshot#isMisdated}
+ * @param snapshots the snapshots, newest first, without the misdated ones
+ * @param misdated the snapshots whose name has a later time than their upload, so that they could
+ *     pass for the newest; see {@link ListedSnapshot#isMisdated}
  * @param withoutSnapshot the names of missing snapshots whose receipts still exist
- * @param auditRecords the keys of the audit's records, oldest first
+ * @param auditRecords the S3 keys of the backup audit's records, oldest first
  */
 public record SnapshotListing(
     List<ListedSnapshot> snapshots,

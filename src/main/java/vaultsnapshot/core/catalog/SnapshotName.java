@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import vaultsnapshot.core.config.StorageSettings;
 
 /**
- * The name of a snapshot. Its key is {@code production/20261122T020000Z.snap}, or with a label
+ * The name of a snapshot. Its S3 key is {@code production/20261122T020000Z.snap}, or with a label
  * {@code production/20261122T020000Z-before-upgrade.snap}. The receipt's key ends in {@code .json}.
  *
  * @param scheduledAt the time of the event that started the backup, in whole seconds
@@ -36,9 +36,9 @@ public record SnapshotName(String cluster, Instant scheduledAt, Optional<String>
       Pattern.compile("([^/]+)/(\\d{8}T\\d{6}Z)(?:-(.+))?(\\.snap|\\.json)");
 
   /**
-   * Drops fractions of a second, which keys don't contain.
+   * Validates the name, and drops fractions of a second, which S3 keys don't contain.
    *
-   * @throws IllegalArgumentException if a part can't be used in a key
+   * @throws IllegalArgumentException if the cluster name, label or time can't be used in a key
    */
   public SnapshotName {
     scheduledAt = scheduledAt.truncatedTo(ChronoUnit.SECONDS);
@@ -56,49 +56,55 @@ public record SnapshotName(String cluster, Instant scheduledAt, Optional<String>
     }
   }
 
-  /** Whether a person requested the snapshot. */
+  /** Returns whether this is a manual snapshot, not a scheduled one. */
   public boolean manual() {
     return label.isPresent();
   }
 
-  /** Whether the snapshot contains the data that a restore replaced. */
+  /**
+   * Returns whether this is a backup that {@code restore} took just before it replaced the
+   * cluster's data.
+   */
   public boolean beforeRestore() {
     return label.orElse("").startsWith(NewestSnapshot.BEFORE_RESTORE);
   }
 
-  /** Returns the scheduled time as in the key: {@code 20261122T020000Z}. */
+  /** Returns the scheduled time in the format of the S3 key, such as {@code 20261122T020000Z}. */
   public String stamp() {
     return stamp(scheduledAt);
   }
 
-  /** Returns the snapshot's key. */
+  /** Returns the snapshot's S3 key. */
   public String key() {
     return keyWithoutSuffix() + SNAPSHOT_SUFFIX;
   }
 
-  /** Returns the receipt's key. */
+  /** Returns the receipt's S3 key. */
   public String receiptKey() {
     return keyWithoutSuffix() + RECEIPT_SUFFIX;
   }
 
-  /** Returns the cluster in a snapshot's key, and nothing for other keys. */
+  /** Returns the cluster name in a snapshot's S3 key, or nothing if the key isn't a snapshot's. */
   public static Optional<String> clusterOf(String key) {
     return Optional.of(key.replaceFirst("/.*", ""))
         .filter(StorageSettings::isValidClusterName)
         .filter(cluster -> parse(cluster, key).isPresent());
   }
 
-  /** Reads a snapshot's key. Returns nothing for other keys. */
+  /** Parses the S3 key of one of the cluster's snapshots. Returns nothing for any other key. */
   public static Optional<SnapshotName> parse(String cluster, String key) {
     return parse(cluster, key, SNAPSHOT_SUFFIX);
   }
 
-  /** Returns the snapshot's name for a receipt's key, and nothing for other keys. */
+  /**
+   * Parses the S3 key of one of the cluster's receipts, and returns its snapshot's name. Returns
+   * nothing for any other key.
+   */
   public static Optional<SnapshotName> parseReceipt(String cluster, String key) {
     return parse(cluster, key, RECEIPT_SUFFIX);
   }
 
-  /** Formats a time as in a key. */
+  /** Formats a time as in a snapshot's S3 key, such as {@code 20261122T020000Z}. */
   public static String stamp(Instant time) {
     return STAMP.format(time);
   }

@@ -13,18 +13,20 @@ import vaultsnapshot.core.text.RecordJson;
  * A page of a cluster's snapshots, newest first.
  *
  * @param total the number of snapshots on all pages
- * @param next the key of the next page's first snapshot; absent on the last page
+ * @param next the S3 key of the next page's first snapshot; absent on the last page
  */
 public record SnapshotPage(String cluster, int total, List<Entry> entries, Optional<String> next) {
 
   /**
-   * A row of the page.
+   * One snapshot on the page.
    *
-   * @param takenAt the time of the snapshot's data
-   * @param retention the tier or the retention tag; absent for the newest snapshots
+   * @param takenAt when the snapshot was taken
+   * @param retention the value of the snapshot's retention tag, or else its retention tier; absent
+   *     for the newest snapshots, which have no tier
    * @param keptUntil when the snapshot's retention period expires; absent if it doesn't expire
-   * @param raftIndex the index from the receipt, or from the object's metadata if there is none
-   * @param unverifiedReason why the snapshot isn't verified; absent if it is
+   * @param raftIndex the Raft index from the receipt, or from the object's metadata if there is no
+   *     receipt
+   * @param unverifiedReason why the snapshot doesn't count as verified; absent if it is verified
    */
   public record Entry(
       String key,
@@ -46,7 +48,8 @@ public record SnapshotPage(String cluster, int total, List<Entry> entries, Optio
   /**
    * Returns the page as indented JSON.
    *
-   * @param deletedEarly what {@link EarlyDeletions} has found, if that search was possible
+   * @param deletedEarly the S3 keys of the snapshots that were deleted before they expired, as
+   *     found by {@link EarlyDeletions}; absent if that search wasn't possible
    */
   public String toJson(Optional<List<String>> deletedEarly) {
     JsonArray list = new JsonArray();

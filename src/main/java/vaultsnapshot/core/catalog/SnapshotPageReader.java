@@ -17,14 +17,18 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.tasks.Task;
 
-/** Lists snapshots page by page, with data from their receipts, metadata, tags and last audit. */
+/**
+ * Lists snapshots page by page, with details from their receipts, S3 metadata and tags, and from
+ * the last backup audit.
+ */
 public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consumer<String> notes) {
 
   /**
    * Reads one page.
    *
-   * @param since the earliest time of a snapshot's data
-   * @param from the first snapshot of the page, from {@link SnapshotPage#next}
+   * @param since a time before which snapshots are left out; empty to list all snapshots
+   * @param from the first snapshot of the page, from {@link SnapshotPage#next}; empty for the first
+   *     page
    * @param size the number of snapshots on a page; each needs up to five requests to S3
    */
   public SnapshotPage page(Optional<Instant> since, Optional<SnapshotName> from, int size)
@@ -32,14 +36,16 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
     SnapshotListing folder = catalog.listFolder();
     List<ListedSnapshot> all =
         since.isPresent() ? catalog.since(since.get(), folder.snapshots()) : folder.snapshots();
-    // The first snapshot of the page may have expired since the previous page was read.
+    // Skip the newer snapshots instead of searching for the page's first snapshot, which may have
+    // expired since the previous page was read.
     List<ListedSnapshot> rest =
         all.stream()
             .dropWhile(listed ->
                 from.isPresent()
                     && SnapshotName.OLDEST_FIRST.compare(listed.name(), from.get()) > 0)
             .toList();
-    // The CLI doesn't know RetentionDays, so read it from the newest scheduled snapshot's metadata.
+    // The CLI doesn't know the stack parameter RetentionDays, so read it from the newest scheduled
+    // snapshot's metadata.
     Optional<RetentionDays> days =
         all.isEmpty()
             ? Optional.empty()
@@ -67,7 +73,10 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
     return new SnapshotPage(cluster, all.size(), entries, next);
   }
 
-  /** Returns nothing if the snapshot has expired since the listing. */
+  /**
+   * Returns the page's entry for a snapshot, or nothing if the snapshot has been deleted since the
+   * listing.
+   */
   private Optional<SnapshotPage.Entry> entry(Stay stay, DueSnapshots due, Optional<LastAudit> audit)
       throws IOException, InterruptedException {
     ListedSnapshot listed = stay.snapshot();
@@ -76,8 +85,8 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
       return Optional.empty();
     }
     BucketObject stored = found.get();
-    // Some S3-compatible stores don't support tags, and read-only credentials often can't read
-    // them.
+    // Show "?" if the tag can't be read. Some S3-compatible stores don't support tags, and
+    // read-only credentials often can't read them.
     Optional<String> tag =
         Task.unlessRefused(() -> catalog.retention(listed.name())).orElse(Optional.of("?"));
     Instant end =

@@ -11,17 +11,21 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 
 /**
- * A cluster's root key, encrypted with its recovery keys. This record only reads and writes the
- * file. docs/dev/formats.md describes the format, which every later release must be able to read.
+ * A cluster's root key, encrypted with its recovery keys. This class only parses and formats the
+ * JSON file. docs/dev/formats.md describes the format, which every later release must be able to
+ * read.
  *
- * @param createdAt in ISO 8601. Kept as a string, because its exact bytes are authenticated
+ * @param createdAt the creation time in ISO 8601. Kept as a string, because its exact bytes are
+ *     authenticated
  * @param threshold how many recovery keys are needed
- * @param kmsCiphertext a ciphertext from the KMS key, in base64, for testing whether KMS really is
- *     unavailable
- * @param rootKeyEntrySha256 the hash of the stored root key. A rekey changes it
- * @param recoveryKeyEntrySha256 the hash of the stored recovery key. New recovery keys change it
- * @param salt for the key that is derived from the recovery keys, in base64
- * @param encryptedRootKey nonce, ciphertext and tag, in base64
+ * @param kmsCiphertext a ciphertext that the cluster's KMS key can decrypt, in base64, for testing
+ *     whether KMS really is unavailable
+ * @param rootKeyEntrySha256 the hash of the storage entry that holds the root key. A rekey changes
+ *     it
+ * @param recoveryKeyEntrySha256 the hash of the storage entry that holds the recovery key. New
+ *     recovery keys change it
+ * @param salt the salt for deriving the AES key from the recovery keys, in base64
+ * @param encryptedRootKey the AES-GCM nonce, ciphertext and tag of the root key, in base64
  */
 public record SpareKey(
     String createdAt,
@@ -33,10 +37,13 @@ public record SpareKey(
     String salt,
     String encryptedRootKey) {
 
-  /** Real files have less than 1 KiB. */
+  /** The size limit for reading a spare key file. Real files are smaller than 1 KiB. */
   public static final int MAX_BYTES = 32 << 10;
 
-  /** Names the format and its version in everything that is derived or authenticated. */
+  /**
+   * The format's name and version. It is the HKDF info of the key derivation, and the start of
+   * AES-GCM's additional authenticated data.
+   */
   public static final String LABEL = "vault-snapshot spare key 1";
 
   private static final String VERSION_FIELD = "spareKeyVersion";
@@ -45,9 +52,9 @@ public record SpareKey(
   private static final String SHA256 = "[0-9a-f]{64}";
 
   /**
-   * Reads a file's text.
+   * Parses the text of a spare key file.
    *
-   * @param name the file's path or address, for the error message
+   * @param name the file's path or S3 key, for the error message
    */
   public static SpareKey fromJson(String name, String text) throws ExplainedException {
     JsonObject json = Json.object(text).orElseGet(JsonObject::new);
@@ -81,7 +88,10 @@ public record SpareKey(
           .orElseThrow(() -> damaged(field));
     }
 
-    /** Accepts only canonical base64, so that no change goes unnoticed. */
+    /**
+     * Returns a base64 field. Accepts only the canonical encoding, because otherwise a changed
+     * character could decode to the same bytes and go unnoticed.
+     */
     String base64(String field) throws ExplainedException {
       String value = text(field, BASE64);
       if (value.length() % 4 != 0
@@ -91,7 +101,10 @@ public record SpareKey(
       return value;
     }
 
-    /** Omits the JSON, because a file passed by mistake can contain secrets. */
+    /**
+     * Returns only the file's name, because the JSON of a file passed by mistake can contain
+     * secrets.
+     */
     @Override
     public String toString() {
       return name;
@@ -111,8 +124,9 @@ public record SpareKey(
   }
 
   /**
-   * Returns the bytes that are authenticated with the root key. They don't depend on how the JSON
-   * is laid out, and no field can contain a line break.
+   * Returns the additional authenticated data for the AES-GCM encryption of the root key: the
+   * format's label and all other fields, one per line. The result doesn't depend on the JSON's
+   * formatting, and is unambiguous because no field can contain a line break.
    */
   public byte[] header() {
     return String.join(

@@ -14,27 +14,28 @@ import vaultsnapshot.core.s3.BucketException;
  */
 public record SpareKeyFolder(Bucket bucket) {
   /**
-   * Returns the S3 prefix of the spare keys. template.yaml prevents both functions from writing
-   * under it.
+   * Returns the S3 prefix of the spare keys. The IAM policies in template.yaml prevent both Lambda
+   * functions from writing under it.
    */
   public String prefix() {
     return bucket.settings().keyPrefix() + "spare-keys/";
   }
 
-  /** Returns the keys of the objects, oldest first. */
+  /** Returns the S3 keys of the spare key files, oldest first. */
   public List<String> list() throws BucketException, InterruptedException {
     return bucket.firstKeys(prefix(), true).stream().filter(key -> key.endsWith(".json")).toList();
   }
 
-  /** Returns an object's text, or nothing if it doesn't exist. */
+  /** Returns the content of the spare key file with this S3 key, or nothing if it doesn't exist. */
   public Optional<String> text(String key) throws BucketException, InterruptedException {
     return bucket.text(key, SpareKey.MAX_BYTES);
   }
 
-  /** Stores a spare key, and returns the object's key. */
+  /** Stores a spare key, and returns the new object's S3 key. */
   public String add(SpareKey spare) throws BucketException, InterruptedException {
     String json = spare.toJson();
-    // Two commands can run in the same second, and nothing may overwrite an object.
+    // Put a hash of the content in the S3 key, because two commands can run in the same second, and
+    // a spare key must never be overwritten.
     String key =
         "%s%s-%.8s.json"
             .formatted(

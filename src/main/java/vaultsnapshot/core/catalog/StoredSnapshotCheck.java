@@ -24,7 +24,8 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
   private static final String MISSING_RECEIPT = "The receipt is missing";
 
   /**
-   * Separates a snapshot's own problems from those of its receipt, which a restore doesn't need.
+   * The result of a check, which keeps the snapshot's own problems apart from an unreadable
+   * receipt, because a restore doesn't need the receipt.
    *
    * @param receiptError why the receipt can't be read, although it exists
    */
@@ -36,14 +37,20 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
     }
   }
 
-  /** Checks one version of a snapshot. A missing or unreadable receipt is a problem too. */
+  /**
+   * Checks one S3 object version of a snapshot. A missing or unreadable receipt also counts as a
+   * problem.
+   */
   public SnapshotResult check(SnapshotName name, BucketObject version)
       throws IOException, InterruptedException {
     ReceiptLookup lookup = lookUpReceipt(name);
     return check(version, new SealEntries.Collector(), lookup.receipt(), lookup.problems());
   }
 
-  /** Checks one version of a snapshot, and collects its seal entries. */
+  /**
+   * Checks one S3 object version of a snapshot, and collects the facts about its seal. A missing or
+   * unreadable receipt doesn't count as a problem of the snapshot.
+   */
   public Defects findDefects(SnapshotName name, BucketObject version, SealEntries.Collector seal)
       throws IOException, InterruptedException {
     ReceiptLookup lookup = lookUpReceipt(name);
@@ -92,8 +99,8 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
     } catch (InvalidInputException unreadable) {
       return new ReceiptLookup(Optional.empty(), Optional.of(unreadable.getMessage()));
     } catch (BucketException failure) {
-      // Users often retrieve a snapshot from an archive storage class, but leave its receipt
-      // archived.
+      // Report an archived receipt instead of failing. Users often retrieve a snapshot from an
+      // archive storage class, but leave its receipt archived.
       if (!(failure.getCause() instanceof InvalidObjectStateException)) {
         throw failure;
       }

@@ -15,22 +15,28 @@ public enum Tier {
   MONTHLY,
   MANUAL;
 
-  /** The object tag that the bucket's lifecycle rules read. Objects without it never expire. */
+  /**
+   * The key of the S3 object tag that the bucket's lifecycle rules filter on. Objects without this
+   * tag never expire.
+   */
   public static final String TAG = "retention";
 
   private static final int MANUAL_DAYS = 90;
 
-  /** Returns the value of the object tag, such as {@code hourly}. */
+  /** Returns this tier's name as a value of the retention tag, such as {@code hourly}. */
   public String tagValue() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns whether the value of an object tag lets the object expire. */
+  /**
+   * Returns whether a value of the retention tag names a tier, which marks the object for
+   * expiration.
+   */
   public static boolean isTag(String value) {
     return Stream.of(values()).anyMatch(tier -> tier.tagValue().equals(value));
   }
 
-  /** Returns how many days to keep these snapshots. */
+  /** Returns how many days to keep the snapshots of this tier. */
   public int days(RetentionDays days) {
     return switch (this) {
       case HOURLY -> days.hourly();
@@ -41,7 +47,10 @@ public enum Tier {
     };
   }
 
-  /** Returns the first day of the week or month, or the day itself. */
+  /**
+   * Returns the first day of the week or month that contains {@code day}, for the weekly and
+   * monthly tiers. For other tiers, returns the day itself.
+   */
   LocalDate periodStart(LocalDate day) {
     return switch (this) {
       case WEEKLY -> day.with(TemporalAdjusters.previousOrSame(DayOfWeek.MONDAY));

@@ -14,19 +14,17 @@ public record VerificationReport(List<SnapshotResult> snapshots) {
   /**
    * The result for one snapshot.
    *
-   * @param key the object's key or the file's path
-   * @param content absent if the snapshot is damaged or can't be read
-   * @param problems reasons not to restore the snapshot
+   * @param key the snapshot's S3 key or file path
+   * @param content what the verifier found; absent if the snapshot is damaged or can't be read
+   * @param problems the reasons not to restore the snapshot
    */
   public record SnapshotResult(
       String key, long sizeBytes, Optional<VerifiedSnapshot> content, List<String> problems) {}
 
-  /** Whether no snapshot has a problem. */
   public boolean passed() {
     return snapshots.stream().allMatch(finding -> finding.problems().isEmpty());
   }
 
-  /** Returns the report as indented JSON. */
   public String toJson() {
     List<JsonObject> list = snapshots.stream().map(VerificationReport::json).toList();
     return RecordJson.printResult("verified", passed(), Map.of("snapshots", list));
