@@ -23,13 +23,14 @@ import vaultsnapshot.recovery.snapshot.edit.RootTokens;
  * How the operator can log in after a restore. A self-initialized cluster has neither a root token
  * nor recovery keys to keep.
  *
- * @param keepsRootTokens whether the target has root tokens, and they stay valid
- * @param carriedOver the target's root tokens that the snapshot doesn't have, the oldest first
- * @param ownAccessor the accessor of the command's token
- * @param keepsKeys whether the target has unseal or recovery keys, and they stay valid
- * @param tokenEnds whether the restore invalidates the command's token
- * @param logins the snapshot's auth methods and root tokens. They are only read if {@code
- *     tokenEnds}
+ * @param keepsRootTokens whether the target cluster has root tokens, and they stay valid
+ * @param carriedOver the target cluster's root tokens that stay valid although the snapshot doesn't
+ *     have them, the oldest first
+ * @param ownAccessor the accessor of the CLI's own token, if known
+ * @param keepsKeys whether the target cluster has unseal or recovery keys, and they stay valid
+ * @param tokenEnds whether the restore invalidates the CLI's own token
+ * @param logins descriptions of the snapshot's auth methods and root tokens; empty unless the
+ *     restore invalidates the CLI's token and the snapshot is decrypted
  */
 public record Access(
     boolean keepsRootTokens,
@@ -40,9 +41,11 @@ public record Access(
     Optional<List<String>> logins) {
 
   /**
-   * @param token what the cluster says about the command's token; empty if the lookup was refused
-   * @param takenAt the snapshot's time
-   * @param expiring the tokens and leases that have already expired when they are restored
+   * Works out which tokens and unseal or recovery keys will work after the restore.
+   *
+   * @param token the result of looking up the CLI's own token; empty if the lookup was refused
+   * @param takenAt when the snapshot was taken, if known
+   * @param expiring the snapshot's tokens and leases that expire as soon as they are restored
    */
   static Access of(
       ClusterComparison comparison,
@@ -52,7 +55,8 @@ public record Access(
       Optional<Instant> takenAt,
       List<Lease> expiring)
       throws IOException {
-    // Only a rewritten snapshot leaves the target its own keys and root tokens.
+    // The target cluster keeps its unseal or recovery keys and its root tokens only if the snapshot
+    // is rewritten for it.
     Optional<OpenSnapshot> kept = rewritten ? data.current() : Optional.empty();
     boolean isKeptRootToken =
         rewritten && token.filter(own -> own.policies().equals(List.of("root"))).isPresent();
@@ -126,7 +130,10 @@ public record Access(
             .anyMatch(stored -> Json.text(stored, "accessor").equals(token.accessor()));
   }
 
-  /** Reads {@code core/recovery-config}, which isn't encrypted. */
+  /**
+   * Returns whether the cluster has recovery keys, according to {@code core/recovery-config}, which
+   * isn't encrypted.
+   */
   private static boolean hasRecoveryKeys(OpenSnapshot cluster) {
     byte[] settings = cluster.entries().getOrDefault("core/recovery-config", new byte[0]);
     long shares =

@@ -9,20 +9,21 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 
 /**
- * Where the pre-restore backup is stored. Under another cluster's S3 prefix, it would become that
- * cluster's newest snapshot and trigger an alarm.
+ * Where the backup of the target cluster is stored before a restore. It must not go under another
+ * cluster's S3 prefix, where it would become that cluster's newest snapshot and trigger an alarm.
  */
 public enum BackupPlace {
   NONE,
   LOCAL_FILE,
-  /** The {@code CLUSTER_NAME} prefix in the bucket. */
+  /** The S3 bucket, under the prefix that {@code CLUSTER_NAME} names. */
   FOLDER;
 
   /**
-   * Chooses the place.
+   * Chooses where to store the pre-restore backup.
    *
-   * @param wanted false if the user has turned the backup off
-   * @param isOwnFolder see {@link #isOwnFolder}. It is only run if the answer matters
+   * @param wanted whether the user wants a backup; false with {@code --no-backup}
+   * @param isOwnFolder a check that the S3 prefix belongs to the target cluster (see
+   *     {@link #isOwnFolder}). It is only run if the answer matters
    */
   public static BackupPlace choose(
       ClusterComparison comparison, boolean wanted, Task<Boolean> isOwnFolder)
@@ -30,7 +31,8 @@ public enum BackupPlace {
     if (!wanted || comparison.newCluster()) {
       return NONE;
     }
-    // A copy can have the cluster ID of the original.
+    // A copy of a cluster can have the original's cluster ID, so the ID can't show whose S3 prefix
+    // this is. Use a local file in that case.
     boolean mayBeCopy = comparison.source() == ClusterComparison.Source.OTHER_NODES;
     if (mayBeCopy || comparison.target().contents().isEmpty()) {
       return LOCAL_FILE;
@@ -38,7 +40,10 @@ public enum BackupPlace {
     return isOwnFolder.run() ? FOLDER : LOCAL_FILE;
   }
 
-  /** Returns false if the newest snapshot under the S3 prefix was taken from another cluster. */
+  /**
+   * Returns whether the S3 prefix can be assumed to belong to the cluster. It can't if its newest
+   * snapshot, not counting pre-restore backups, has another cluster's ID.
+   */
   public static boolean isOwnFolder(SnapshotCatalog folder, TargetCluster cluster)
       throws IOException, InterruptedException {
     for (ListedSnapshot listed : folder.list()) {

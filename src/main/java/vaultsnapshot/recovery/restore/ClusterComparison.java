@@ -14,11 +14,14 @@ import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
 
 /**
- * Compares a snapshot with the cluster whose data it will replace.
+ * Compares a snapshot with the target cluster, whose data it will replace.
  *
- * @param clusterId the ID of the snapshot's cluster; a file doesn't show it
- * @param reportedVersion what the snapshot's server said about itself; a file doesn't show it
- * @param newCluster whether the target is a new node that has other keys than the snapshot
+ * @param clusterId the ID of the cluster that took the snapshot; empty for a local file, which has
+ *     no S3 metadata
+ * @param reportedVersion the version that the server reported when it took the snapshot; empty for
+ *     a local file
+ * @param newCluster whether the user passed {@code --new-cluster}, which forces the snapshot onto a
+ *     new node that has different keys
  */
 public record ClusterComparison(
     TargetCluster target,
@@ -27,10 +30,13 @@ public record ClusterComparison(
     SnapshotMeta meta,
     SnapshotOrigin origin,
     boolean newCluster) {
-  /** Where a snapshot was taken. */
+  /** Which cluster a snapshot was taken from, relative to the target cluster. */
   public enum Source {
     TARGET,
-    /** The target has the same data, but other nodes. Either can be a copy of the other. */
+    /**
+     * The snapshot has the target's cluster ID or secrets engines, but none of its nodes. Either
+     * cluster can be a copy of the other.
+     */
     OTHER_NODES,
     OTHER_CLUSTER
   }
@@ -50,17 +56,20 @@ public record ClusterComparison(
   }
 
   /**
-   * Returns whether {@code CLUSTER_NAME} is accepted as the confirmation instead of the host name.
-   * It only names an S3 prefix, so it is accepted only if the target took the snapshot or is empty.
+   * Returns whether the user may confirm the restore with {@code CLUSTER_NAME} instead of the
+   * target's host name. That variable only names an S3 prefix and doesn't identify the target, so
+   * it is accepted only if the target took the snapshot or is empty.
    */
   public boolean acceptsClusterName() {
     return source() == Source.TARGET || target.contents().isEmpty();
   }
 
   /**
-   * Returns the version that took the snapshot, if its server has reported that.
+   * Returns the version that the server reported when it took the snapshot, or {@code stored} if
+   * that isn't known.
    *
-   * @param stored what the data shows. After a rollback, that is still the newer version
+   * @param stored the version according to the snapshot's data. After a downgrade, that is still
+   *     the newer version
    */
   public ServerVersion reported(ServerVersion stored) {
     return stored.reporting(reportedVersion.orElse(""));
@@ -75,8 +84,9 @@ public record ClusterComparison(
   }
 
   /**
-   * Returns whether the restore can't continue without {@code --copy} or {@code --move}, so that a
-   * script must pass one.
+   * Returns whether the restore can't continue until the user chooses {@code --copy} or
+   * {@code --move}, so that a script must pass one. That is the case if the choice is still open
+   * and the snapshot must be rewritten.
    */
   public boolean requiresDecision(OldCluster oldCluster) {
     return needsRewriting() && needsDecision(oldCluster);
@@ -102,13 +112,17 @@ public record ClusterComparison(
     return !newCluster && (changesProduct() || !target.seal().opens(origin.seal()));
   }
 
-  /** Returns whether the node can seal itself because it can't read the snapshot's keys. */
+  /**
+   * Returns whether the node is expected to seal itself after a forced restore, because its seal
+   * can't decrypt the snapshot's root key.
+   */
   public boolean mayEndSealed() {
     return newCluster && (target.seal().isShamir() || changesKey());
   }
 
   /**
-   * Checks what Vault itself would only notice after the backup and the upload.
+   * Checks early that the target can take this snapshot with these options. Otherwise, the problem
+   * would only show after the pre-restore backup and the upload.
    *
    * @throws ExplainedException if the target can't take the snapshot
    */
@@ -131,9 +145,9 @@ public record ClusterComparison(
   }
 
   /**
-   * Refuses {@code --copy} into the cluster that took the snapshot. On Kubernetes, a real copy has
-   * the same node addresses and engines, so only the cluster ID in the decrypted snapshot tells
-   * them apart.
+   * Refuses {@code --copy} if the target is the cluster that took the snapshot. On Kubernetes, a
+   * separate copy can have the same node addresses and secrets engines as the original, so only the
+   * cluster ID in the decrypted snapshot tells the two clusters apart.
    */
   public void requireOtherCluster(OpenSnapshot snapshot, OldCluster oldCluster) throws IOException {
     if (oldCluster != OldCluster.RUNS) {

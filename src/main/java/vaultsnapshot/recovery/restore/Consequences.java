@@ -16,9 +16,10 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
  * How a restore affects what it can't revert: external databases, existing ciphertexts and clients.
  * It contains no secrets.
  *
- * @param items empty if the snapshot wasn't compared with the current data. The other components
- *     then reflect only the snapshot
- * @param mayUnsealOthers whether the snapshot has a transit key, which can be another Vault's seal
+ * @param items the counts of the items that the restore reverts; empty if the snapshot wasn't
+ *     compared with the target's current data. The other components then reflect only the snapshot
+ * @param mayUnsealOthers whether the snapshot has a transit key, which another Vault cluster may
+ *     use for auto-unseal
  */
 public record Consequences(
     Optional<ItemChanges> items,
@@ -29,7 +30,10 @@ public record Consequences(
     boolean mayUnsealOthers) {
 
   /**
-   * @param current a fresh snapshot of the target, if that has the same data at a later time
+   * Works out the consequences of restoring a snapshot.
+   *
+   * @param current a fresh snapshot of the target cluster to compare with; empty if it isn't
+   *     available, or if the snapshot comes from an unrelated cluster
    */
   static Consequences of(OpenSnapshot snapshot, Optional<OpenSnapshot> current, Instant now)
       throws IOException, InterruptedException {
@@ -60,11 +64,15 @@ public record Consequences(
     return items.isPresent();
   }
 
-  /** Returns the tokens and leases that clients hold, and can't use afterwards. */
+  /** Returns the tokens and leases that clients may hold now, but can't use after the restore. */
   public List<Lease> ended() {
     return Stream.concat(leases.expiring().stream(), leases.forgotten().stream()).toList();
   }
 
-  /** A change of access, with what the restore does at its path. */
+  /**
+   * A change that the restore makes to an item that controls access, such as a policy or role.
+   *
+   * @param steps descriptions of what the restore does to the item, such as "will be recreated"
+   */
   public record AccessRow(FullPath path, List<String> steps, AccessChange change) {}
 }

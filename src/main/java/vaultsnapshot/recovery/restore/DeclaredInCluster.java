@@ -13,13 +13,16 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.Declarations;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
 
-/** Finds the {@link Declarations} of a running cluster, even without its unseal keys. */
+/**
+ * Finds the audit devices and plugins that a running cluster's configuration file declares
+ * ({@link Declarations}), even without the cluster's unseal keys.
+ */
 final class DeclaredInCluster {
   private DeclaredInCluster() {}
 
   /**
-   * Reads the declarations from a fresh snapshot, or else through the API. Returns nothing if the
-   * API denies the token.
+   * Reads the audit devices and plugins that the configuration file declares, from a fresh snapshot
+   * if there is one, or else through the API. Returns nothing if the API denies the token.
    */
   static Optional<Declarations> read(
       DataApi api, TargetCluster target, Optional<OpenSnapshot> current)
@@ -34,8 +37,9 @@ final class DeclaredInCluster {
   }
 
   /**
-   * Combines two endpoints: only the sanitized configuration shows which audit devices are
-   * declared, and only {@code sys/audit} shows their options.
+   * Returns the audit devices that the configuration file declares. This takes two endpoints: only
+   * the sanitized configuration shows which devices are declared, and only {@code sys/audit} shows
+   * their options.
    */
   private static List<JsonObject> devices(DataApi api) throws IOException, InterruptedException {
     List<JsonObject> declared =

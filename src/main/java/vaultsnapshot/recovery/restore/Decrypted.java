@@ -4,11 +4,12 @@ import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /**
- * The decrypted snapshots that are available for planning a restore. A plain restore needs no keys,
- * so either one can be missing.
+ * The decrypted snapshots that are available for planning a restore. Restoring a snapshot unchanged
+ * needs no keys, so either one can be missing.
  *
- * @param current a fresh snapshot of the target
- * @param problem why something is missing that the plan could use
+ * @param snapshot the snapshot to restore
+ * @param current a fresh snapshot of the target cluster
+ * @param problem the reason why a snapshot that the plan could use is missing or wasn't checked
  */
 public record Decrypted(
     Optional<OpenSnapshot> snapshot, Optional<OpenSnapshot> current, Optional<String> problem) {

@@ -17,7 +17,7 @@ final class HeldBackEnd extends BulkReadInputStream {
   private long bytesUntilEnd;
   private boolean released;
 
-  /** The caller closes {@code archive}. */
+  /** Wraps an archive of the given size. The caller closes {@code archive}. */
   HeldBackEnd(InputStream archive, long sizeBytes, IoRunnable beforeEnd) {
     this.archive = archive;
     this.bytesUntilEnd = sizeBytes - RaftApi.END_BYTES;

@@ -8,15 +8,17 @@ import vaultsnapshot.recovery.snapshot.seal.SealServices;
 
 /** What {@link TargetCheck} must know about the snapshot that a server will get. */
 public sealed interface IncomingSnapshot {
-  /** Returns the server that wrote the data. */
+  /** Returns the product and version of the server that wrote the snapshot. */
   ServerVersion version();
 
   /**
-   * A snapshot that is sent as it is.
+   * A snapshot that is sent as it is, with its own seal.
    *
-   * @param mountTable reads the size, which only matters for Vault
-   * @param services the seals that the user's credentials reach
-   * @param sealHasWorked whether the server has just sent a complete snapshot, which needs its seal
+   * @param mountTable a task that reads the size of the snapshot's mount table, which matters for
+   *     Vault but not for OpenBao
+   * @param services the auto-unseal services, such as KMS, as accessed with the user's credentials
+   * @param sealHasWorked whether the target server has just sent a complete snapshot, which proves
+   *     that its seal works
    */
   record Unchanged(
       ClusterComparison comparison,
@@ -31,10 +33,10 @@ public sealed interface IncomingSnapshot {
   }
 
   /**
-   * A snapshot that was rewritten for the server: by {@code restore}, in a pause, or by {@code
-   * open}. It has the server's own seal and nodes.
+   * A snapshot that was rewritten for the target server: by {@code restore}, in a pause, or by
+   * {@code open}. It has that server's own seal and nodes.
    *
-   * @param fresh a complete snapshot that the server has just sent
+   * @param fresh a complete snapshot that the target server has just sent
    */
   record MadeForTarget(ServerVersion version, MountTableSize mountTable, OpenSnapshot fresh)
       implements IncomingSnapshot {}

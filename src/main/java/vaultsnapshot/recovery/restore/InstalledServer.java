@@ -19,17 +19,18 @@ import vaultsnapshot.recovery.snapshot.ServerVersion;
 /**
  * A {@code vault} or {@code bao} program on this machine.
  *
- * @param program the absolute path
+ * @param program the absolute path of the binary
  */
 public record InstalledServer(Path program, ServerVersion version) {
   private static final Pattern VERSION = Pattern.compile("(OpenBao|Vault) v(\\d[^ ,\\n]*)");
 
   /**
-   * Finds a program that can open a snapshot. It prefers the product that wrote the snapshot.
+   * Finds a {@code vault} or {@code bao} binary that can load a snapshot. It prefers the product
+   * that wrote the snapshot.
    *
-   * @param path the variable {@code PATH}
-   * @param snapshot the server that wrote the snapshot
-   * @throws ExplainedException if there is none. The message says what to install
+   * @param path the value of the environment variable {@code PATH}
+   * @param snapshot the product and version of the server that wrote the snapshot
+   * @throws ExplainedException if no suitable binary is installed. The message says what to install
    */
   public static InstalledServer find(String path, ServerVersion snapshot)
       throws IOException, InterruptedException {
@@ -41,7 +42,7 @@ public record InstalledServer(Path program, ServerVersion version) {
     List<InstalledServer> all = findAll(path);
     Optional<InstalledServer> usable =
         all.stream()
-            // Vault Enterprise needs a license to start.
+            // Skip Vault Enterprise, which needs a license to start.
             .filter(
                 server -> !server.version.isEnterprise() && !server.version.isOlderThan(snapshot))
             .min(Comparator.comparing(server -> server.version.openBao() != snapshot.openBao()));

@@ -5,11 +5,15 @@ import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 
 /**
- * What has happened to items since a snapshot, and what a restore therefore reverts.
+ * The numbers of items that were added, changed and deleted since a snapshot, and that a restore
+ * therefore reverts.
  *
- * @param added includes the entries inside added mounts, as {@code deleted} does for deleted mounts
- * @param insideMounts how many of the items are such entries, which {@code diff} doesn't count
- * @param unread the namespaces that have changed, but have their own unseal keys
+ * @param added the number of added items, including the entries inside added mounts
+ * @param deleted the number of deleted items, including the entries inside deleted mounts
+ * @param insideMounts the number of entries inside added or deleted mounts, which {@code diff}
+ *     doesn't count
+ * @param unread the namespaces that have changed, but can't be compared because they have their own
+ *     unseal keys
  */
 public record ItemChanges(
     long added, long changed, long deleted, long insideMounts, List<String> unread) {

@@ -22,11 +22,12 @@ import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 /**
  * What a restore does to tokens and leases.
  *
- * @param expiring the tokens and leases that have expired in the snapshot, or belong to an expired
- *     token
- * @param forgotten the tokens and leases that the snapshot doesn't have
- * @param revived the tokens that were revoked or used up since the snapshot
- * @param revivedRootTokens the same for root tokens without a lease, by their times of creation
+ * @param expiring the snapshot's tokens and leases that expire right after the restore, because
+ *     their stored expiry time has passed or they belong to an expired token
+ * @param forgotten the running cluster's tokens and leases that the snapshot doesn't have
+ * @param revived the tokens that were revoked or used up since the snapshot, and become valid again
+ * @param revivedRootTokens the creation times of the root tokens without a lease that become valid
+ *     again
  */
 public record LeaseChanges(
     List<Lease> expiring,
@@ -112,21 +113,28 @@ public record LeaseChanges(
         indexes,
         (key, content) -> {
           String owner = storedName(key.substring(0, key.lastIndexOf('/')));
-          // In the lease index, the storage key has only a hash of the lease ID. The record's
-          // content is the ID itself.
+          // In the index of a token's leases, the storage key has only a hash of the lease ID, so
+          // read the ID from the record's content.
           String member = key.contains("sys/expire/") ? new String(content.read(), UTF_8) : key;
           owned.computeIfAbsent(owner, _ -> new ArrayList<>()).add(storedName(member));
         });
     return owned;
   }
 
-  /** Returns the random end of an ID or key, without the namespace's ID that can follow it. */
+  /**
+   * Returns the last segment of a lease ID or storage key, without the namespace ID that can follow
+   * it after a dot.
+   */
   static String storedName(String id) {
     String name = id.substring(id.lastIndexOf('/') + 1);
     return name.contains(".") ? name.substring(0, name.indexOf('.')) : name;
   }
 
-  /** The root tokens of {@code operator init} and {@code generate-root} have no lease. */
+  /**
+   * Returns the creation times of the root tokens that were revoked since the snapshot and have no
+   * lease. Root tokens from {@code operator init} and {@code generate-root} have none, so comparing
+   * leases doesn't find them.
+   */
   private static List<Instant> revivedRootTokens(
       OpenSnapshot snapshot, OpenSnapshot current, Collection<Lease> leases) throws IOException {
     Map<String, RootTokens.Token> tokens = new HashMap<>(RootTokens.in(snapshot));

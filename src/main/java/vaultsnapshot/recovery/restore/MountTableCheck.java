@@ -19,7 +19,8 @@ final class MountTableCheck {
   private static final long DEFAULT_LIMIT_BYTES = 1 << 20;
 
   /**
-   * Leaves a margin, because Vault adds its own mounts and fields to the table, and compresses it
+   * The fraction of the entry size limit that the mount table may use without a warning. The margin
+   * is needed because Vault adds its own mounts and fields to the table, and compresses it
    * differently.
    */
   private static final double SAFE_SHARE = 0.9;
@@ -30,7 +31,7 @@ final class MountTableCheck {
       VaultSession cluster, TargetCluster target, IncomingSnapshot incoming)
       throws IOException, InterruptedException {
     if (target.openBao()) {
-      // OpenBao has an entry for each mount.
+      // OpenBao stores each mount in its own entry, so the table's size doesn't matter.
       return Optional.empty();
     }
     MountTableSize table =

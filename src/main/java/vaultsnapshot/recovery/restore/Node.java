@@ -13,7 +13,8 @@ import vaultsnapshot.recovery.cluster.TargetCluster;
  *
  * @param raftAddress the node's host and port for traffic between nodes
  * @param address the node's {@code api_addr}
- * @param sharesAddress whether other nodes have that address too, which then is a load balancer's
+ * @param sharesAddress whether other nodes have the same {@code api_addr}, which means that it is a
+ *     load balancer's address
  */
 public record Node(String id, String raftAddress, URI address, boolean sharesAddress) {
   /** Returns the nodes of a cluster. The active one is the last. */
@@ -29,11 +30,13 @@ public record Node(String id, String raftAddress, URI address, boolean sharesAdd
   }
 
   /**
-   * Returns the node's host name. Unlike the address for clients, the Raft address is never shared.
+   * Returns the node's host name. It normally comes from the Raft address, which, unlike the API
+   * address, is never shared between nodes.
    */
   public String host() {
     String host = raftAddress.replaceFirst(":\\d+$", "");
-    // A single node often keeps the example 127.0.0.1 in its configuration.
+    // A single node often keeps 127.0.0.1 from an example configuration as its Raft address. That
+    // doesn't identify the machine, so use the host of the API address instead.
     return !sharesAddress && host.matches("127\\.[\\d.]+|localhost|\\[::1]")
         ? VaultAddressParser.host(address)
         : host;

@@ -9,8 +9,8 @@ public enum OldCluster {
   /** The snapshot's cluster no longer runs, so the restore is a move. */
   IS_GONE,
   /**
-   * The user didn't say. The restore treats the source cluster as gone, because existing scripts
-   * rely on that.
+   * The user passed neither {@code --copy} nor {@code --move}. The restore treats the source
+   * cluster as gone, because existing scripts rely on that.
    */
   UNKNOWN;
 

@@ -10,8 +10,8 @@ import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.edit.RewrittenArchive;
 
 /**
- * Restores a snapshot with its own seal. Afterwards, the cluster has the snapshot's keys and
- * tokens.
+ * Restores a snapshot that keeps its own seal. Afterwards, the cluster has the unseal or recovery
+ * keys and the tokens of the snapshot.
  */
 public record PlainRestore(
     IncomingSnapshot.Unchanged incoming,
@@ -20,7 +20,10 @@ public record PlainRestore(
     RewriteReport report)
     implements Replacement {
 
-  /** Returns the same restore without the records that contradict the configuration file. */
+  /**
+   * Returns this restore without the snapshot's audit devices and plugins that conflict with the
+   * server's configuration file.
+   */
   PlainRestore fittedTo(Declarations declared, OpenSnapshot decrypted) throws IOException {
     Declarations.Fitted fitted = declared.fit(decrypted);
     if (fitted.archive().isEmpty()) {

@@ -6,7 +6,10 @@ import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 
 /** The data that a restore uploads: a snapshot, either unchanged or rewritten for the target. */
 public interface Replacement {
-  /** Returns the report of what won't work as it did in the source cluster. */
+  /**
+   * Returns the report of what was removed from or converted in the snapshot, and so won't work as
+   * it did in the source cluster.
+   */
   RewriteReport report();
 
   /** Returns the size of the archive to upload. */
@@ -18,7 +21,8 @@ public interface Replacement {
   /**
    * Replaces the cluster's data, and waits until the cluster has applied it.
    *
-   * @param beforeEnd as in {@link Restore#apply}
+   * @param beforeEnd a callback that runs before the last bytes are sent. If it fails, nothing is
+   *     restored. See {@link Restore#apply}
    */
   void run(Restore restore, IoRunnable beforeEnd) throws IOException, InterruptedException;
 }

@@ -36,25 +36,38 @@ import vaultsnapshot.recovery.cluster.TargetCluster;
  * processed.
  */
 public final class Restore {
-  /** OpenBao 2.7 needs up to 23 s to apply a small snapshot. */
+  /**
+   * How long to wait before reporting that the node is taking unusually long. OpenBao 2.7 needs up
+   * to 23 s to apply even a small snapshot.
+   */
   private static final Duration USUAL_DURATION = Duration.ofSeconds(30);
 
   private static final Duration COMPLETION_TIMEOUT = Duration.ofMinutes(10);
 
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(5);
 
-  /** A node stops answering as soon as it has accepted a snapshot. */
+  /**
+   * How long the cluster may keep serving its old data after accepting the snapshot, or keep
+   * rejecting requests, before that counts as a failure. Normally, a node stops responding as soon
+   * as it has accepted a snapshot.
+   */
   private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
 
-  /** The standbys seal themselves when they have received the snapshot too. */
+  /**
+   * How long to wait for all nodes to seal themselves, so that they can be unsealed. A standby
+   * seals itself only once it has received the snapshot too.
+   */
   private static final Duration SEALING_TIMEOUT = Duration.ofSeconds(20);
 
-  /** An election takes up to 15 s. */
+  /** How long to wait for a node to become active. An election takes up to 15 s. */
   private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(1);
 
   private static final String FULL_DISK = "a full disk ('no space left on device')";
 
-  /** A pause has already pinned this session to the node that must get the snapshot. */
+  /**
+   * The session that uploads the snapshot. In a pause, it is already pinned to the node that must
+   * receive the snapshot.
+   */
   private VaultSession toReceiver;
 
   private final VaultSession cluster;
@@ -64,12 +77,15 @@ public final class Restore {
   private final Polling polling;
 
   /**
-   * A marker that is written to the token's cubbyhole before the restore. When it is gone, the
-   * snapshot has been applied.
+   * A random marker that is written to the token's cubbyhole before the restore. The snapshot
+   * doesn't contain it, so once it is gone, the snapshot has been applied.
    */
   private final String mark = UUID.randomUUID().toString();
 
-  /** Volatile, because the HTTP client reads the snapshot on another thread. */
+  /**
+   * What the restore has done to the cluster's data so far. Volatile, because it is also set by the
+   * HTTP client's thread that reads the snapshot.
+   */
   private volatile Effect effect = Effect.UNCHANGED;
 
   private boolean sealedItself;
@@ -102,12 +118,15 @@ public final class Restore {
     this.active = cluster.node();
   }
 
-  /** Returns the session with the node that was active last. */
+  /** Returns a session with the node that was most recently seen to be active. */
   public VaultSession session() {
     return cluster.at(active);
   }
 
-  /** Returns the effect so far. You can call this after a failure too. */
+  /**
+   * Returns what the restore has done to the cluster's data so far. You can call this after a
+   * failure too.
+   */
   public Effect effect() {
     return effect;
   }
@@ -118,9 +137,10 @@ public final class Restore {
   }
 
   /**
-   * Returns the nodes that need a restart, in the right order. Until then, OpenBao's standbys use
-   * the previous policies and mounts. The active node comes last: once restarted, the others use
-   * the restored keys for cluster traffic, and can't reach a node that has the previous keys.
+   * Returns the nodes that need a restart, in the order in which to restart them. Until then,
+   * OpenBao's standbys use the policies and mounts from before the restore. The active node comes
+   * last: once restarted, the standbys use the restored keys for cluster traffic, and can't reach a
+   * node that has the previous keys.
    */
   public List<URI> nodesToRestart() {
     return target.standbys().isEmpty()
@@ -129,8 +149,8 @@ public final class Restore {
   }
 
   /**
-   * An address that several nodes share doesn't count, because a load balancer's response doesn't
-   * show which node was unsealed.
+   * Returns whether this restore is known to have unsealed the node. An address that several nodes
+   * share doesn't count, because a load balancer's response doesn't show which node was unsealed.
    */
   private boolean isKnownAsUnsealed(URI node) {
     return unsealed.contains(node) && Collections.frequency(target.addresses(), node) == 1;
@@ -140,13 +160,16 @@ public final class Restore {
    * Sends the snapshot, and waits until the node has applied it or has sealed itself. Afterwards,
    * call {@link #unseal} or {@link #requireActiveNode}.
    *
-   * @param force whether the node must also take a snapshot that its seal can't open
-   * @param beforeEnd runs on another thread before the last bytes. If it fails, nothing is restored
-   * @throws UnclearChangeException if the node may have restored it without answering
+   * @param force whether to use {@code snapshot-force}, so that the node accepts a snapshot that
+   *     its seal can't decrypt
+   * @param beforeEnd a callback that runs on another thread before the last bytes are sent. If it
+   *     fails, nothing is restored
+   * @throws UnclearChangeException if the node didn't respond, but may have restored the snapshot
    */
   public void apply(Task<InputStream> snapshot, long sizeBytes, boolean force, IoRunnable beforeEnd)
       throws IOException, InterruptedException {
-    // A forced restore can leave a Shamir node sealed, and then the marker can't be read.
+    // Use no cubbyhole marker for a forced restore into a Shamir node. That can leave the node
+    // sealed, and then the marker can't be read.
     boolean marked = !(force && target.seal().isShamir());
     prepare(marked);
     for (int attempt = 1; effect != Effect.ACCEPTED; attempt++) {
@@ -169,7 +192,10 @@ public final class Restore {
     awaitCompletion(marked);
   }
 
-  /** Returns whether a load balancer routes each request anew, which only Vault tolerates. */
+  /**
+   * Returns whether the upload may reach a standby, because a load balancer routes each request
+   * anew. This is only allowed with Vault, whose standbys reject the upload safely.
+   */
   private boolean mayReachStandby() {
     return !toReceiver.isPinned() && !target.standbys().isEmpty();
   }
@@ -219,7 +245,8 @@ public final class Restore {
             : snapshot;
     IoRunnable onceDelivered =
         () -> {
-          // Drain the buffers first, or the archive's end would arrive long after the checks.
+          // Wait until the bytes sent so far have left the network buffers. Otherwise, the end of
+          // the archive would arrive long after the checks in beforeEnd.
           awaitDelivery.run();
           try {
             beforeEnd.run();
@@ -251,13 +278,18 @@ public final class Restore {
     }
   }
 
-  /** Watches the whole cluster, because the node can fail, and another one take over. */
+  /**
+   * Returns whether the snapshot has been applied, or the receiving node has sealed itself. It also
+   * checks whichever node is active now, because the receiving node can fail and another one take
+   * over.
+   */
   private boolean hasFinished(boolean marked, Instant latestStart)
       throws IOException, InterruptedException {
     boolean late = polling.clock().instant().isAfter(latestStart);
     try {
       boolean replaced = marked && !isSealed(cluster.node().address()) && !isMarked(cluster.node());
-      // The node can seal itself while the request for the marker is pending.
+      // Check the seal status again, because the node can seal itself while the request for the
+      // marker is pending.
       sealedItself = isSealed(cluster.node().address());
       if (replaced && !sealedItself) {
         effect = Effect.APPLIED;
@@ -274,13 +306,16 @@ public final class Restore {
   }
 
   /**
-   * Returns false if the node that took the snapshot may not have begun yet.
+   * Returns whether the active node serves the snapshot's data. False means that the node that
+   * received the snapshot may not have begun to apply it yet.
    *
+   * @param late whether the node should have begun by now, so that old data means a failure
    * @throws VaultException if no node is active now
    * @throws ExplainedException if the cluster keeps its old data
    */
   private boolean activeNodeHasNewData(boolean late) throws IOException, InterruptedException {
-    // Behind a load balancer, the previous response may have come from a standby.
+    // Find the active node again. Behind a load balancer, the previous response may have come from
+    // a standby.
     active = check().vault().findActiveNode(target.addresses());
     if (!activeNodeIsMarked()) {
       effect = Effect.APPLIED;
@@ -294,7 +329,8 @@ public final class Restore {
           "%s couldn't apply the snapshot. %s The cluster still has its old data, and %s is active now. Make sure that the failed node is restarted and unsealed, and run the command again."
               .formatted(target.address(), logAdvice(FULL_DISK), Printable.line(other.get())));
     }
-    // With auto-unseal, a node that fails can be active again before any check sees it sealed.
+    // Once the node has had time to begin, old data means a failure even if the node was never seen
+    // sealed. With auto-unseal, a node that fails can be active again before any check notices.
     if (late) {
       effect = sealedItself ? Effect.UNCHANGED : Effect.UNCLEAR;
       throw new ExplainedException(
@@ -321,8 +357,9 @@ public final class Restore {
   }
 
   /**
-   * Checks the active node for the marker. Persistent errors end the wait: a node whose audit
-   * device fails is active, but rejects every request.
+   * Returns whether the active node still has the cubbyhole marker from before the restore.
+   * Persistent errors end the wait: a node whose audit device fails is active, but rejects every
+   * request.
    */
   private boolean activeNodeIsMarked() throws IOException, InterruptedException {
     try {
@@ -347,8 +384,9 @@ public final class Restore {
   }
 
   /**
-   * Reads the marker from the active node, because a lagging OpenBao standby lacks it too. The
-   * restore invalidates the session's pin to that node, so this pins it again.
+   * Returns whether a node still has the cubbyhole marker. The response must come from the active
+   * node, because a lagging OpenBao standby may never have had the marker. The restore invalidates
+   * the session's pin to the active node, so this pins it again.
    */
   private boolean isMarked(ActiveNode node) throws VaultException, InterruptedException {
     VaultSession session = check().at(node);
@@ -380,7 +418,8 @@ public final class Restore {
     if (!polling.until(
         ELECTION_TIMEOUT,
         () -> {
-          // A busy standby seals itself late, and without it there may be no quorum.
+          // Keep unsealing while waiting: a busy standby seals itself late, and without it there
+          // may be no quorum.
           unsealNodes(keys);
           return activeNodeHasNewData(true);
         })) {
@@ -390,7 +429,10 @@ public final class Restore {
     }
   }
 
-  /** Unseals the nodes that are sealed now. Returns whether no node is left to wait for. */
+  /**
+   * Unseals the nodes that are sealed now. Returns whether every node at a trusted address has been
+   * unsealed by now.
+   */
   private boolean unsealNodes(List<byte[]> keys) throws IOException, InterruptedException {
     boolean complete = true;
     for (URI address : target.addresses()) {
@@ -416,15 +458,16 @@ public final class Restore {
       }
       return true;
     } catch (VaultException silent) {
-      // The other nodes may be enough for a quorum, and the result lists the nodes that weren't
-      // unsealed.
+      // Skip a node that fails. The other nodes may be enough for a quorum, and the result lists
+      // the nodes that weren't unsealed.
       return false;
     }
   }
 
   /**
-   * Checks the data if the node has sealed itself unexpectedly. It does so if its disk is full, and
-   * also if it has the restored data but can't open an audit device.
+   * Fails if the receiving node has sealed itself, unless another node becomes active with the
+   * snapshot's data. A sealed node doesn't show whether the restore worked: it seals itself if its
+   * disk is full, and also if it has the restored data but can't open an audit device.
    */
   public void requireActiveNode() throws IOException, InterruptedException {
     if (!sealedItself) {

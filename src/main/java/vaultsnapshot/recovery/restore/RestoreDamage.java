@@ -19,11 +19,12 @@ import vaultsnapshot.recovery.snapshot.edit.DroppedLeases;
 import vaultsnapshot.recovery.snapshot.edit.RewrittenArchive;
 
 /**
- * The damaged records of a restore's snapshot and of its target. A check that can't run never stops
- * the restore.
+ * The records that can't be decrypted in the snapshot to restore and in the target cluster. A check
+ * that can't run never stops the restore.
  *
- * @param snapshot empty if it wasn't checked
- * @param whySkipped why a check failed although it had keys
+ * @param snapshot the result of decrypting all of the snapshot's records; empty if that check
+ *     didn't run
+ * @param whySkipped the reason why a check failed although its snapshot was unsealed
  */
 public record RestoreDamage(
     Optional<RecordCheck> snapshot,
@@ -70,13 +71,17 @@ public record RestoreDamage(
     return new KnownDamage(snapshot.map(RecordCheck::damaged).orElse(List.of()), false);
   }
 
-  /** Returns what the plan can read, without the dropped leases. */
+  /**
+   * Returns views of both snapshots for planning. They hide the leases that the restore drops, and
+   * the other damaged records that planning can do without.
+   */
   public Decrypted readable(Decrypted data) throws IOException {
     Optional<OpenSnapshot> source =
         data.snapshot().isEmpty()
             ? Optional.empty()
             : Optional.of(inSnapshot().hideIn(dropped.removeFrom(data.snapshot().get())));
-    // A rewrite keeps the target's root tokens, and one without its lease would never expire.
+    // Also remove the target's damaged leases with their tokens. A rewritten snapshot keeps the
+    // target's root tokens, and a root token without its lease would never expire.
     DroppedLeases ofTarget =
         new DroppedLeases(cluster.records().stream().filter(DamagedRecord::isLease).toList());
     Optional<OpenSnapshot> target =
@@ -86,13 +91,19 @@ public record RestoreDamage(
     return new Decrypted(source, target, data.problem().or(() -> whySkipped));
   }
 
-  /** Returns the restore without the dropped leases. Takes the result of {@link #readable}. */
+  /**
+   * Returns the restore with an archive that lacks the damaged leases, if the user chose to drop
+   * them.
+   *
+   * @param readable the result of {@link #readable}
+   */
   public PlainRestore applyTo(PlainRestore plain, Decrypted readable) throws IOException {
     if (dropped.leases().isEmpty()) {
       return plain;
     }
     OpenSnapshot source = readable.snapshot().orElseThrow();
-    // Rewriting seals new checksums, which would make a forged snapshot look authentic.
+    // Removing leases means sealing new checksums, which would make a forged snapshot look
+    // authentic. So refuse a snapshot that isn't verified.
     if (!source.isAuthentic()) {
       throw new ExplainedException(
           "The CLI won't remove leases from this snapshot, because it can't be checked for tampering. The cluster was not changed. Restore an older snapshot.");
@@ -102,8 +113,8 @@ public record RestoreDamage(
   }
 
   /**
-   * Removes the damaged policies from the result's failures, because the user accepted them with
-   * the plan.
+   * Returns the result without its failures for policies whose records were damaged in the
+   * snapshot. The plan listed that damage, and the user accepted it.
    */
   public RestoreResult acceptIn(RestoreResult result) {
     Set<String> paths =
@@ -116,7 +127,12 @@ public record RestoreDamage(
         result.policies().without(paths));
   }
 
-  /** Refuses if the cluster would get a record that can seal it. */
+  /**
+   * Refuses the restore if it would send a damaged record that can leave the cluster sealed.
+   *
+   * @param carriesRecord tests whether the uploaded archive includes the snapshot's record with a
+   *     given storage key
+   */
   public void requireSafe(Predicate<String> carriesRecord) throws DamagedArchiveException {
     List<DamagedRecord> sent =
         inSnapshot().dangerous().stream()

@@ -15,11 +15,14 @@ import vaultsnapshot.recovery.snapshot.edit.Declarations;
  * files, external systems and clients. Most checks need the unseal keys. A check that can't run
  * never stops the restore.
  *
- * @param replacement what the cluster gets. It fits the configuration file, if that was checked
- * @param declared empty if the command couldn't read them
- * @param consequences empty without keys, and for a copy, which has no effect on others
- * @param isAuthentic whether the CLI has checked the snapshot for tampering
- * @param whySkipped why some checks didn't run
+ * @param replacement the data to upload. If that could be checked, it lacks the audit devices and
+ *     plugins that conflict with the configuration file
+ * @param declared the audit devices and plugins in the target's configuration file; empty if the
+ *     CLI couldn't read them
+ * @param consequences the effects on clients and external systems; empty if the snapshot isn't
+ *     decrypted, and with {@code --copy}, because a copy doesn't affect them
+ * @param isAuthentic whether the CLI has verified that the snapshot wasn't tampered with
+ * @param whySkipped the reason why some checks didn't run
  */
 public record RestoreImpact(
     Replacement replacement,
@@ -31,9 +34,9 @@ public record RestoreImpact(
     Optional<String> whySkipped) {
 
   /**
-   * Runs the checks that are possible with what is decrypted.
+   * Runs the checks that are possible with the decrypted snapshots in {@code data}.
    *
-   * @param takenAt the snapshot's time, as far as it is known without keys
+   * @param takenAt when the snapshot was taken, if that is known without decrypting it
    */
   public static RestoreImpact of(
       DataApi api,
@@ -87,7 +90,8 @@ public record RestoreImpact(
     if (snapshot.isEmpty() || declared.isEmpty()) {
       return Optional.empty();
     }
-    // Rewriting seals new checksums, which would make a forged snapshot look authentic.
+    // Removing audit devices or plugins means sealing new checksums, which would make a forged
+    // snapshot look authentic. So leave an unverified snapshot unchanged.
     if (!snapshot.get().isAuthentic()) {
       checks.add(
           "The CLI normally removes audit devices and plugins that conflict with the server's configuration file. It won't do so here, because the snapshot can't be checked for tampering.");

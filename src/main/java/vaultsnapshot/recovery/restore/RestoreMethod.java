@@ -6,8 +6,8 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
 /** How {@code restore} sends a snapshot to a cluster. */
 public enum RestoreMethod {
   /**
-   * The snapshot is sent unchanged, with its own seal. This needs no keys, and the cluster gets the
-   * snapshot's keys and tokens.
+   * The snapshot is sent unchanged, with its own seal. The CLI needs no keys for this, and the
+   * cluster gets the snapshot's unseal or recovery keys and its tokens.
    */
   PLAIN,
   /** The snapshot is rewritten for the target, which keeps its own unseal keys and root tokens. */
@@ -16,7 +16,8 @@ public enum RestoreMethod {
   /**
    * Chooses the method from what is known before the user is asked anything.
    *
-   * @param mayUseKey whether the user's credentials can decrypt with a seal's key
+   * @param mayUseKey tests whether the user's credentials can decrypt with a seal's external key,
+   *     such as a KMS key
    */
   public static RestoreMethod choose(
       ClusterComparison comparison, OldCluster oldCluster, Predicate<Seal> mayUseKey) {
@@ -26,14 +27,18 @@ public enum RestoreMethod {
     if (comparison.newCluster() || comparison.source() == ClusterComparison.Source.TARGET) {
       return PLAIN;
     }
-    // A cluster with the same KMS key would accept the snapshot unchanged, but lose its root
-    // tokens. That is the fallback for users without permission to use the key.
+    // Another cluster with the same KMS key would accept the snapshot unchanged, but lose its root
+    // tokens. So prefer rewriting, and send it unchanged only if the user may not use the KMS key.
     return mayUseKey.test(comparison.origin().seal()) ? REWRITTEN : PLAIN;
   }
 
-  /** Chooses again after the user has said whether the snapshot's cluster still runs. */
+  /**
+   * Returns the method to use once the user has said whether the snapshot's cluster still runs. A
+   * copy is always rewritten, and otherwise this method stays.
+   */
   public RestoreMethod with(OldCluster oldCluster) {
-    // A copy must not get the leases, or it would delete the source cluster's database users.
+    // Rewriting removes the leases. A copy that had them would revoke them, and so delete the
+    // source cluster's database users.
     return oldCluster == OldCluster.RUNS ? REWRITTEN : this;
   }
 }

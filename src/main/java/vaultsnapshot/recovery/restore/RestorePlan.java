@@ -27,12 +27,15 @@ import vaultsnapshot.recovery.snapshot.edit.Plugin;
 /**
  * What {@code restore} will do. Computing it changes nothing.
  *
- * @param warnings what the checks of the target have found
- * @param needs what the restored data needs outside itself
- * @param sealable the sealable namespaces whose children are unavailable after the restore
- * @param nodes the active one is the last
- * @param silentNodes the standbys that are down, sealed or unreachable from here
- * @param impact what the command has found out about the time after the restore
+ * @param warnings the risks that the checks of the target cluster have found
+ * @param needs descriptions of what the restored data needs outside Vault's storage, such as plugin
+ *     binaries and writable audit devices
+ * @param sealable the namespaces with their own unseal keys whose child namespaces are unavailable
+ *     after the restore
+ * @param nodes the target cluster's nodes, with the active node last
+ * @param silentNodes the standbys that are down, sealed or unreachable from this machine
+ * @param impact the data to upload, and its expected effects on logins, clients and external
+ *     systems
  */
 public record RestorePlan(
     ClusterComparison comparison,
@@ -46,9 +49,10 @@ public record RestorePlan(
     Link link) {
 
   /**
-   * How long to retry rate-limited requests after the restore. The token may not exist in the
-   * restored data, and then can't read the quotas. Only waiting distinguishes a restored pause from
-   * an ordinary rate limit, and the user must learn of a pause soon.
+   * How long to retry rate-limited requests after the restore. A snapshot that was taken during a
+   * pause contains the pause's quotas, and the CLI's token may not exist in the restored data to
+   * read them. Then only waiting distinguishes such a pause from an ordinary rate limit. The wait
+   * is short, because the user must learn of a pause soon.
    */
   private static final Duration QUOTA_WAIT = Duration.ofSeconds(5);
 
@@ -64,8 +68,8 @@ public record RestorePlan(
         new ArrayList<>(TargetCheck.runAll(cluster, comparison.target(), replacement.incoming()));
     Link link = Link.measure(cluster, replacement.sizeBytes(), InstantSource.system());
     UploadCheck.run(cluster, link, Duration.ZERO).ifPresent(warnings::add);
-    // The namespaces of another cluster's snapshot arrive sealed, and unsealing loads their
-    // children.
+    // No namespace needs a warning for another cluster's snapshot. Its namespaces with their own
+    // unseal keys arrive sealed, and unsealing them loads their children.
     List<SealableNamespace> sealable =
         comparison.source() == ClusterComparison.Source.OTHER_CLUSTER
             ? List.of()
@@ -87,8 +91,8 @@ public record RestorePlan(
   }
 
   /**
-   * Lists the plugins that each node needs. Without keys, a snapshot reveals only their names and
-   * versions, so the file names come from the cluster's catalog.
+   * Lists the plugins that each node needs. A snapshot that isn't decrypted reveals only their
+   * names and versions, so the file names come from the running cluster's plugin catalog.
    */
   private static List<String> neededPlugins(VaultSession cluster, ClusterComparison comparison)
       throws IOException, InterruptedException {
@@ -102,13 +106,14 @@ public record RestorePlan(
           "Each node needs the plugin %s%s."
               .formatted(plugin.title(), file.map(", as the file "::concat).orElse("")));
     }
-    // One binary can be registered as both a secrets engine and an auth method.
+    // Remove duplicates, because one binary can be registered as both a secrets engine and an auth
+    // method.
     return needs.stream().distinct().toList();
   }
 
   /**
-   * Describes the audit devices that each node needs. Without keys, the cluster's current devices
-   * are the best guess.
+   * Describes the audit devices that each node needs. If the snapshot's devices weren't read, the
+   * running cluster's devices are the best guess.
    */
   private static Optional<String> neededDevices(VaultSession cluster, ClusterComparison comparison)
       throws IOException, InterruptedException {
@@ -143,7 +148,10 @@ public record RestorePlan(
     return replacement() instanceof RewrittenRestore;
   }
 
-  /** Replaces the cluster's data. After a failure, {@code restore} has the effect so far. */
+  /**
+   * Replaces the cluster's data, and then checks its mounts and policies. After a failure,
+   * {@code restore.effect()} says whether the data was changed.
+   */
   public RestoreResult run(Restore restore, TickGuard guard)
       throws IOException, InterruptedException {
     replacement().run(restore, guard::await);
@@ -161,8 +169,8 @@ public record RestorePlan(
           sealed, restarts, pause, MountCheck.NOT_POSSIBLE, PolicyCheck.NOT_POSSIBLE);
     }
     MountCheck mounts = MountCheck.ofAll(restore.session(), target().openBao());
-    // The user has accepted the refused policies that the plan names, and the result names them
-    // again.
+    // Don't count the policies that the plan already said the server would refuse. The user has
+    // accepted those, and the result lists them separately.
     PolicyCheck policies =
         PolicyCheck.ofAll(restore.session(), target().openBao())
             .without(replacement().report().refusedPolicies());

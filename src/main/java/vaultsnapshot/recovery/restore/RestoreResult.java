@@ -9,8 +9,9 @@ import vaultsnapshot.recovery.cluster.PolicyCheck;
  * What a restore has done.
  *
  * @param sealed whether the node has sealed itself, so that nothing could be checked
- * @param nodesToRestart in the right order
- * @param pause what became of a pause that the snapshot contained
+ * @param nodesToRestart the nodes that need a restart, in the order in which to restart them
+ * @param pause whether clients are still paused, which can happen if the snapshot was taken during
+ *     a pause
  */
 public record RestoreResult(
     boolean sealed,
@@ -18,7 +19,10 @@ public record RestoreResult(
     PauseState pause,
     MountCheck mounts,
     PolicyCheck policies) {
-  /** Returns false if the command has seen that clients can't use all of the data. */
+  /**
+   * Returns false if the checks after the restore found that clients may still be paused, or that a
+   * mount or policy doesn't work.
+   */
   public boolean isUsable() {
     return !pause.mayBePaused() && mounts.silent().isEmpty() && policies.broken().isEmpty();
   }

@@ -10,16 +10,19 @@ import vaultsnapshot.core.vault.login.TokenStatus;
 /** Refuses the kinds of token that can't finish a restore. */
 public final class RestoreToken {
   /**
-   * A small restore takes about 50 requests. Polling and the checks afterwards can take many more.
+   * The fewest remaining uses that a token needs for a restore. A small restore takes about 50
+   * requests, and polling and the checks afterwards can take many more.
    */
   private static final int MIN_USES = 500;
 
   private RestoreToken() {}
 
   /**
-   * Rejects a batch token or one with a low use limit. A token that can't look itself up passes.
+   * Rejects a token with a low use limit, and a batch token, which has no cubbyhole for the marker
+   * that shows when the restore has finished. A token that can't look itself up passes.
    *
-   * @param newCluster a forced restore doesn't need the marker in the token's cubbyhole
+   * @param newCluster whether the user passed {@code --new-cluster}, in which case a batch token is
+   *     accepted
    */
   public static void require(VaultSession cluster, boolean newCluster)
       throws IOException, InterruptedException {
@@ -35,9 +38,11 @@ public final class RestoreToken {
   }
 
   /**
-   * Checks whether a control group caused an aborted upload. A control group responds before the
-   * archive is read, so its response is lost, and its wrapping token looks like a client's write.
-   * Repeating the request with an empty body reveals that response, and can't restore anything.
+   * Throws if an OpenBao control group is the reason why an upload was aborted.
+   *
+   * <p>A control group responds before the server reads the archive, so the CLI never sees that
+   * response. The group also creates a wrapping token, which a pause mistakes for a client's write.
+   * Repeating the request with an empty body reveals the response, and can't restore anything.
    */
   static void requireNoControlGroup(VaultSession activeNode, boolean force)
       throws VaultException, InterruptedException {
@@ -48,7 +53,8 @@ public final class RestoreToken {
     } catch (VaultException.AwaitsApproval held) {
       throw held;
     } catch (IOException rejected) {
-      // As expected without a control group. The caller reports the upload's own failure.
+      // Without a control group, the empty request is expected to fail. The caller reports the
+      // failure of the original upload.
     }
   }
 }

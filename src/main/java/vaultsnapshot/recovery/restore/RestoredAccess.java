@@ -38,7 +38,7 @@ final class RestoredAccess {
    * Returns the access changes, starting with the items that the restore recreates and ending with
    * those that it removes.
    *
-   * @param diff from the snapshot to the current data
+   * @param diff the changes from the snapshot to the target's current data
    */
   static List<Consequences.AccessRow> of(
       OpenSnapshot snapshot, OpenSnapshot current, SnapshotDiff diff, List<SecretId> secretIds)
@@ -60,7 +60,8 @@ final class RestoredAccess {
     for (ChangedItem item : items) {
       if (access.containsKey(new FullPath(item.change().path()))) {
         List<String> ofPath = steps.computeIfAbsent(item.change().path(), _ -> new ArrayList<>());
-        // A recreated mount is both deleted and added. Its replacement already implies the removal.
+        // The diff lists a recreated mount as both deleted and added. Don't report "will be
+        // removed" for a path that is already reported as replaced.
         if (item.change().kind() != Change.Kind.ADDED || !ofPath.contains(REPLACED)) {
           ofPath.addAll(restored.describe(item));
         }

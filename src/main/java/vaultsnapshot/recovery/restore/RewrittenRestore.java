@@ -22,10 +22,10 @@ public record RewrittenRestore(
     Predicate<String> carriesRecord)
     implements Replacement {
   /**
-   * Rewrites a snapshot, and changes nothing. The other parameters are those of {@link
-   * SnapshotRewriter}.
+   * Prepares a restore by rewriting a snapshot for the target cluster, without changing that
+   * cluster. {@link SnapshotRewriter} describes the other parameters.
    *
-   * @param version the server that wrote the snapshot
+   * @param version the product and version of the server that wrote the snapshot
    */
   public static RewrittenRestore prepare(
       OpenSnapshot snapshot,

@@ -10,18 +10,22 @@ import vaultsnapshot.recovery.restore.SharedSecrets.Password;
 import vaultsnapshot.recovery.restore.SharedSecrets.StoredKey;
 
 /**
- * The keys and passwords that a restore reverts, although existing ciphertexts and external systems
- * still depend on the current ones. Each list is sorted by path.
+ * The cryptographic keys and passwords that a restore reverts, although existing ciphertexts and
+ * external systems still depend on the current ones. Each list is sorted by path.
  *
- * @param passwords the items whose password is reverted to an older one
- * @param due the static roles whose password Vault changes as soon as it has the snapshot
+ * @param passwords the paths of the items whose password is reverted to an older one
+ * @param due the paths of the static roles whose password Vault rotates right after the restore,
+ *     because the rotation is overdue in the snapshot
  */
 public record Rotations(List<LostKey> keys, List<String> passwords, List<String> due) {
-  /** How a key can be recovered from the backup of the current data. */
+  /** Whether a key that the restore removes can be recovered safely from the pre-restore backup. */
   public enum Repair {
     /** Recovering the key removes nothing that the restore brought back. */
     SAFE,
-    /** Like {@link #SAFE}, but the key's namespace must be created first. */
+    /**
+     * Recovering the key is {@link #SAFE}, but its namespace must be created first, because the
+     * snapshot lacks it.
+     */
     IN_NEW_NAMESPACE,
     /**
      * The key was trimmed or recreated, so recovering it would replace versions that the snapshot
@@ -31,9 +35,10 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
   }
 
   /**
-   * A key that only the current data has, or has in these versions.
+   * A cryptographic key, or some versions of a transit key, that the running cluster has and the
+   * snapshot lacks.
    *
-   * @param versions empty if the whole key disappears
+   * @param versions the versions that the restore removes; empty if the whole key disappears
    * @param pathToRecover the key's path, or its mount's path if the mount disappears too
    * @param missingNamespaces the key's namespace and its parents, if the snapshot lacks them
    */
@@ -58,7 +63,7 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
         .passwords()
         .forEach((id, password) -> {
           Password old = snapshot.passwords().get(id);
-          // A role that is due gets a new password anyway.
+          // Leave out a role that is due for rotation, because it gets a new password anyway.
           if (old != null && !old.isDue(now) && isReplacedBy(old, password)) {
             passwords.add(password.path());
           }
@@ -110,8 +115,9 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
   }
 
   /**
-   * Returns whether the snapshot's key has this version. Versions below {@code
-   * min_decryption_version} are only in the key's archive, so they are assumed to match.
+   * Returns whether the snapshot's copy of a key ({@code old}) has this version of the current key.
+   * Versions below {@code min_decryption_version} are stored only in the transit key's archive,
+   * which isn't read, so they are assumed to match.
    */
   private static boolean has(StoredKey old, StoredKey key, long version) {
     String stored = old.versions().get(version);

@@ -24,14 +24,17 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 /**
  * What a restore does to the secret IDs of AppRoles.
  *
- * @param revived the secret IDs that were destroyed or used up since the snapshot
- * @param needed the roles whose clients may have no secret ID for their next login: it has a use
- *     limit, or is newer than the snapshot
+ * @param revived the secret IDs that were destroyed or used up since the snapshot, and become valid
+ *     again
+ * @param needed the paths of the roles whose clients may need a new secret ID for their next login,
+ *     because the role's secret IDs have a use limit, or some were created after the snapshot
  */
 public record SecretIds(List<SecretId> revived, NavigableSet<String> needed) {
   /**
+   * The AppRoles and secret IDs in one snapshot.
+   *
    * @param roles the paths of the roles, by the storage prefix of their secret IDs
-   * @param valid the keys of the secret IDs that haven't expired
+   * @param valid the storage keys of the secret IDs that haven't expired
    */
   private record Stored(Map<String, String> roles, Set<String> limitedRoles, Set<String> valid) {
     Optional<String> roleOf(String key) {

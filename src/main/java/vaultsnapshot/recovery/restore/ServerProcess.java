@@ -43,7 +43,10 @@ final class ServerProcess implements AutoCloseable {
   private static final int LOG_LINES = 5;
   private static final int CLOSE_TIMEOUT_SECONDS = 20;
 
-  /** On a terminal, Ctrl-C also ends the server, often before it interrupts this program. */
+  /**
+   * How long to wait for an interrupt before reporting that the server has failed. On a terminal,
+   * Ctrl-C also ends the server, often before it interrupts the CLI.
+   */
   private static final Duration INTERRUPT_DELAY = Duration.ofSeconds(3);
 
   private final Process watcher;
@@ -65,7 +68,8 @@ final class ServerProcess implements AutoCloseable {
     ProcessBuilder builder =
         new ProcessBuilder("sh", "-c", WATCHER, "sh", program.toString(), folder.toString())
             .redirectErrorStream(true);
-    // The user's own variables could make the server contact other systems.
+    // Pass only PATH. The user's other environment variables could make the server contact other
+    // systems.
     builder.environment().keySet().retainAll(Set.of("PATH"));
     ServerProcess server = new ServerProcess(builder.start());
     OutputStream input = server.watcher.getOutputStream();
@@ -83,7 +87,7 @@ final class ServerProcess implements AutoCloseable {
         }
       }
     } catch (IOException closed) {
-      // The server has ended.
+      // The server has ended, so there is no more log to read.
     }
   }
 
@@ -117,7 +121,7 @@ final class ServerProcess implements AutoCloseable {
       watcher.getOutputStream().close();
       watcher.waitFor(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (IOException alreadyClosed) {
-      // The shell has ended, so the directory is gone.
+      // The watchdog shell has already ended, and has deleted the directory.
     } catch (InterruptedException again) {
       interrupted = true;
     }

@@ -8,7 +8,10 @@ import java.util.regex.Pattern;
 
 /** The environment variables that make {@code vault} and {@code bao} use a temporary server. */
 public final class ServerVariables {
-  /** All variables of {@code vault} and {@code bao}, except those that only format the output. */
+  /**
+   * Matches all environment variables of {@code vault} and {@code bao}, except those that only
+   * format the output.
+   */
   private static final Pattern CONNECTION =
       Pattern.compile("(VAULT|BAO)_(?!(FORMAT|DETAILED|CLI_NO_COLOR)$).*");
 
@@ -30,7 +33,8 @@ public final class ServerVariables {
     Map<String, String> all = new HashMap<>(own);
     all.keySet().removeIf(name -> CONNECTION.matcher(name).matches());
     all.putAll(variables);
-    // Unlike vault and bao, curl also sends requests for 127.0.0.1 through a proxy.
+    // Exempt 127.0.0.1 from proxies. Unlike vault and bao, curl would send even those requests
+    // through a proxy.
     String direct = own.getOrDefault("no_proxy", own.getOrDefault("NO_PROXY", ""));
     for (String name : Set.of("NO_PROXY", "no_proxy")) {
       all.put(name, direct + ",127.0.0.1");
@@ -38,7 +42,9 @@ public final class ServerVariables {
     return all;
   }
 
-  /** Returns the commands that set the variables in the user's shell. */
+  /**
+   * Returns the shell commands that point {@code vault} and {@code bao} at the temporary server.
+   */
   public String exports(Map<String, String> own) {
     Set<String> unset = new TreeSet<>(Set.of("VAULT_NAMESPACE", "BAO_NAMESPACE"));
     own.keySet().stream().filter(name -> CONNECTION.matcher(name).matches()).forEach(unset::add);

@@ -26,14 +26,16 @@ import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 
 /**
- * The secrets of a snapshot on which something outside Vault depends: keys that have encrypted or
- * signed, and passwords in other systems. It keeps only their hashes.
+ * The secrets in a snapshot that something outside Vault depends on: keys that have encrypted or
+ * signed data, and passwords in other systems. It keeps only their hashes.
  *
- * <p>{@code diff} isn't enough to compare them, because it hides what Vault rotates by itself.
+ * <p>{@code diff} isn't enough to compare these secrets, because it hides what Vault rotates by
+ * itself.
  *
- * @param keys by the IDs of their items, as are the {@code passwords}
+ * @param keys the cryptographic keys, by item ID
+ * @param passwords the passwords, by item ID
  * @param mounts the storage prefixes of the mounts that were read
- * @param namespaces the paths of the namespaces that were read, without a slash at their end
+ * @param namespaces the paths of the namespaces that were read, without a trailing slash
  */
 record SharedSecrets(
     Map<String, StoredKey> keys,
@@ -41,21 +43,27 @@ record SharedSecrets(
     Set<String> mounts,
     Set<String> namespaces) {
   /**
-   * Matches the timestamps among an item's credential fields. They can change while the password
-   * stays the same.
+   * Matches the timestamps among an item's credential fields. They are left out of the hash,
+   * because they can change while the password stays the same.
    */
   private static final Pattern TIMES = Pattern.compile(".*(rotation|password_last_set)");
 
   /**
-   * @param versions what identifies each version. Only a transit key has several, from 1 on
-   * @param trimmedBelow the versions below this one are deleted for good
+   * A cryptographic key, without its key material.
+   *
+   * @param versions a fingerprint of each version, by version number. A transit key's versions
+   *     start at 1, and any other key has only version 0
+   * @param trimmedBelow the oldest version that still exists. Earlier versions are permanently
+   *     deleted
    */
   record StoredKey(
       String path, RecordName source, TreeMap<Long, String> versions, long trimmedBelow) {}
 
   /**
-   * @param rotatedAt when Vault has set it, if the item says so
-   * @param dueAt when Vault will set another one by itself
+   * The hash of a password that Vault stores for an external system.
+   *
+   * @param rotatedAt when Vault last rotated the password, if the item records that
+   * @param dueAt when Vault will next rotate the password; empty if no rotation is scheduled
    */
   record Password(String path, String hash, Optional<Instant> rotatedAt, Optional<Instant> dueAt) {
     boolean isDue(Instant now) {
@@ -73,8 +81,8 @@ record SharedSecrets(
         }
       }
     }
-    // Read only config* of auth methods, whose other credentials belong to clients, and of PKI,
-    // which has many certificates.
+    // In auth methods and PKI engines, read only the storage keys that begin with "config". An auth
+    // method's other credentials belong to clients, and a PKI engine has many certificates.
     List<String> prefixes =
         mounts.entrySet().stream()
             .map(each ->
@@ -108,8 +116,8 @@ record SharedSecrets(
   private void add(Mount mount, RecordName name, Content<byte[]> content, Instant takenAt)
       throws IOException {
     if (name.type().isRotatedPassword()) {
-      // The AWS and Active Directory engines store rotated credentials in a separate record from
-      // the role.
+      // The AWS and Active Directory engines store a role's rotated credentials in a separate
+      // record, so report them under the role's path.
       String role = name.mountPath() + name.name().replaceFirst("creds/", "roles/");
       passwords.put(
           name.key(),
@@ -129,7 +137,8 @@ record SharedSecrets(
     if (!key.source().isTransitKey()) {
       return new TreeMap<>(Map.of(0L, hash(key)));
     }
-    // A recreated key has the same version numbers, but different creation times.
+    // Identify each version by its creation time, because a recreated key has the same version
+    // numbers.
     JsonObject stored = Json.objectOrEmpty(key.fields(), "keys");
     TreeMap<Long, String> versions = new TreeMap<>();
     for (String number : stored.keySet()) {
@@ -142,14 +151,17 @@ record SharedSecrets(
   private static Password password(ItemPart item) {
     Optional<Instant> last = time(item, "static_account.last_vault_rotation");
     long period = Json.wholeNumber(item.fields(), "static_account.rotation_period").orElse(0L);
-    // Older servers don't store next_vault_rotation.
+    // Older servers don't store next_vault_rotation, so compute it from the last rotation.
     Optional<Instant> next =
         time(item, "static_account.next_vault_rotation")
             .or(() -> last.filter(_ -> period > 0).map(time -> time.plusNanos(period)));
     return new Password(item.path(), hash(item), last, next);
   }
 
-  /** Go's zero time, in the year 1, stands for "never". */
+  /**
+   * Returns a timestamp field, or nothing if it is missing or has Go's zero time (in the year 1),
+   * which means "never".
+   */
   private static Optional<Instant> time(ItemPart item, String field) {
     return Json.text(item.fields(), field).map(Instant::parse).filter(Instant.EPOCH::isBefore);
   }

@@ -13,7 +13,11 @@ import vaultsnapshot.recovery.snapshot.UnknownContent;
 public final class SkippedChecks {
   private final List<String> reasons = new ArrayList<>();
 
-  /** Returns nothing if the check fails. Only Ctrl-C and a refused rewrite end the command. */
+  /**
+   * Runs an optional check, and returns its result. If the check fails, this records the reason and
+   * returns nothing. Only Ctrl-C and a refusal to rewrite a snapshot with unknown content are
+   * thrown.
+   */
   public <T> Optional<T> attempt(Task<T> check)
       throws UnknownContent.Refusal, InterruptedException {
     try {
@@ -23,7 +27,10 @@ public final class SkippedChecks {
     }
   }
 
-  /** Like {@link #attempt}, but proof that the incoming archive was changed ends the command. */
+  /**
+   * Runs an optional check on the snapshot to restore, as {@link #attempt} does, but also throws if
+   * the check finds that the archive is damaged or was tampered with.
+   */
   public <T> Optional<T> attemptOnIncoming(Task<T> check) throws IOException, InterruptedException {
     try {
       return Optional.of(check.run());
@@ -37,10 +44,11 @@ public final class SkippedChecks {
   private <T> Optional<T> skip(Throwable failure)
       throws UnknownContent.Refusal, InterruptedException {
     switch (failure) {
-      // The check has found that the snapshot needs a rewrite. Without it, no node becomes active.
+      // The check found that the snapshot needs a rewrite, and the CLI refused to rewrite it. Don't
+      // continue, because no node would become active with the unchanged snapshot.
       case UnknownContent.Refusal refusal -> throw refusal;
       case IOException explained -> add(Failures.message(explained));
-      // A parser's message can quote a secret.
+      // Report only the exception's class, because a parser's message can quote a secret.
       default -> add("A check failed with %s.".formatted(failure.getClass().getSimpleName()));
     }
     if (Thread.interrupted()) {
@@ -53,7 +61,7 @@ public final class SkippedChecks {
     reasons.add(reason);
   }
 
-  /** Returns the first reason, from which the others usually follow. */
+  /** Returns the reason for the first skipped check. Later failures usually have the same cause. */
   public Optional<String> reason() {
     return reasons.stream().findFirst();
   }

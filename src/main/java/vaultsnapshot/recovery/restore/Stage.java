@@ -1,6 +1,8 @@
 package vaultsnapshot.recovery.restore;
 
-/** The steps of a restore that take long. The command shows them, and tests wait for them. */
+/**
+ * The slow steps of a restore or pause. The CLI reports them as progress, and tests wait for them.
+ */
 public enum Stage {
   PAUSING,
   /** The cluster wrote data during the pause, so the attempt is repeated with a fresh snapshot. */

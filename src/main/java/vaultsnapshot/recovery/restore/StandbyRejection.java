@@ -16,8 +16,9 @@ final class StandbyRejection {
   private static final Duration CLOSING_TIME = Duration.ofSeconds(1);
 
   /**
-   * A later failure isn't attributed to a standby. This is below the default http_read_timeout,
-   * which would also cut off every retry.
+   * The longest time after an upload's start at which a broken connection is still attributed to a
+   * standby, and retried. It is below the default {@code http_read_timeout}, because a retry is
+   * useless if that timeout broke the connection.
    */
   private static final Duration MAX_REJECTION_DELAY = Duration.ofSeconds(20);
 
@@ -30,9 +31,10 @@ final class StandbyRejection {
   }
 
   /**
-   * Delays each of the two bytes before the archive's end, because only the second write to a
-   * closed connection fails for certain. If writing the end failed instead, it would be unclear
-   * whether a node has restored the snapshot.
+   * Wraps the archive so that a closed connection is noticed before the archive's end is sent. The
+   * stream waits before each of the two bytes that precede the end, because only the second write
+   * to a closed connection is certain to fail. If writing the end itself failed, it would be
+   * unclear whether a node has restored the snapshot.
    */
   static InputStream probeConnectionBeforeEnd(
       InputStream archive, long sizeBytes, IoRunnable awaitDelivery, Sleeper sleeper) {

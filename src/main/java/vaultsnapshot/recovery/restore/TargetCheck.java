@@ -18,14 +18,15 @@ import vaultsnapshot.recovery.snapshot.TestedVersions;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /**
- * The checks of a server before its data is replaced. Each way to restore runs all of them while it
- * makes its plan, so a dry run does too. A check changes nothing. It fails, warns or passes.
+ * Checks a server before its data is replaced. {@code restore}, a pause and {@code open} all run
+ * these checks while planning, so a dry run does too. A check changes nothing. It fails, warns or
+ * passes.
  */
 public final class TargetCheck {
   private TargetCheck() {}
 
   /**
-   * Runs all checks, and returns what the plan must show.
+   * Runs all checks, and returns the warnings that the plan must show.
    *
    * @param cluster a session whose deadline leaves time to download a snapshot
    * @throws ExplainedException if the restore must not begin
@@ -47,7 +48,10 @@ public final class TargetCheck {
     return warnings;
   }
 
-  /** Skips the check if the token may not read its capabilities. */
+  /**
+   * Fails unless the token may restore a snapshot. Skips the check if the token may not read its
+   * own capabilities.
+   */
   public static void requirePermission(VaultSession cluster, boolean force)
       throws IOException, InterruptedException {
     new PermissionCheck(cluster, RequiredCapabilities.RESTORE)
@@ -71,8 +75,9 @@ public final class TargetCheck {
     if (!target.version().isOlderThan(snapshot)) {
       return Optional.empty();
     }
-    // Only warn: scripts rely on plain restores into older servers. Also, after a downgrade, all of
-    // a cluster's snapshots show the newer version, including those that the older version took.
+    // Only warn about an unchanged snapshot, because scripts rely on restoring those into older
+    // servers. Also only warn if the target once ran the newer version: after a downgrade, all of
+    // its snapshots still show that version.
     if (incoming instanceof IncomingSnapshot.Unchanged
         || !target.newestVersion().isOlderThan(snapshot)) {
       return Optional.of(new TargetWarning.NewerSnapshot(snapshot, target.version()));
@@ -83,8 +88,8 @@ public final class TargetCheck {
   }
 
   /**
-   * An untested version is only a warning, because scripts must keep working after a server
-   * upgrade.
+   * Warns if the server or the snapshot has a newer version than any tested one. It is only a
+   * warning, because scripts must keep working after a server upgrade.
    */
   private static Optional<TargetWarning> checkTested(ServerVersion server, ServerVersion snapshot) {
     if (TestedVersions.areOlderThan(server)) {
@@ -122,8 +127,8 @@ public final class TargetCheck {
       VaultSession cluster, TargetCluster target, IncomingSnapshot incoming)
       throws IOException, InterruptedException {
     if (incoming instanceof IncomingSnapshot.MadeForTarget made) {
-      // The fresh snapshot proves the server's access to the seal. Test the user's, who may have
-      // permission only to decrypt.
+      // The fresh snapshot proves that the server can use its seal. Rewriting also encrypts with
+      // the seal's key, so test that the user may do so, and not only decrypt.
       made.fresh().seal(new byte[1]);
     } else if (incoming instanceof IncomingSnapshot.Unchanged plain
         && !plain.sealHasWorked()
@@ -140,14 +145,16 @@ public final class TargetCheck {
     try {
       cluster.downloadTo(OutputStream.nullOutputStream(), _ -> {});
     } catch (VaultException refusedOrCut) {
-      // A failed download says nothing about the seal, and --no-backup exists for clusters that
-      // send no snapshot.
+      // Continue: a failed download says nothing about the seal, and a cluster that can't send a
+      // snapshot must still be restorable with --no-backup.
     }
   }
 
   /**
-   * A node checks only the archive's checksums with its seal. The root key in the archive can have
-   * an older version of the seal's key, which the node first needs when it starts again.
+   * Checks that the version of the auto-unseal key that encrypted the snapshot's root key still
+   * works. During a restore, a node decrypts only the archive's checksums with its seal. The root
+   * key can be encrypted with an older key version, which the node doesn't need until its next
+   * start.
    */
   private static Optional<TargetWarning> checkKeyVersion(
       TargetCluster target, IncomingSnapshot incoming) throws ExplainedException {
@@ -155,8 +162,8 @@ public final class TargetCheck {
       return Optional.empty();
     }
     Seal old = plain.comparison().origin().seal();
-    // A node that hasn't restarted since a key rotation still has its own root key encrypted with
-    // the old key version.
+    // With a transit seal, try to decrypt even if the snapshot and the cluster show the same key
+    // version. A node that hasn't restarted since a rotation still shows the old version too.
     boolean canTry = target.seal().hasKeyOf(old) && plain.services().hasTransitSettings(old);
     if (!canTry && !target.seal().hasOtherVersionThan(old)) {
       return Optional.empty();
@@ -165,8 +172,8 @@ public final class TargetCheck {
     if (refusal.isEmpty()) {
       return Optional.empty();
     }
-    // A failed decryption is conclusive only if the user's credentials work for the current key
-    // version. With --new-cluster, the seal key can still be changed afterwards.
+    // Refuse only if the user's credentials work for the current key version, because otherwise the
+    // failure proves nothing. With --new-cluster, only warn: the seal can still be changed.
     if (!plain.comparison().newCluster() && plain.services().opens(target.seal())) {
       throw new ExplainedException(
           "This snapshot isn't safe to restore: the cluster's auto-unseal key can't decrypt it, so the cluster would stay sealed after its next restart. The cluster was not changed. Cause: "

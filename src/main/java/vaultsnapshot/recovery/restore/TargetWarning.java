@@ -25,21 +25,22 @@ public sealed interface TargetWarning {
   /**
    * The mount table may exceed Vault's {@code max_entry_size}.
    *
-   * @param limitBytes empty if the token may not read it
+   * @param limitBytes the configured {@code max_entry_size}; empty if the CLI couldn't read it
    */
   record LargeMountTable(int bytes, Optional<Long> limitBytes) implements TargetWarning {}
 
   /**
-   * The next start needs an old version of the seal's key.
+   * After the restore, the cluster's next start needs an old version of the auto-unseal key, and
+   * the CLI couldn't confirm that this version still works.
    *
-   * @param reason why the command couldn't try it
+   * @param reason the error from the CLI's attempt to decrypt with that version
    */
   record OldKeyVersion(String keyId, String reason) implements TargetWarning {}
 
   /**
    * The upload may take longer than the listener's {@code http_read_timeout}.
    *
-   * @param timeout empty if the token may not read it
+   * @param timeout the configured {@code http_read_timeout}; empty if the CLI couldn't read it
    */
   record SlowUpload(long bytes, Duration time, Optional<Duration> timeout)
       implements TargetWarning {}
@@ -52,6 +53,9 @@ public sealed interface TargetWarning {
     return !(this instanceof SlowUpload || this instanceof UnmeasuredUpload);
   }
 
-  /** The nodes that are non-voters only in the snapshot, or only in the cluster. */
+  /**
+   * The restore changes which nodes vote: these nodes are non-voters either in the snapshot or in
+   * the running cluster, but not in both.
+   */
   record OtherNonVoters(List<String> nodeIds) implements TargetWarning {}
 }

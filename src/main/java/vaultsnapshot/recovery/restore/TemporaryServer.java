@@ -39,17 +39,20 @@ import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 
 /**
- * A server on this machine that contains a snapshot and contacts no other system. Closing it ends
- * its process and deletes its data.
+ * A Vault or OpenBao server on this machine that serves a snapshot's data and contacts no other
+ * system. Closing it ends its process and deletes its data.
  *
  * <p>It listens only on this machine. The snapshot is rewritten without everything that could
- * contact other systems, because old leases would make the server delete the original's database
- * users.
+ * contact other systems, because old leases would make the server delete the source cluster's
+ * database users.
  */
 public final class TemporaryServer implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
-  /** While OpenBao 2.7 loads a snapshot, it needs 3.2 times the snapshot's size. */
+  /**
+   * The free disk space that loading a snapshot requires, as a multiple of the snapshot's size.
+   * OpenBao 2.7 needs 3.2 times that size.
+   */
   private static final double DISK_SPACE_FACTOR = 3.5;
 
   private static final int MAX_ENTRY_BYTES = 256 << 20;
@@ -79,14 +82,15 @@ public final class TemporaryServer implements AutoCloseable {
     List<Integer> ports = findFreePorts();
     URI address = URI.create("http://127.0.0.1:" + ports.getFirst());
     Path ownFolder = folder.toAbsolutePath().resolve("vault-snapshot-" + UUID.randomUUID());
-    // The random cluster name identifies this server. It differs from the directory's name, which
-    // other users can see, unlike the configuration.
+    // A random cluster name lets the CLI recognize this server. It must differ from the directory's
+    // name, because other users can see that name, but can't read the configuration.
     String name = UUID.randomUUID().toString();
     JsonObject configuration = configuration(ownFolder, ports, server.version().openBao());
     configuration.addProperty("cluster_name", name);
     ServerProcess process = ServerProcess.start(server.program(), ownFolder, configuration);
     Instant deadline = Instant.now().plus(START_TIMEOUT);
-    // The user's own variables, such as a proxy, are for the real cluster.
+    // Ignore the user's environment variables. Settings such as a proxy are meant for the real
+    // cluster.
     Environment addressOnly =
         new Environment(Map.of("VAULT_ADDR", address.toString()), new Problems());
     VaultClient vault = new VaultClient(VaultVariables.settings(addressOnly), deadline);
@@ -95,7 +99,8 @@ public final class TemporaryServer implements AutoCloseable {
       InitialKeys keys = vault.system().initialize(address);
       vault.system().unseal(address, keys.unsealKey());
       await(process, () -> vault.findActiveNode().address().equals(address));
-      // Another user's program can take the port before the server does.
+      // Verify the cluster name, because another user's program can take the port before this
+      // server does.
       if (!vault.system().sealStatus(address).clusterName().equals(name)) {
         throw new ExplainedException(
             "The temporary server's port is taken: another server is listening at %s. No data was sent to it. Run the command again to use another port."
@@ -123,15 +128,16 @@ public final class TemporaryServer implements AutoCloseable {
     String nodes = "127.0.0.1:" + ports.getLast();
     JsonObject raft =
         Json.of("path", folder + "/data", "node_id", "temporary", "performance_multiplier", "1");
-    // Vault stores the whole mount table in one entry, and the source cluster may have had a higher
-    // limit.
+    // Raise the entry size limit. Vault stores the whole mount table in one entry, and the source
+    // cluster may have had a higher limit than the default.
     raft.addProperty("max_entry_size", Integer.toString(MAX_ENTRY_BYTES));
-    // Vault deadlocks if autopilot runs just as a restore begins. A single node doesn't need it.
+    // Keep autopilot from running: Vault deadlocks if it runs just as a restore begins, and a
+    // single node doesn't need it.
     raft.addProperty("autopilot_update_interval", "24h");
     raft.addProperty("autopilot_reconcile_interval", "24h");
     JsonObject listener =
         Json.of("address", clients, "cluster_address", nodes, "tls_disable", true);
-    // By default, servers stop reading a snapshot after 30 s.
+    // Raise the timeout, because by default a server stops reading an uploaded snapshot after 30 s.
     listener.addProperty("http_read_timeout", "24h");
     JsonObject json =
         Json.of("storage", Json.of("raft", raft), "listener", List.of(Json.of("tcp", listener)));
@@ -141,7 +147,7 @@ public final class TemporaryServer implements AutoCloseable {
     json.addProperty("log_level", "error");
     json.addProperty("ui", true);
     if (!openBao) {
-      // Vault needs a privilege for mlock. OpenBao doesn't use mlock.
+      // Disable mlock for Vault, because it requires a privilege. OpenBao doesn't use mlock.
       json.addProperty("disable_mlock", true);
     }
     return json;
@@ -165,7 +171,7 @@ public final class TemporaryServer implements AutoCloseable {
    * Loads a snapshot without the parts that could contact external systems, and returns a report of
    * what was left out.
    *
-   * @param version the server that took the snapshot
+   * @param version the product and version of the server that took the snapshot
    */
   public RewriteReport load(OpenSnapshot snapshot, ServerVersion version, Instant deadline)
       throws IOException, InterruptedException {
@@ -175,7 +181,8 @@ public final class TemporaryServer implements AutoCloseable {
           RewrittenRestore.prepare(
               snapshot, version, own, SnapshotRewriter.Purpose.ISOLATED, _ -> Set.of(""));
       TargetCluster target = TargetCluster.read(cluster);
-      // The warnings are about risks for a cluster's data, and this server has none to lose.
+      // Ignore the warnings. They are about risks to a cluster's data, and this server has none to
+      // lose.
       TargetCheck.runAll(cluster, target, rewritten.incoming());
       requireSpace(rewritten.sizeBytes());
       try {
@@ -219,12 +226,11 @@ public final class TemporaryServer implements AutoCloseable {
     return new SealedSnapshot(() -> new ByteArrayInputStream(empty)).unseal(List.of(key));
   }
 
-  /** Returns the address for clients on this machine. */
   public URI address() {
     return session.node().address();
   }
 
-  /** Returns a root token. */
+  /** Returns the temporary server's own root token. */
   public Secret token() {
     return keys.rootToken();
   }

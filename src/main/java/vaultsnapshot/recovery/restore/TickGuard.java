@@ -16,21 +16,27 @@ import vaultsnapshot.recovery.cluster.TargetCluster;
 /**
  * Times the last bytes of a restore's upload to avoid autopilot's periodic check (its tick).
  *
- * <p>Vault stops autopilot 0.5 s after it has accepted a snapshot. It can deadlock if that falls
- * between 0.25 s before a tick and 0.05 s after it. OpenBao doesn't.
+ * <p>Vault stops autopilot 0.5 s after it has accepted a snapshot. Vault can deadlock if that stop
+ * falls between 0.25 s before a tick and 0.05 s after it. OpenBao doesn't have this deadlock.
  */
 public final class TickGuard {
   private static final Duration STOP_DELAY = Duration.ofMillis(500);
 
-  /** The network and the server only ever delay the stop, so the margin before a tick is larger. */
+  /**
+   * The normal safety margins before and after a tick, in which autopilot's stop must not fall. The
+   * margin before the tick is larger, because the network and the server can only delay the stop.
+   */
   private static final Margins WIDE = new Margins(Duration.ofMillis(600), Duration.ofMillis(100));
 
-  /** Allows only for the 0.1 s by which the observation can be late, and for a short transfer. */
+  /**
+   * The safety margins around a tick when the last bytes are sent right after the wait. They allow
+   * only for a short transfer, and for the 0.1 s by which the observed tick time can be late.
+   */
   private static final Margins NARROW = new Margins(Duration.ofMillis(400), Duration.ofMillis(50));
 
   /**
-   * Caps the latency margin, so that each period keeps a window for the last bytes, however slow
-   * the link is.
+   * The most that network latency may add to the margin before a tick. However slow the network is,
+   * some time between two ticks must remain for sending the last bytes.
    */
   private static final Duration MAX_LATENCY = Duration.ofMillis(1_200);
 
@@ -50,7 +56,10 @@ public final class TickGuard {
     this.time = time;
   }
 
-  /** Observes when autopilot ticks. If it can't, warns, and returns a guard that never waits. */
+  /**
+   * Observes when autopilot ticks, and returns a guard for that timing. If the observation fails,
+   * this calls {@code warn} and returns a guard that never waits.
+   */
   public static TickGuard observe(
       VaultSession cluster, TargetCluster target, Link link, Runnable warn, Polling time)
       throws IOException, InterruptedException {
@@ -66,12 +75,12 @@ public final class TickGuard {
   }
 
   /**
-   * Waits until it is safe to send the last bytes, at most 0.7 s on a fast link. This leaves time
-   * for a few requests before they are sent.
+   * Waits until it is safe to send the last bytes, which takes at most 0.7 s on a fast network. The
+   * caller can still make a few requests before it sends them.
    */
   public void await() throws InterruptedException {
-    // Observing the tick and sending the last bytes take two round trips, and a pause's checks
-    // three.
+    // Allow for five round trips: two for observing the tick and sending the last bytes, and three
+    // for the checks that a pause makes in between.
     Duration delay = delay(WIDE.widenedBy(link.roundTrips(5)));
     if (delay.isPositive()) {
       time.sleeper().sleep(delay);
@@ -79,8 +88,9 @@ public final class TickGuard {
   }
 
   /**
-   * Like {@link #await}, but the last bytes must follow at once. Doesn't wait at all if the limit
-   * is too short, because a part of the delay would only move the stop closer to the tick.
+   * Waits until it is safe to send the last bytes. Unlike after {@link #await}, the caller must
+   * then send them at once. Doesn't wait at all if the wait would exceed the limit, because a
+   * shorter wait would only move autopilot's stop closer to the tick.
    */
   public void awaitWithin(Duration limit) throws InterruptedException {
     Duration delay = delay(NARROW.widenedBy(link.roundTrips(2)));
@@ -91,7 +101,7 @@ public final class TickGuard {
 
   /**
    * Returns how long to wait until autopilot's stop would fall outside the margins around a tick.
-   * It is negative if no wait is needed.
+   * The result is zero or negative if no wait is needed.
    */
   private Duration delay(Margins margins) {
     if (tick.isEmpty()) {

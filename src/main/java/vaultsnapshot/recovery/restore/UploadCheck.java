@@ -12,21 +12,25 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.Link;
 
 /**
- * Compares the upload with the listener's {@code http_read_timeout}. It only warns: the time is an
- * estimate, and a proxy that buffers the upload avoids that limit.
+ * Compares the estimated time of a snapshot's upload with the listener's {@code http_read_timeout}.
+ * It only warns: the time is an estimate, and a proxy that buffers the upload avoids that limit.
  */
 public final class UploadCheck {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
-  /** Leaves a margin, because the estimate is based on the fastest measured speed. */
+  /**
+   * The fraction of the timeout that the upload may take without a warning. The margin is needed
+   * because the estimate is based on the fastest measured speed.
+   */
   private static final double SAFE_SHARE = 0.7;
 
   private UploadCheck() {}
 
   /**
-   * Returns what the plan must say about the upload.
+   * Returns a warning if the upload may time out, or if its speed couldn't be measured.
    *
-   * @param heldBack how long the end of the upload can be withheld
+   * @param heldBack how long a pause may withhold the upload's last bytes, which adds to the
+   *     upload's time
    */
   public static Optional<TargetWarning> run(VaultSession cluster, Link link, Duration heldBack)
       throws InterruptedException {
@@ -44,7 +48,10 @@ public final class UploadCheck {
     return Optional.of(new TargetWarning.SlowUpload(link.sizeBytes(), time, timeout));
   }
 
-  /** Returns the shortest timeout, because a load balancer hides which listener it uses. */
+  /**
+   * Returns the shortest {@code http_read_timeout} of all listeners, because a load balancer hides
+   * which listener it uses. Returns nothing if the configuration can't be read.
+   */
   private static Optional<Duration> readTimeout(VaultSession cluster) throws InterruptedException {
     try {
       JsonObject configuration =

@@ -9,12 +9,13 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * A saved plan as its reviewer has seen it. It limits what a later run may write, and is never a
- * source of values.
+ * A plan that was saved to a file, as its reviewer has seen it. It only limits what a later run may
+ * write. The values to write never come from the file.
  *
- * @param macs for each change, a MAC of the state that it replaces. The file doesn't contain those
- *     states
- * @param excludedInRequest the exclusions that the planner itself applies
+ * @param macs for each change's path, a MAC of the item's state that the change replaces. The file
+ *     doesn't contain those states
+ * @param excludedInRequest the excluded paths that are part of the saved request, and that the
+ *     planner therefore applies itself
  */
 public record ApprovedPlan(
     Plan plan,
@@ -23,14 +24,17 @@ public record ApprovedPlan(
     Set<FullPath> excludedInRequest,
     Optional<String> excludedMac) {
 
-  /** Returns whether version 0.3.0 saved it, which had no MAC for exclusions, and fewer notes. */
+  /**
+   * Returns whether version 0.3.0 of the CLI saved the plan. Such a file has no MAC of its excluded
+   * paths, and lacks some kinds of note.
+   */
   public boolean isLegacy() {
     return excludedMac.isEmpty();
   }
 
   /**
-   * Fails if someone has edited the exclusions: the file could otherwise show a path as excluded
-   * although the plan writes it.
+   * Fails if someone has edited the file's list of excluded paths. An edited file could show a path
+   * as excluded although the plan writes it.
    */
   void requireIntactExclusions(PlanMacs keyed) throws InvalidInputException {
     if (isLegacy()
@@ -44,7 +48,9 @@ public record ApprovedPlan(
   }
 
   /**
-   * Returns whether a version before 0.5 saved it, which didn't list the bindings of created roles.
+   * Returns whether a CLI version before 0.5 saved the plan. Such a file doesn't list the bindings
+   * of the roles that it creates, which are the fields that limit who may log in or what a role may
+   * issue.
    */
   boolean predatesBindings(PlanMacs keyed) {
     return isLegacy()

@@ -9,11 +9,14 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * A fresh plan without the changes that a saved plan doesn't list.
+ * A freshly planned run, limited to the changes that a saved plan lists.
  *
- * @param outdated why the saved plan can't be applied. Unless this is empty, nothing may be written
- * @param unresolved problems of the saved plan that the limited plan no longer shows
- * @param unlisted the other paths that differ, and are left alone
+ * @param outdated the reasons why the saved plan can't be applied. Unless this is empty, nothing
+ *     may be written
+ * @param unresolved the failures in the saved plan that remain, although the limited plan no longer
+ *     shows them
+ * @param unlisted the paths that differ now but that the saved plan doesn't list. The run leaves
+ *     them unchanged
  */
 public record LimitedRun<R>(
     R run, List<Skip> outdated, List<Skip> unresolved, Set<FullPath> unlisted) {

@@ -12,8 +12,8 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
 /**
- * Ties each change of a saved plan to the values that it replaces. With a plain hash, a reader of
- * the file could guess weak passwords.
+ * Computes the MACs that tie each change of a saved plan to the values that the change replaces.
+ * With a plain hash instead of a MAC, a reader of the file could guess weak passwords.
  */
 public final class PlanMacs {
   private final byte[] key;
@@ -23,11 +23,12 @@ public final class PlanMacs {
   }
 
   /**
-   * The snapshots and the request determine the wanted state, so the key depends on both.
+   * Derives the MAC key from a snapshot's keyring. The snapshots and the request determine what the
+   * plan writes, so the MAC key depends on both.
    *
-   * @param snapshots their SHA-256 hashes
-   * @param isLegacy see {@link ApprovedPlan#isLegacy}. A newer file can't pass for such a file,
-   *     because its key differs
+   * @param snapshots the SHA-256 hashes of the plan's snapshots
+   * @param isLegacy whether version 0.3.0 saved the plan (see {@link ApprovedPlan#isLegacy}). The
+   *     MAC key depends on this too, so a newer file can't be passed off as a legacy file
    */
   public static PlanMacs of(
       Keyring keyring, List<String> snapshots, JsonObject request, boolean isLegacy) {
@@ -43,14 +44,18 @@ public final class PlanMacs {
   }
 
   /**
-   * Returns the MAC of the excluded paths. The MAC also proves that the file lists bindings, so
-   * nobody can remove them and pass the file off as an older one.
+   * Returns the MAC of the excluded paths. The MAC also marks the file as one that lists the
+   * bindings of created roles (their limits on logins and on what they issue), so nobody can remove
+   * those and pass the file off as an older one.
    */
   public String ofExclusions(Collection<FullPath> paths) {
     return of(exclusions(paths) + " with bindings");
   }
 
-  /** Returns the MAC of version 0.4, whose files don't list the bindings of created roles. */
+  /**
+   * Returns the MAC of the excluded paths as version 0.4 of the CLI computed it. That version's
+   * files don't list the bindings of created roles.
+   */
   String ofExclusionsWithoutBindings(Collection<FullPath> paths) {
     return of(exclusions(paths));
   }

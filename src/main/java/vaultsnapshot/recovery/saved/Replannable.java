@@ -6,7 +6,8 @@ import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Plan;
 
 /**
- * A fresh plan that a saved one can limit.
+ * A freshly planned run that can be planned again with fewer changes, in order to limit it to a
+ * saved plan.
  *
  * @param <R> the implementing type
  */
@@ -16,6 +17,6 @@ public interface Replannable<R> {
 
   ComparedPaths coverage();
 
-  /** Plans again without the changes at exactly these paths. */
+  /** Plans the run again, leaving out the changes at exactly these paths. */
   R withholding(PathsLeftOut paths) throws IOException, InterruptedException;
 }

@@ -22,12 +22,16 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Answers whether the reviewer of a saved plan has seen a fact of a fresh plan. The answer is no,
- * unless the file has the fact with its values, or this class makes an exception. A fresh plan may
- * have fewer facts, as after an interrupted run.
+ * Decides whether the reviewer of a saved plan has seen a fact of a fresh plan, such as a changed
+ * field or a note. A fact counts as reviewed only if the file has it with the same values, or if
+ * this class exempts it. A fresh plan may have fewer facts than the file, for example after an
+ * interrupted run.
  */
 final class ReviewedFacts {
-  /** The notes that follow from an item's state, which the MAC covers. */
+  /**
+   * The notes that need no review, because they follow from the item's current state, which the
+   * saved MAC already covers.
+   */
   private static final Set<Note.Code> IGNORED =
       Set.of(
           SideEffect.KEEPS_VERSION,
@@ -36,15 +40,15 @@ final class ReviewedFacts {
           SideEffect.HAS_NO_VERSION);
 
   /**
-   * The notes that describe the token that applies the plan, or a login that the snapshot already
-   * had.
+   * The notes that need no review, because they only say what the current token can't read, or that
+   * a group regains members that it already had in the snapshot.
    */
   private static final Set<Note.Code> HARMLESS =
       Set.of(Omission.UNREADABLE_LIMITS, SideEffect.REGAINS_ALIAS_MEMBERS);
 
   /**
-   * The notes whose values aren't compared, because they are wording, or counts that change all the
-   * time.
+   * The notes whose values aren't compared with the saved plan, because the values are error
+   * messages, or counts that change all the time.
    */
   private static final Set<Note.Code> WITH_ANY_VALUES =
       Set.of(
@@ -87,7 +91,8 @@ final class ReviewedFacts {
     return hasListedState(listed, fresh)
         && listed.access().isPresent() == fresh.access().isPresent()
         && secretIds(listed).containsAll(secretIds(fresh))
-        // Even in a legacy file, an approved undelete doesn't approve a new version.
+        // A change that was approved as an undelete must still be one, and not write a new version
+        // instead. This also applies to files from version 0.3.0.
         && (fresh.has(SideEffect.UNDELETES) || !listed.has(SideEffect.UNDELETES))
         && coversFields(listed, fresh)
         && fresh.notes().stream()
@@ -98,8 +103,9 @@ final class ReviewedFacts {
   }
 
   /**
-   * Returns whether the item's state matches the saved MAC. A secret with the wanted metadata but
-   * no version also matches a change that was saved for a missing secret.
+   * Returns whether the item's current state matches the MAC in the saved plan. An interrupted run
+   * can leave a KV secret with its metadata but no version, so that state also matches a change
+   * that was saved for a missing secret.
    */
   private boolean hasListedState(PlannedChange listed, PlannedChange fresh) {
     String mac = saved.macs().get(listed.path());
@@ -116,7 +122,8 @@ final class ReviewedFacts {
   private boolean coversFields(PlannedChange listed, PlannedChange fresh) {
     Map<String, List<FieldDiff>> byName =
         listed.fields().stream().collect(Collectors.groupingBy(FieldDiff::name));
-    // A recreated role's bindings come from the snapshot, which the MAC covers.
+    // Files from before version 0.5 don't list the bindings of a recreated role, so don't require
+    // them. The bindings come from the snapshot, which the MAC covers.
     boolean ignoresBindings = predatesBindings && fresh.action() != PlannedChange.Action.UPDATE;
     return fresh.fields().stream()
         .filter(field -> !(ignoresBindings && FieldDiffs.isBinding(field)))
@@ -136,7 +143,10 @@ final class ReviewedFacts {
     return Set.copyOf(all).containsAll(some);
   }
 
-  /** Returns what a change would now do in addition, which explains why it is out of date. */
+  /**
+   * Returns the notes of a fresh change that the saved plan lacks. They explain to the user why the
+   * saved plan is outdated.
+   */
   List<Note> newNotes(PlannedChange fresh) {
     return fresh.notes().stream().filter(note -> !cover(fresh.path(), note)).toList();
   }
@@ -159,16 +169,18 @@ final class ReviewedFacts {
   }
 
   private static boolean hasValues(Note listed, Note fresh) {
-    // The plan shows only this note's first value, so the whole note must match.
+    // WITHOUT_ITEMS must match exactly. The plan shows only its first value, so a further value in
+    // the file would approve something that the reviewer hasn't seen.
     return fresh.is(SideEffect.WITHOUT_ITEMS)
         ? listed.equals(fresh)
         : WITH_ANY_VALUES.contains(fresh.code()) || includes(listed.values(), fresh.values());
   }
 
   /**
-   * A notice about a new or different mount must have been reviewed, because that mount can have
-   * different readers. A reviewed new mount covers both, because an interrupted run may have
-   * enabled it.
+   * Returns whether a notice of the fresh plan was reviewed or needs no review. Two notices need
+   * review, because the mount can have different readers: that the run enables a new mount, and
+   * that it writes to a different mount than the snapshot's. A saved notice about a new mount
+   * covers both, because an interrupted run may have enabled that mount.
    */
   boolean coverNotice(Note fresh) {
     return !(fresh.is(Notice.ENABLES_ENGINE) || fresh.is(Notice.DIFFERENT_ENGINE))

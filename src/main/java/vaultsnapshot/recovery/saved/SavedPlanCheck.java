@@ -36,7 +36,9 @@ public final class SavedPlanCheck {
   private final Map<FullPath, PlannedChange> listed = new HashMap<>();
 
   /**
-   * @throws InvalidInputException if the file's exclusions were edited
+   * Prepares the comparison with a saved plan.
+   *
+   * @throws InvalidInputException if the file's list of excluded paths was edited
    */
   public SavedPlanCheck(ApprovedPlan saved, PlanMacs macs, boolean isUndo)
       throws InvalidInputException {
@@ -46,14 +48,18 @@ public final class SavedPlanCheck {
     saved.plan().changes().forEach(change -> listed.put(change.path(), change));
   }
 
-  /** Returns the differences that the saved plan doesn't cover. The run must leave them alone. */
+  /**
+   * Returns the paths that the fresh plan would change or fail on, but that the saved plan doesn't
+   * list. The run must leave them unchanged.
+   */
   public PathsLeftOut findUnlisted(Plan fresh) {
     Set<FullPath> unlisted = differences(fresh, Skip::isFailure);
     unlisted.removeAll(listed.keySet());
     Set<FullPath> excluded = new HashSet<>(unlisted);
     excluded.retainAll(saved.excluded());
     unlisted.removeAll(excluded);
-    // A listed conflict stays a conflict if its item is edited again.
+    // A path that already failed in the saved plan doesn't count as unlisted just because it now
+    // fails for another reason, for example after a further edit.
     Set<FullPath> stillFailing =
         saved.plan().failures().stream()
             .map(Skip::path)
@@ -64,8 +70,8 @@ public final class SavedPlanCheck {
   }
 
   /**
-   * Returns the listed problems that remain because the file doesn't approve the change that is now
-   * possible.
+   * Returns the saved plan's failures that the fresh plan could now fix with a write. They remain
+   * failures, because the file doesn't approve that write.
    */
   public List<Skip> findUnresolved(PathsLeftOut withheld) {
     return saved.plan().failures().stream()
@@ -76,11 +82,12 @@ public final class SavedPlanCheck {
   }
 
   /**
-   * Returns why the saved plan can't be applied.
+   * Returns the reasons why the saved plan can't be applied, or an empty list if it is still
+   * current.
    *
-   * @param fresh the plan for the whole request
-   * @param coverage that of the fresh plan
-   * @param limited the plan without the unlisted paths
+   * @param fresh the fresh plan for the whole request
+   * @param coverage the paths that were compared to make the fresh plan
+   * @param limited the fresh plan without the paths that the saved plan doesn't list
    */
   public List<Skip> findOutdated(Plan fresh, ComparedPaths coverage, Plan limited)
       throws IOException, InterruptedException {
@@ -100,7 +107,8 @@ public final class SavedPlanCheck {
       if (listed.containsKey(skip.path())
           && skip.category() != Category.BLOCKER
           && !isExpected(skip)) {
-        // If only the limited plan lacks the change, keep the earlier, more precise reason.
+        // If the full fresh plan still has this change and only the limited plan skips it, keep the
+        // reason that was found above, which is more precise.
         found.merge(
             skip.path(),
             Problem.CHANGED_SINCE_SAVED,
@@ -132,8 +140,9 @@ public final class SavedPlanCheck {
   }
 
   /**
-   * Returns the saved changes that the limited plan lacks, but that aren't proven done. One is done
-   * only if the planner compared its path and found no difference.
+   * Returns the paths of the saved changes that the limited plan lacks, although nothing proves
+   * that they were already applied. A change counts as applied only if the planner compared its
+   * path and found no difference.
    */
   private List<FullPath> findUnverified(
       Collection<PlannedChange> vanished, Plan fresh, ComparedPaths coverage)
@@ -155,7 +164,8 @@ public final class SavedPlanCheck {
     List<FullPath> unverified = new ArrayList<>();
     for (PlannedChange change : vanished) {
       FullPath path = afterMoves(change.path(), moves);
-      // Only a whole-mount change covers items that the plan doesn't list individually.
+      // A change that recovers a whole mount also covers the items in it, which the plan doesn't
+      // list. So it counts as applied only if no unreviewed item in the mount differs.
       boolean promisesContents = change.has(SideEffect.WHOLE_MOUNT);
       if (differing.contains(path)
           || differing.contains(change.path())
@@ -168,7 +178,10 @@ public final class SavedPlanCheck {
     return unverified;
   }
 
-  /** {@code recover} lists an item under the path that its mount has before it moves back. */
+  /**
+   * Returns the path that an item has after these mount moves. For a mount that {@code recover}
+   * moves back, a plan lists the items under the mount's path before the move.
+   */
   private static FullPath afterMoves(FullPath path, List<PlannedChange> moves) {
     for (PlannedChange move : moves) {
       for (Note note : move.notes()) {
@@ -183,7 +196,11 @@ public final class SavedPlanCheck {
     return path;
   }
 
-  /** Returns the paths that a plan writes, or skips for a new reason. */
+  /**
+   * Returns the paths that a plan writes, or skips for a reason that the saved plan doesn't list.
+   *
+   * @param counts selects the skips to consider
+   */
   private Set<FullPath> differences(Plan plan, Predicate<Skip> counts) {
     return Stream.concat(
             plan.changes().stream().filter(change -> !isFollowUp(change)).map(PlannedChange::path),
@@ -196,7 +213,11 @@ public final class SavedPlanCheck {
         .collect(Collectors.toCollection(HashSet::new));
   }
 
-  /** Returns whether a skip of a listed path was reviewed, or is what its finished write leaves. */
+  /**
+   * Returns whether the fresh plan may skip a path for which the saved plan has a change. Each
+   * reason for the skip must have been reviewed, or be a normal result of having applied that
+   * change.
+   */
   private boolean isExpected(Skip skip) {
     PlannedChange change = Objects.requireNonNull(listed.get(skip.path()));
     return skip.reasons().stream()
@@ -208,16 +229,21 @@ public final class SavedPlanCheck {
                   case Omission.ALIAS_IDS -> change.changes("aliases");
                   case Omission.SCHEDULED_DELETION -> change.has(SideEffect.DELETED_AFTER);
                   case MergeSkipReason.KEPT_CREDENTIALS -> change.has(SideEffect.ROTATES_PASSWORD);
-                  // These omissions only appear once the item exists.
+                  // These notes appear only once the item exists, so they are expected after its
+                  // creation.
                   case Omission.UNSUPPORTED_FIELDS, Omission.UNREADABLE_TUNING ->
                       change.action() == Action.CREATE;
-                  // A plan doesn't list an item as new while it has a change.
+                  // A plan doesn't report an item as added while it also changes that item, so this
+                  // note can first appear after the change was applied.
                   case Omission.ADDED -> change.action() != Action.CREATE;
                   default -> false;
                 });
   }
 
-  /** Returns whether a change only completes a listed one. */
+  /**
+   * Returns whether a change only completes a change in the saved plan, and so needs no approval of
+   * its own. An example is a CRL rebuild that an interrupted run didn't get to.
+   */
   private boolean isFollowUp(PlannedChange change) {
     if (saved.excluded().contains(change.path())) {
       return false;
@@ -225,7 +251,8 @@ public final class SavedPlanCheck {
     if (change.isFollowUp()) {
       return change.path().withFolders().stream().anyMatch(listed::containsKey);
     }
-    // A bad delete_version_after goes on scheduling deletions while its revert is reviewed.
+    // A wrong delete_version_after keeps scheduling deletions while the plan that reverts it is
+    // being reviewed. So an approved revert of that setting also approves undeleting versions.
     return change.action() == Action.UPDATE
         && change.fields().isEmpty()
         && change.sideEffects().toList().equals(List.of(SideEffect.UNDELETES_VERSIONS))

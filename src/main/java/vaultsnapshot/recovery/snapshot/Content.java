@@ -10,7 +10,7 @@ import java.io.IOException;
 public interface Content<T> {
   T read() throws IOException;
 
-  /** Receives contents with their names, one at a time. */
+  /** Receives items one at a time, each as its name and its lazily read content. */
   @FunctionalInterface
   interface Visitor<T> {
     void accept(String name, Content<T> content) throws IOException, InterruptedException;

@@ -10,7 +10,7 @@ public record FullPath(String text) implements Comparable<FullPath> {
   /**
    * Returns the full path for a path that is relative to a namespace.
    *
-   * @param namespace without a slash at its end; empty for the root namespace
+   * @param namespace the namespace's path without a trailing slash; empty for the root namespace
    */
   public static FullPath of(String namespace, String path) {
     return new FullPath(namespace.isEmpty() ? path : namespace + "/" + path);

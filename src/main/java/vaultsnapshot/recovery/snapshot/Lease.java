@@ -7,12 +7,13 @@ import java.util.Optional;
  * The lease of a dynamic secret or of a token. It contains no secret, but its strings are
  * user-supplied.
  *
- * @param namespace with a slash at its end; empty for the root namespace
- * @param id what {@code vault lease lookup} and {@code revoke} accept in that namespace. A token's
- *     ID ends with a salted hash of the token
- * @param loginRole the role of a token whose path doesn't name it, as with AppRole
- * @param end empty if it never expires
- * @param isRenewable whether a client may extend it. Its maximum TTL can still forbid that
+ * @param namespace the namespace's path with a trailing slash; empty for the root namespace
+ * @param id the lease ID, as {@code vault lease lookup} and {@code revoke} accept it in that
+ *     namespace. A token's lease ID ends with a salted hash of the token
+ * @param loginRole the role that a token logged in with, if known. Some login paths, such as
+ *     AppRole's, don't name the role
+ * @param end when the lease expires; empty if it never does
+ * @param isRenewable whether a client may extend the lease. Its maximum TTL can still forbid that
  */
 public record Lease(
     boolean isToken,
@@ -37,7 +38,7 @@ public record Lease(
     return path() + loginRole.map(name -> " (role " + name + ")").orElse("");
   }
 
-  /** Returns whether the lease has expired at this time, unless a client renews it. */
+  /** Returns whether the lease will have expired by the given time, unless a client renews it. */
   public boolean endsBy(Instant time) {
     return end.filter(last -> !last.isAfter(time)).isPresent();
   }

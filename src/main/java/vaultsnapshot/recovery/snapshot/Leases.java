@@ -47,14 +47,14 @@ public final class Leases {
     JsonObject options = login.orElseGet(() -> Json.objectOrEmpty(stored, "secret"));
     Optional<Instant> end;
     try {
-      // Go's zero time, in the year 1, stands for "never".
+      // Treat Go's zero time, in the year 1, as "never expires".
       end =
           Optional.of(Instant.parse(Json.text(stored, "expire_time").orElse("")))
               .filter(Instant.EPOCH::isBefore);
     } catch (DateTimeParseException quotesContent) {
       throw StoredJson.unknownForm(name);
     }
-    // Vault keeps an irrevocable lease, but never renews it.
+    // Vault keeps a lease that it failed to revoke, but never renews it, so it isn't renewable.
     boolean isIrrevocable = !Json.text(stored, "revokeErr").orElse("").isEmpty();
     return new Lease(
         login.isPresent(),
@@ -65,10 +65,14 @@ public final class Leases {
         Json.flag(options, "renewable").orElse(false) && end.isPresent() && !isIrrevocable);
   }
 
-  /** Vault can leave {@code login_role} empty. Most auth methods add the role as metadata. */
+  /**
+   * Returns the role that a token logged in with. Vault can leave {@code login_role} empty, so this
+   * falls back to the token's metadata, where most auth methods put the role.
+   */
   private static Optional<String> loginRole(JsonObject stored, JsonObject auth) {
     JsonObject metadata = Json.objectOrEmpty(auth, "metadata");
-    // Tokens from auth/token/ have user-supplied metadata, and their path already names the role.
+    // Report no role for tokens from auth/token/. Their metadata is user-supplied, and their path
+    // already names the role.
     boolean isAuthMethod = !Json.text(stored, "path").orElse("").startsWith("auth/token/");
     return Stream.of(
             Json.text(stored, "login_role"),

@@ -15,8 +15,8 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 /**
  * A secrets engine or auth method of a snapshot.
  *
- * @param table the mount table that lists it, such as {@code core/mounts}
- * @param description its entry in that table, with all settings
+ * @param table the mount table that lists the mount, such as {@code core/mounts}
+ * @param description the mount's entry in that table, with all settings
  */
 public record Mount(String table, JsonObject description) {
   public static final String KV_V1 = "KV v1";
@@ -53,10 +53,10 @@ public record Mount(String table, JsonObject description) {
           "approle");
 
   /**
-   * Reads a mount from the mount table stored at {@code key}. Its JSON is kept whole, because it is
-   * written to other snapshots.
+   * Reads a mount from the mount table at the storage key {@code key}. The mount's JSON is kept
+   * whole, because it may be written to other snapshots.
    *
-   * @throws ExplainedException if it lacks a field that the methods here need
+   * @throws ExplainedException if the mount lacks a field that this class needs
    */
   static Mount read(String key, String table, JsonObject description) throws ExplainedException {
     Mount mount = new Mount(table, description);
@@ -72,7 +72,10 @@ public record Mount(String table, JsonObject description) {
     return Json.text(description, field).orElse("");
   }
 
-  /** Returns the UUID of the subprefix in which KV v2 stores its data, inside {@link #folder}. */
+  /**
+   * Returns the mount's {@code backend_aware_uuid}. KV v2 stores its data under a storage prefix
+   * with this name, inside the mount's own storage prefix ({@link #folder}).
+   */
   public String backendUuid() {
     return text("backend_aware_uuid");
   }
@@ -123,7 +126,8 @@ public record Mount(String table, JsonObject description) {
 
   /** Returns the catalog path of the mount's plugin, such as {@code auth/ldap}. */
   public String plugin() {
-    // Before Vault 1.0, all external plugins had the type "plugin".
+    // Before Vault 1.0, all external plugins had the type "plugin", and their name was in the
+    // mount's config.
     String name =
         Json.object(description, "config")
             .flatMap(config -> Json.text(config, "plugin_name"))
@@ -164,7 +168,8 @@ public record Mount(String table, JsonObject description) {
    * creates itself.
    */
   public boolean hasUserData() {
-    // Vault 2.0 Community has an agent registry, but no way to use it.
+    // The agent registry counts as internal too: Vault 2.0 Community has that mount, but no way to
+    // use it.
     return !Set.of("system", "identity", "cubbyhole", "agent_registry").contains(rootType());
   }
 
@@ -217,7 +222,10 @@ public record Mount(String table, JsonObject description) {
         : stored;
   }
 
-  /** Returns whether the mount is outside all namespaces of Vault Enterprise. */
+  /**
+   * Returns whether the mount belongs to the root namespace according to its {@code namespace_id},
+   * which Vault Enterprise sets for mounts in other namespaces.
+   */
   boolean isInRootNamespace() {
     return Set.of("", "root").contains(Json.text(description, "namespace_id").orElse(""));
   }
@@ -237,12 +245,13 @@ public record Mount(String table, JsonObject description) {
    * @param key the storage key, relative to the mount's prefix
    */
   public boolean isOwnWork(String key) {
-    // In KV and cubbyhole mounts, users choose the keys.
+    // In KV and cubbyhole mounts, users choose the storage keys, so a secret could match the
+    // pattern by accident.
     return !Set.of("kv", "generic", "cubbyhole").contains(type())
         && OWN_WORK.matcher(key).lookingAt();
   }
 
-  /** Leaves out the settings, which can contain passwords. */
+  /** Returns only the mount table's name, because the mount's settings can contain passwords. */
   @Override
   public String toString() {
     return table;

@@ -23,7 +23,6 @@ public record MountTables(OpenSnapshot snapshot, String folder) {
   public static final List<String> TABLES =
       List.of("core/mounts", "core/local-mounts", "core/auth", "core/local-auth");
 
-  /** Returns all mounts. */
   public List<Mount> mounts() throws IOException {
     List<Mount> mounts = new ArrayList<>();
     for (String table : TABLES) {
@@ -32,7 +31,10 @@ public record MountTables(OpenSnapshot snapshot, String folder) {
     return mounts;
   }
 
-  /** Returns whether each mount table is stored as a single entry, which is Vault's format. */
+  /**
+   * Returns whether each mount table is stored as a single entry, as Vault does, instead of one
+   * entry per mount.
+   */
   public boolean haveVaultsForm() {
     return haveVaultsForm(snapshot.entries().keySet());
   }

@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.snapshot.storage.Keyring;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
- * The secrets engines of one namespace in a snapshot, and their decrypted entries.
+ * The mounts of one namespace in a snapshot, and their decrypted storage entries.
  *
  * <p>OpenBao repeats the structure of the whole snapshot below {@code namespaces/UUID/}.
  */
@@ -26,8 +26,8 @@ public final class Namespace {
   public static final String LIST = "core/namespaces/";
 
   /**
-   * OpenBao stores workflows outside the {@code sys/} storage prefix, although their API paths are
-   * under {@code sys/}.
+   * The storage prefix of OpenBao's workflows within a namespace. It is outside {@code sys/},
+   * although the workflows' API paths are under {@code sys/}.
    */
   public static final String WORKFLOWS = "workflows/";
 
@@ -43,16 +43,18 @@ public final class Namespace {
     this.mounts =
         new MountTables(snapshot, folder)
             .mounts().stream()
-                // Vault keeps the mounts of all namespaces in one table.
+                // Vault Enterprise keeps the mounts of all namespaces in the root namespace's
+                // table, so leave out those of other namespaces.
                 .filter(mount -> !folder.isEmpty() || mount.isInRootNamespace())
                 .toList();
   }
 
   /**
-   * Finds a namespace.
+   * Finds a namespace in a snapshot.
    *
-   * @param path without a slash at its end; empty for the root namespace
-   * @throws IOException if the snapshot doesn't have it, or if the cluster's keys don't open it
+   * @param path the namespace's path without a trailing slash; empty for the root namespace
+   * @throws IOException if the snapshot doesn't have the namespace, or the namespace has its own
+   *     unseal keys
    */
   static Namespace find(OpenSnapshot snapshot, String path) throws IOException {
     if (path.isEmpty()) {
@@ -74,8 +76,8 @@ public final class Namespace {
   }
 
   /**
-   * Returns each namespace's storage prefix by path, except for the descendants of a namespace with
-   * its own unseal keys.
+   * Returns the storage prefix of each namespace, by its path with a trailing slash. Leaves out the
+   * root namespace, and the descendants of a namespace with its own unseal keys.
    */
   public static Map<String, String> folders(OpenSnapshot snapshot) throws IOException {
     return snapshot.namespaceFolders().of(snapshot);
@@ -99,7 +101,10 @@ public final class Namespace {
     return locked;
   }
 
-  /** OpenBao doesn't store that a namespace is locked, but only the key that unlocks it. */
+  /**
+   * Returns whether a namespace's record shows that its API is locked. OpenBao stores no flag for
+   * that, only the key that unlocks the namespace.
+   */
   public static boolean isLocked(JsonObject stored) {
     return !Json.text(stored, "unlock_key").orElse("").isEmpty();
   }
@@ -125,8 +130,9 @@ public final class Namespace {
   }
 
   /**
-   * Returns whether a namespace is tainted, given the storage key of its record in its parent's
-   * {@link #LIST}.
+   * Returns whether a namespace is being deleted, which OpenBao marks as tainted.
+   *
+   * @param key the storage key of the namespace's record, under its parent's {@link #LIST} prefix
    */
   public static boolean isBeingDeleted(OpenSnapshot snapshot, String key) {
     try {
@@ -149,7 +155,6 @@ public final class Namespace {
     return snapshot;
   }
 
-  /** Returns the secrets engines and auth methods. */
   public List<Mount> mounts() {
     return mounts;
   }
@@ -228,7 +233,10 @@ public final class Namespace {
             .formatted(Printable.line(new NamespacedMount(path, mount).pathText())));
   }
 
-  /** OpenBao lists a mount in both namespaces while it moves the entries between them. */
+  /**
+   * Returns whether another namespace lists the same mount. OpenBao lists a mount in both
+   * namespaces while it moves the mount's entries from one to the other.
+   */
   private boolean isAlsoInAnotherNamespace(Mount mount) {
     String end = "/" + mount.uuid();
     return snapshot.entries().keySet().stream()
@@ -249,7 +257,7 @@ public final class Namespace {
     return true;
   }
 
-  /** Returns the policies by their names. */
+  /** Returns the namespace's ACL policies by name. */
   public Map<String, JsonObject> policies() throws IOException {
     return read(folder + "sys/policy/", Pattern.compile(".+"));
   }

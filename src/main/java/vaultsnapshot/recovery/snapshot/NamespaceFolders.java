@@ -16,7 +16,8 @@ public final class NamespaceFolders {
   private record Stored(String uuid, String path) {}
 
   /**
-   * Returns the namespaces' storage prefixes by path, except below a namespace with its own keys.
+   * Returns the storage prefix of each namespace, by its path with a trailing slash. Leaves out the
+   * root namespace, and the descendants of a namespace with its own unseal keys.
    */
   synchronized Map<String, String> of(OpenSnapshot snapshot) throws IOException {
     if (byPath == null) {

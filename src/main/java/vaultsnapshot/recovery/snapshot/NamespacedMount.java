@@ -5,7 +5,7 @@ import vaultsnapshot.core.text.Json;
 /**
  * A secrets engine or auth method in its namespace.
  *
- * @param namespace without a slash at its end; empty for the root namespace
+ * @param namespace the namespace's path without a trailing slash; empty for the root namespace
  */
 public record NamespacedMount(String namespace, Mount entry) {
   /**

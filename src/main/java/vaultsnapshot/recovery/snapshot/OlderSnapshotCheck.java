@@ -12,34 +12,41 @@ import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
 /**
- * Checks the sealed checksums of a snapshot that is opened with its cluster's current keys.
+ * Checks the sealed checksums of an older snapshot that is decrypted with the keyring of a newer
+ * snapshot of its cluster.
  *
  * <p>A forger can remove entries and change the unencrypted ones, which identify the seal. A seal
- * key is therefore trusted only if the current snapshot shows that it belongs to the cluster.
+ * key is therefore trusted only if the newer snapshot shows that it belongs to the cluster.
  *
- * @param opened the older snapshot with the current keyring
- * @param external the keys outside the cluster, such as those in KMS
+ * @param opened the older snapshot, opened with the newer snapshot's keyring
+ * @param current the newer snapshot
+ * @param external the access to seal keys outside the cluster, such as KMS keys
  */
 record OlderSnapshotCheck(
     SealedSnapshot older, OpenSnapshot opened, OpenSnapshot current, SealKeyUnwrapper external) {
 
-  /** The combined unseal keys, encrypted with the keyring. Each rekey replaces them. */
+  /**
+   * The storage key of the entry that holds the combined Shamir unseal key, encrypted with the
+   * keyring. Each rekey replaces it.
+   */
   private static final String SHAMIR_KEY = "core/shamir-kek";
 
   /**
-   * The root key, encrypted with the keyring. Before Vault 1.3, the root key was the combined
-   * unseal keys.
+   * The storage key of the entry that holds a copy of the root key, encrypted with the keyring.
+   * Before Vault 1.3, the root key was the combined unseal key.
    */
   private static final String ROOT_KEY_COPY = "core/master";
 
   /**
-   * Returns true if the cluster wrote the archive, and false if no available key can prove it.
+   * Returns true if the cluster wrote the archive, and false if no available seal key can prove it.
    *
-   * @throws IOException if the archive was changed, or lacks a key that it should have
+   * @throws IOException if the archive was changed, or lacks the seal key that is needed to verify
+   *     it
    */
   boolean isAuthentic() throws IOException {
     SealedChecksums checksums = older.checksums();
-    // After a static seal's key rotation, the user has entered both the old and the new key.
+    // Also try each key that the user entered. After a static seal's key rotation, those are the
+    // old and the new key.
     if (checksums.areSealedWith(current.sealKey())
         || current.unsealKeys().stream().anyMatch(checksums::areSealedWith)
         || isSealedWithItsOwnShamirKey()) {
@@ -48,7 +55,8 @@ record OlderSnapshotCheck(
     Seal ofRootKey = older.seal();
     Seal ofChecksums = older.sealOfChecksums();
     if (checksums.message().needsService() && isPresent(ofChecksums)) {
-      // A transit ciphertext doesn't identify its key, so a wrong key isn't evidence of tampering.
+      // A transit ciphertext doesn't identify its transit key, so a failed decryption may only mean
+      // a wrong configuration. Report that instead of tampering.
       if (checksums.message().isTransit() && !older.rootKeyMessage().isOpenedBy(external)) {
         throw new UnavailableKeyException(external.wrongKeyAdvice());
       }
@@ -65,8 +73,9 @@ record OlderSnapshotCheck(
     if (ofRootKey.isShamir() || isPresent(ofRootKey) || !ofRootKey.hasKeyOf(ofChecksums)) {
       throw SealedChecksums.changed();
     }
-    // A cluster that migrated to a Shamir seal stores no copy of the combined key, so a matching
-    // copy rules out a migration.
+    // Find out whether the cluster has always had a Shamir seal, in which case it can't have
+    // written a snapshot with another seal. A cluster that migrated to Shamir stores no copy of the
+    // combined unseal key, so a matching copy rules out a migration.
     boolean neverMigrated =
         current.content(SHAMIR_KEY).filter(k -> Arrays.equals(k, current.sealKey())).isPresent();
     try {
@@ -74,8 +83,8 @@ record OlderSnapshotCheck(
         return true;
       }
     } catch (UnavailableKeyException deletedOrDenied) {
-      // After a restore into a new cluster, a spare key can prove that the seal key belonged to the
-      // cluster.
+      // Rethrow so that the caller can try a spare key. After a restore into a new cluster, a spare
+      // key can prove that the unavailable KMS key belonged to the source cluster.
       if (neverMigrated && ofRootKey.allowsSpareKey()) {
         throw deletedOrDenied;
       }
@@ -102,8 +111,9 @@ record OlderSnapshotCheck(
   }
 
   /**
-   * Checks the snapshot with the seal key that it names. A forger can own a KMS key too, so that
-   * key must also decrypt a keyring of this cluster.
+   * Returns whether the older snapshot verifies with the external seal key that it names, which the
+   * cluster no longer uses. A forger can own a KMS key too, so that key must also decrypt a keyring
+   * of this cluster.
    */
   private boolean isSealedWithFormerKey() throws IOException {
     if (!older.checksums().message().needsService()) {
@@ -115,8 +125,8 @@ record OlderSnapshotCheck(
       }
       return true;
     } catch (WrongKeyException notItsKey) {
-      // A transit ciphertext doesn't identify its key, so the user may just have configured a
-      // different one.
+      // This isn't evidence of tampering. A transit ciphertext doesn't identify its transit key, so
+      // the user may just have configured a different one.
       return false;
     }
   }

@@ -26,15 +26,18 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 /**
  * An unsealed snapshot: its keyring is decrypted, so its records can be read.
  *
- * @param entries the entries that describe the cluster and its seal, as they are stored
- * @param rootKeys the content of the entry {@value SealedSnapshot#ROOT_KEY}
- * @param rootKeyMessage that entry's message, which the seal encrypted
- * @param sealKey the AES key of that message; empty with a transit seal or a spare key
- * @param unsealKeys the keys that the user entered; none with KMS
- * @param unwrapper the seal's key, for other messages that contain an encrypted AES key
- * @param seals the seal of the root key, and that of the checksums
+ * @param entries the storage entries that describe the cluster and its seal, mostly under
+ *     {@code core/}, by storage key. They are kept in memory as stored, without decryption
+ * @param rootKeys the decrypted content of the entry {@value SealedSnapshot#ROOT_KEY}, which is a
+ *     JSON array with the root key
+ * @param rootKeyMessage that entry as the seal encrypted it
+ * @param sealKey the AES key that decrypts that entry; empty with a transit seal or a spare key
+ * @param unsealKeys the unseal or static seal keys that the user entered; empty with KMS
+ * @param unwrapper the access to the seal's external key, for decrypting other data that the seal
+ *     encrypted
+ * @param seals the seal that encrypted the root key, and the seal that encrypted the checksums
  * @param isAuthentic whether the sealed checksums show that the cluster wrote the archive. It is
- *     false if they name a key that isn't available, or isn't known to be the cluster's
+ *     false if they name a seal key that isn't available, or isn't known to be the cluster's
  */
 @SuppressWarnings("ArrayRecordComponent") // Keys are kept in arrays, so that they can be zeroed.
 public record OpenSnapshot(
@@ -77,7 +80,10 @@ public record OpenSnapshot(
         new NamespaceFolders());
   }
 
-  /** Opens another snapshot of the cluster with a copy of these keys. */
+  /**
+   * Opens another snapshot of the same cluster with a copy of this snapshot's keyring and seal
+   * keys.
+   */
   OpenSnapshot keysFor(
       SealedSnapshot.Archive other, SortedMap<String, byte[]> itsEntries, boolean isAuthentic) {
     return new OpenSnapshot(
@@ -98,12 +104,16 @@ public record OpenSnapshot(
    * keyring taken from a newer snapshot can lack some after a rollback.
    */
   public boolean hasNewestKey() {
-    // A server encrypts its copy of the root key again after each rotation.
+    // Test with the stored copy of the root key, because a server encrypts that copy with the
+    // newest encryption key after each rotation.
     String copy = entries.containsKey("core/root-key") ? "core/root-key" : "core/master";
     return keyring.canDecrypt(copy, entries.getOrDefault(copy, new byte[0]));
   }
 
-  /** Encrypts as the cluster's seal does. A spare key can't do that. */
+  /**
+   * Encrypts content with the cluster's seal key, as the server does. Fails if the snapshot was
+   * opened with a spare key, which doesn't provide the seal key.
+   */
   public byte[] seal(byte[] content) throws IOException {
     if (sealKey.length == 0 && !rootKeyMessage.isTransit()) {
       throw new UnavailableKeyException(
@@ -112,7 +122,7 @@ public record OpenSnapshot(
     return unwrapper.encrypt(rootKeyMessage, content, sealKey).bytes();
   }
 
-  /** Returns all secrets engines and auth methods. */
+  /** Returns the secrets engines and auth methods in the root namespace's mount tables. */
   public List<Mount> mounts() throws IOException {
     return new MountTables(this, "").mounts();
   }
@@ -120,23 +130,28 @@ public record OpenSnapshot(
   /**
    * Returns the data of a namespace.
    *
-   * @param path without a slash at its end; empty for the root namespace
-   * @throws IOException if the snapshot doesn't have it, or if the cluster's keys don't open it
+   * @param path the namespace's path without a trailing slash; empty for the root namespace
+   * @throws IOException if the snapshot doesn't have the namespace, or the namespace has its own
+   *     unseal keys
    */
   public Namespace namespace(String path) throws IOException {
     return Namespace.find(this, path);
   }
 
-  /** Returns the paths of all namespaces except the root namespace. */
+  /**
+   * Returns the paths of the namespaces, each with a trailing slash. Leaves out the root namespace,
+   * and the descendants of a namespace with its own unseal keys.
+   */
   public Set<String> namespaces() throws IOException {
     return Namespace.folders(this).keySet();
   }
 
   /**
-   * Returns the leading part of a path that names namespaces, with a trailing slash, or an empty
-   * string.
+   * Returns the leading segments of a path that are names of namespaces, with a trailing slash.
+   * Returns an empty string if the path begins with no namespace.
    *
-   * @param base the namespace in which the user has typed the path, as for {@link #namespace}
+   * @param base the namespace that the path is relative to, without a trailing slash; empty for the
+   *     root namespace
    */
   public String namespacePrefix(String base, String path) throws IOException {
     String above = FullPath.prefixOf(base);
@@ -170,8 +185,8 @@ public record OpenSnapshot(
   }
 
   /**
-   * Returns a view that reads its records from another archive. Closing the view or this snapshot
-   * erases the keys of both.
+   * Returns a view of this snapshot that reads its records from another archive. The two share
+   * their keyring and seal keys, so closing either erases those for both.
    */
   public OpenSnapshot reading(SealedSnapshot.Archive other) {
     return new OpenSnapshot(
@@ -188,7 +203,7 @@ public record OpenSnapshot(
         namespaceFolders);
   }
 
-  /** Returns the keys of those {@link #entries} that begin with {@code prefix}. */
+  /** Returns the storage keys in {@link #entries} that begin with {@code prefix}. */
   public Set<String> keys(String prefix) {
     return entries.subMap(prefix, prefix + Character.MAX_VALUE).keySet();
   }
@@ -210,7 +225,10 @@ public record OpenSnapshot(
     return value == null ? Optional.empty() : Optional.of(json(key, value));
   }
 
-  /** Reads one of {@link #entries} into a record, as {@link StoredJson} does. */
+  /**
+   * Decrypts one of {@link #entries}, and maps its JSON to a Java record class with
+   * {@link StoredJson}.
+   */
   public <T extends Record> Optional<T> read(String key, Class<T> form) throws IOException {
     Optional<JsonObject> json = json(key);
     return json.isEmpty() ? Optional.empty() : Optional.of(StoredJson.read(key, json.get(), form));
@@ -221,7 +239,7 @@ public record OpenSnapshot(
     return "open snapshot";
   }
 
-  /** Erases all keys. */
+  /** Zeroes the keyring, root key, seal key and unseal keys in memory. */
   @Override
   public void close() {
     Arrays.fill(rootKeys, (byte) 0);
@@ -230,7 +248,7 @@ public record OpenSnapshot(
     keyring.close();
   }
 
-  /** Receives records, one at a time. */
+  /** Receives storage records one at a time, each with its storage key. */
   @FunctionalInterface
   public interface Visitor {
     void accept(String key, Content<byte[]> content) throws IOException;

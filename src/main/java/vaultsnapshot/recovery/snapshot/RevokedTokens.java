@@ -17,7 +17,8 @@ public final class RevokedTokens {
    * Counts the revoked tokens. Decrypts only the leases that are missing from the later snapshot,
    * because there can be millions of others.
    *
-   * @param namespace only its tokens and those of the namespaces below it count
+   * @param namespace the namespace whose tokens are counted, including those of the namespaces
+   *     below it
    */
   public static long between(OpenSnapshot from, OpenSnapshot to, String namespace)
       throws IOException {
@@ -27,7 +28,7 @@ public final class RevokedTokens {
         prefixes.add(from.namespace(each).folder() + TOKEN_LEASES);
       }
     }
-    // A snapshot's time is rounded to seconds.
+    // Add a second, because a snapshot's time is rounded to seconds.
     Instant end = to.takenAt().plusSeconds(1);
     AtomicLong count = new AtomicLong();
     try (EntryReader later = new EntryReader(to.archive().open())) {

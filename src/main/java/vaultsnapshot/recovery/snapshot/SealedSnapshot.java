@@ -30,20 +30,27 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
-/** Decrypts a snapshot. Verify its archive first. */
+/**
+ * A snapshot that isn't decrypted yet, and the ways to unseal it. The caller must have verified the
+ * archive first.
+ */
 public final class SealedSnapshot {
   static final String SEAL_CONFIG = SealLayout.CONFIG;
   public static final String ROOT_KEY = SealEntries.ROOT_KEY;
 
-  /** OpenBao's list of the nodes that must never vote. It isn't encrypted. */
+  /**
+   * The storage key of OpenBao's list of the nodes that must never vote. That entry isn't
+   * encrypted.
+   */
   public static final String NON_VOTERS = "autopilot/non-voters";
 
   public static final String OTHER_CLUSTER =
       "The cluster's keys don't decrypt this snapshot. Either it comes from another cluster, or this cluster lost the key when it was rolled back to an older snapshot. Use another snapshot, or run 'vault-snapshot restore' with this snapshot's own unseal keys to replace all data.";
 
   /**
-   * Matches the entries that decrypt other entries, or describe the cluster. The list of locked
-   * users in {@code core/login/} is left out, because it can be long.
+   * Matches the storage keys of the entries that are kept in memory, because they are needed for
+   * decryption or describe the cluster. The list of locked users in {@code core/login/} is left
+   * out, because it can be long.
    */
   private static final Pattern CORE_ENTRIES =
       Pattern.compile(
@@ -60,7 +67,10 @@ public final class SealedSnapshot {
       Pattern.compile(
           "(namespaces/[^/]+/)?(auth|logical|core/login|sys/expire|sys/token/(id|accessor|parent))/");
 
-  /** The limit for all entries in {@link #entries} together. Real clusters have a few MB. */
+  /**
+   * The most memory, in MiB, that the storage entries in {@link #entries} may use together. Real
+   * clusters need a few MB.
+   */
   private static final int MAX_CORE_MIB = 256;
 
   /** The approximate memory overhead of each entry, in addition to its bytes. */
@@ -72,8 +82,8 @@ public final class SealedSnapshot {
   /**
    * Where a snapshot comes from.
    *
-   * @param location a path or address
-   * @param storedAt when S3 stored it, if it comes from there
+   * @param location the snapshot's file path or S3 location, for messages
+   * @param storedAt when S3 stored the snapshot; empty if it doesn't come from S3
    */
   public record Source(String location, Optional<Instant> storedAt) {}
 
@@ -88,7 +98,9 @@ public final class SealedSnapshot {
     this(archive, new Source("of the running cluster", Optional.empty()));
   }
 
-  /** Reads the entries that are needed to decrypt the others. */
+  /**
+   * Reads the storage entries that are needed to unseal the snapshot, or that describe its cluster.
+   */
   public SealedSnapshot(Archive archive, Source source) throws IOException {
     this.archive = archive;
     this.source = source;
@@ -175,7 +187,9 @@ public final class SealedSnapshot {
     return new SealedMessage(entries.getOrDefault(ROOT_KEY, checksums.message().bytes()));
   }
 
-  /** Returns the hash of an entry in {@code core/} as it is stored. */
+  /**
+   * Returns the SHA-256 hash of an entry in {@code core/} as it is stored, without decrypting it.
+   */
   String sha256(String key) {
     return Sha256.hex(entries.getOrDefault(key, new byte[0]));
   }
@@ -189,9 +203,9 @@ public final class SealedSnapshot {
   }
 
   /**
-   * Returns the IDs of the keys that a static seal needs. After a rotation, OpenBao without
-   * recovery keys keeps the previous key for the root key, and seals the checksums with the current
-   * one.
+   * Returns the IDs of the keys that a static seal needs to open the snapshot. There can be two:
+   * after a rotation, OpenBao without recovery keys leaves the root key encrypted with the previous
+   * static key, and seals the checksums with the current one.
    */
   public List<String> staticKeyIds() throws IOException {
     return checksums.message().isWellFormed()
@@ -199,7 +213,10 @@ public final class SealedSnapshot {
         : List.of(seal().keyId());
   }
 
-  /** Returns the one of {@code keys} that has this ID. */
+  /**
+   * Returns the static seal key with this ID, which is whichever of {@code keys} decrypts the data
+   * that names the ID.
+   */
   public byte[] staticKey(String id, List<byte[]> keys) throws IOException {
     SealedMessage message = id.equals(seal().keyId()) ? rootKeyMessage() : checksums.message();
     for (byte[] key : keys) {
@@ -214,8 +231,8 @@ public final class SealedSnapshot {
   }
 
   /**
-   * Like {@link #unseal(SealKeyUnwrapper)}, with the keys of a Shamir or static seal. The opened
-   * snapshot keeps a copy of them.
+   * Verifies and unseals the snapshot as {@link #unseal(SealKeyUnwrapper)} does, using Shamir
+   * unseal keys or static seal keys. The opened snapshot keeps a copy of those keys.
    */
   public OpenSnapshot unseal(List<byte[]> unsealKeys) throws IOException {
     if (seal().isStatic()) {
@@ -230,9 +247,9 @@ public final class SealedSnapshot {
   }
 
   /**
-   * Checks that the cluster wrote this archive, and decrypts its keys.
+   * Checks that the cluster wrote this archive, and decrypts its root key and keyring.
    *
-   * @throws WrongKeyException if the key belongs to another cluster or was replaced
+   * @throws WrongKeyException if the seal key belongs to another cluster or was replaced
    * @throws vaultsnapshot.core.archive.DamagedArchiveException if the archive was changed
    */
   public OpenSnapshot unseal(SealKeyUnwrapper sealKey) throws IOException {
@@ -271,10 +288,12 @@ public final class SealedSnapshot {
           message,
           key,
           unsealKeys.stream().map(byte[]::clone).toList(),
-          // The caller erases the keys that the user entered.
+          // Don't keep an unwrapper that uses the keys the user entered, because the caller erases
+          // those.
           unsealKeys.isEmpty() ? sealKey : SealKeyUnwrapper.unavailable(),
           List.of(seal(), sealOfChecksums()),
-          // Anybody can seal checksums with a KMS key of their own.
+          // The snapshot counts as authentic only if its checksums and its root key name the same
+          // KMS key, because anybody can seal checksums with a KMS key of their own.
           !checksums.message().hasWrappedKey() || seal().hasKeyOf(sealOfChecksums()));
     } finally {
       Arrays.fill(rootKey, (byte) 0);
@@ -300,17 +319,23 @@ public final class SealedSnapshot {
         false);
   }
 
-  /** Like {@link #unsealWith(OpenSnapshot, SealKeyUnwrapper)}, with the seal of {@code newer}. */
+  /**
+   * Verifies the snapshot and decrypts it with the keyring of a newer snapshot, as
+   * {@link #unsealWith(OpenSnapshot, SealKeyUnwrapper)} does. For an external seal key, it uses the
+   * same access that opened {@code newer}.
+   */
   public OpenSnapshot unsealWith(OpenSnapshot newer) throws IOException {
     return unsealWith(newer, newer.unwrapper());
   }
 
   /**
-   * Checks that the cluster wrote this archive, and decrypts it with the keys of a newer snapshot
-   * of the same cluster. This also works after a rekey, because the keyring has all earlier keys.
+   * Checks that the cluster wrote this archive, and decrypts it with the keyring of a newer
+   * snapshot of the same cluster. This also works after a rekey, because the keyring has all
+   * earlier encryption keys.
    *
-   * @param external the keys outside the cluster, in case that this snapshot's seal has one
-   * @throws OtherClusterException if it is another cluster
+   * @param external the access to seal keys outside the cluster, such as KMS keys, in case this
+   *     snapshot's seal uses one
+   * @throws OtherClusterException if the newer snapshot's keyring doesn't decrypt this snapshot
    * @throws DamagedArchiveException if the archive was changed
    */
   public OpenSnapshot unsealWith(OpenSnapshot newer, SealKeyUnwrapper external) throws IOException {
@@ -328,7 +353,10 @@ public final class SealedSnapshot {
     }
   }
 
-  /** Parsed by hand: a JSON parser would copy the key into Strings, which can't be zeroed. */
+  /**
+   * Returns the root key from its stored form, a JSON array with one base64 string. Parsed by hand:
+   * a JSON parser would copy the key into Strings, which can't be zeroed.
+   */
   static byte[] firstKey(byte[] rootKeys) throws ExplainedException {
     try {
       return Base64.getDecoder().decode(Arrays.copyOfRange(rootKeys, 2, rootKeys.length - 2));

@@ -11,23 +11,36 @@ import java.util.Set;
 /**
  * The product and version of a server.
  *
- * @param number such as {@code 2.7.2}; empty before Vault 1.9
+ * @param number the version number, such as {@code 2.7.2}; empty before Vault 1.9, which stored
+ *     none
  */
 public record ServerVersion(boolean openBao, Optional<Version> number) {
-  /** Only OpenBao writes this entry, since 2.3. Vault's is {@code core/master}. */
+  /**
+   * A storage key that identifies OpenBao, which writes it since 2.3. Vault's equivalent is
+   * {@code core/master}.
+   */
   private static final String OPENBAO_KEY = "core/root-key";
 
   private static final String VERSIONS = "core/versions/";
 
-  /** Vault 2.0 writes this entry unless autopilot is disabled. OpenBao never does. */
+  /**
+   * A storage key that tells Vault 2.0 from OpenBao 2.0. Vault 2.0 writes it unless autopilot is
+   * disabled, and OpenBao never does.
+   */
   private static final String VAULT_AUTOPILOT = "core/raft/autopilot/state";
 
-  /** Vault 2.0 has this policy built in. */
+  /**
+   * The storage key of a policy that is built into Vault 2.0. Its presence tells Vault 2.0 from
+   * OpenBao 2.0.
+   */
   static final String VAULT_POLICY = "sys/policy/default-ceiling";
 
   private record Installed(@SerializedName("TimestampInstalled") Instant time) {}
 
-  /** Reads the version that was installed last. */
+  /**
+   * Returns the product, and the version that was installed most recently, according to the
+   * snapshot's version history.
+   */
   public static ServerVersion of(OpenSnapshot snapshot) throws IOException {
     Instant newest = Instant.MIN;
     Optional<Version> number = Optional.empty();
@@ -90,7 +103,7 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
    * other version's data.
    */
   public boolean isOlderThan(ServerVersion other) {
-    // Only servers before Vault 1.9 store no number.
+    // A missing number counts as oldest, because only servers before Vault 1.9 store none.
     return other.openBao == openBao
         && other.number.isPresent()
         && (number.isEmpty() || release(other.number.get()).compareTo(release(number.get())) > 0);

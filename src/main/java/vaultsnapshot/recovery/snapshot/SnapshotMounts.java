@@ -73,12 +73,15 @@ public final class SnapshotMounts {
     return longest.isEmpty() ? "" : longest.substring(0, longest.length() - 1);
   }
 
-  /** Returns nothing if the snapshot lacks the namespace, or the cluster's keys don't open it. */
+  /**
+   * Returns the namespace at a path without a trailing slash. Returns nothing if the snapshot lacks
+   * the namespace, or the namespace has its own unseal keys.
+   */
   public Optional<Namespace> namespace(String path) {
     return Optional.ofNullable(readable.get(path));
   }
 
-  /** Returns the namespace of one of these mounts. */
+  /** Returns the namespace that contains a mount of this snapshot. */
   public Namespace home(NamespacedMount mount) {
     return namespace(mount.namespace()).orElseThrow();
   }

@@ -43,7 +43,8 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
   }
 
   /**
-   * Reads an archive's {@code core/}, which shows seal, product and version, without verifying it.
+   * Reads only the beginning of an archive, up to the entries in {@code core/} that show the seal,
+   * product and version. It doesn't verify the archive.
    */
   public static SnapshotOrigin readBeginning(InputStream archive) throws IOException {
     SnapshotOrigin origin = new SnapshotOrigin();
@@ -68,7 +69,11 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
     return ServerVersion.newest(coreKeys);
   }
 
-  /** Returns the storage keys in {@code core/}, and those that tell Vault from OpenBao. */
+  /**
+   * Returns the storage keys in {@code core/}, except those of the seal's configuration and the
+   * root key. Also includes the storage key of the built-in policy that identifies Vault 2.0, if
+   * present.
+   */
   public Set<String> coreKeys() {
     return coreKeys;
   }

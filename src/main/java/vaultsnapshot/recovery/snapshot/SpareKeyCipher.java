@@ -19,7 +19,10 @@ final class SpareKeyCipher {
 
   private SpareKeyCipher() {}
 
-  /** Returns a spare key with a new salt. The other fields are those of {@link SpareKey}. */
+  /**
+   * Encrypts the root key with a key that is derived from the combined recovery key and a new salt,
+   * and returns the result as a {@link SpareKey}.
+   */
   static SpareKey encrypt(
       Instant now,
       SealedMessage storedRootKey,

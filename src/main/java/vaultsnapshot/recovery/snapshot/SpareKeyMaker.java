@@ -18,7 +18,10 @@ import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
 import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
-/** Makes a spare key from a snapshot that KMS has opened. Closing it erases the recovery key. */
+/**
+ * Makes a spare key from a snapshot that was unsealed with KMS. Closing the maker erases the
+ * combined recovery key that it read from the snapshot.
+ */
 public final class SpareKeyMaker implements AutoCloseable {
   private static final String RECOVERY_CONFIG = "core/recovery-config";
 
@@ -73,7 +76,7 @@ public final class SpareKeyMaker implements AutoCloseable {
   /**
    * Returns a new spare key.
    *
-   * @throws WrongKeyException if these aren't the cluster's recovery keys
+   * @throws WrongKeyException if the shares aren't the cluster's recovery keys
    */
   public SpareKey make(List<byte[]> shares, Instant now) throws IOException {
     byte[] combined = ShamirShares.combine(shares);

@@ -21,8 +21,8 @@ import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
  * Opens a snapshot with a spare key instead of KMS.
  *
  * <p>That skips the check of the sealed checksums, so a forger could try to force this fallback.
- * Two things prevent that: creating a spare key requires the recovery keys, and each spare key
- * names the KMS key that must be unavailable.
+ * Two things prevent that: creating a spare key requires the recovery keys, and a spare key is only
+ * used if the KMS key that it names is unavailable.
  */
 public final class SpareKeys {
   private final SealedSnapshot snapshot;
@@ -76,10 +76,11 @@ public final class SpareKeys {
   }
 
   /**
-   * Tries each spare key. The caller closes the result.
+   * Unseals the snapshot with the first spare key that fits. The caller closes the result.
    *
    * @param shares the recovery keys
-   * @throws WrongKeyException if they open no spare key that fits the snapshot
+   * @throws WrongKeyException if the recovery keys decrypt no spare key that has the snapshot's
+   *     root key
    */
   public OpenSnapshot unseal(List<byte[]> shares) throws IOException {
     byte[] recoveryKey = ShamirShares.combine(shares);
@@ -129,8 +130,8 @@ public final class SpareKeys {
   }
 
   /**
-   * Returns the creation times of the spare keys that have the snapshot's root key, or of all
-   * candidates if none has.
+   * Returns, for a message, the creation times of the spare keys that have the snapshot's root key.
+   * If none has it, returns those of all spare keys for the snapshot's KMS key.
    */
   public String times() {
     List<SpareKey> fitting = candidates.stream().filter(this::hasRootKeyOfSnapshot).toList();

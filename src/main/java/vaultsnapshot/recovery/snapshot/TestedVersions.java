@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The products and minor versions that the tests use, as servers or as recorded snapshots. {@code
- * TestedVersionsTest} compares the list with these, and with {@code docs/reference/versions.md}.
+ * The products and minor versions that the tests use, as servers or as recorded snapshots.
+ * {@code TestedVersionsTest} checks that this list matches those servers and snapshots, and
+ * {@code docs/reference/versions.md}.
  */
 public final class TestedVersions {
   static final List<ServerVersion> ALL =
@@ -30,7 +31,8 @@ public final class TestedVersions {
   }
 
   /**
-   * Returns whether {@code version} is newer than all tested versions. A patch release never is.
+   * Returns whether {@code version} is newer than all tested versions of its product. Patch numbers
+   * are ignored.
    */
   public static boolean areOlderThan(ServerVersion version) {
     return newestFor(version).isOlderThan(version.minor());

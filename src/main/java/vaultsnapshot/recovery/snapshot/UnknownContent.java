@@ -17,7 +17,10 @@ public final class UnknownContent {
 
   private UnknownContent() {}
 
-  /** Ends the command, even if the rewrite was part of an optional check. */
+  /**
+   * The refusal to rewrite a snapshot with unknown content. It ends the command, even if the
+   * rewrite was part of an optional check.
+   */
   public static final class Refusal extends ExplainedException {
     private Refusal(String message) {
       super(message);
@@ -39,10 +42,10 @@ public final class UnknownContent {
   }
 
   /**
-   * Refuses if the list isn't empty.
+   * Refuses a snapshot if verifying its archive found unknown content.
    *
-   * @param subject the snapshot, as the beginning of a sentence
-   * @param unknown what the verifier has listed
+   * @param subject the words that name the snapshot at the start of the error message
+   * @param unknown descriptions of the unknown content, from the archive verifier
    */
   public static void requireNone(String subject, List<String> unknown) throws ExplainedException {
     if (!unknown.isEmpty()) {

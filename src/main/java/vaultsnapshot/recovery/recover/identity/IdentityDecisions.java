@@ -28,7 +28,9 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.write.IdentityRecords;
 import vaultsnapshot.recovery.write.IdentityRemarks;
 
-/** Turns the merge of entities and groups into the lines of a plan. */
+/**
+ * Turns the result of merging entities and groups into decisions, one for each entry of the plan.
+ */
 final class IdentityDecisions {
 
   private final RecoveryRequest request;
@@ -38,7 +40,11 @@ final class IdentityDecisions {
   private final Outcome kept;
 
   /**
-   * @param kept what only {@code --overwrite} would write. With that option, it is the outcome
+   * Prepares the decisions for one namespace.
+   *
+   * @param outcome the merge whose writes this run applies
+   * @param kept a second merge, which shows what only {@code --overwrite} would write. With that
+   *     option, it is the same as the first merge
    */
   IdentityDecisions(
       RecoveryRequest request,
@@ -54,9 +60,11 @@ final class IdentityDecisions {
   }
 
   /**
-   * Returns the IDs of the entities and groups that each line describes, by its key.
+   * Adds a decision for each requested entity and group to the findings. Returns the IDs of the
+   * entities and groups that each decision covers, by the decision's key in the findings.
    *
-   * @param wanted by their complete paths. The path of a local alias has its entity
+   * @param wanted the requested entities and groups from the snapshot, by their paths including the
+   *     namespace. A local alias's path maps to the alias's entity
    */
   Map<String, Set<String>> decide(Map<String, Identity> wanted) {
     Map<String, List<Revert.EntityOrGroup>> writes = outcome.merged().writesByOriginal();
@@ -74,8 +82,9 @@ final class IdentityDecisions {
       boolean exists = outcome.before().get(id).isPresent();
       Difference difference;
       if (conflict != null && (own.isEmpty() || exists)) {
-        // Without --overwrite, a path prefix only recovers missing items, so a conflict with an
-        // existing one isn't a failure.
+        // Without --overwrite, selecting a path prefix only recovers missing items. So if the
+        // entity or group still exists or was recreated, report the conflict as a difference, not
+        // as a failure.
         boolean mayStay =
             !isNamed
                 && !request.overwrite()
@@ -99,8 +108,9 @@ final class IdentityDecisions {
       difference = withNotes(withLostIds(difference, original), notes.getOrDefault(id, List.of()));
       findings.add(path, Decision.of(difference, isNamed, request.overwrite()), referencesOf(own));
     });
-    // A child group stores its link to the parent. A group that only gains a member is named on
-    // that member's line.
+    // The remaining writes go to other entities and groups, such as a child group, which stores the
+    // link to its parent. Such a write gets its own plan entry only if it removes something: a
+    // group that only gains a member is named in that member's entry.
     wanted.values().forEach(original -> keptWrites.remove(kept.merged().idOf(original)));
     for (List<Revert.EntityOrGroup> others : (request.overwrite() ? writes : keptWrites).values()) {
       Revert.EntityOrGroup write = others.getFirst();
@@ -122,7 +132,11 @@ final class IdentityDecisions {
   }
 
   /**
-   * @param writes the original's own write, and the removal of the identities that it replaces
+   * Describes what recovering an entity or group changes in the running cluster.
+   *
+   * @param original the entity or group as the snapshot has it
+   * @param writes the write of that entity or group, and the removals of the identities that it
+   *     replaces
    */
   private Difference describe(
       Identity original, List<Revert.EntityOrGroup> writes, Outcome merge, State state) {
@@ -161,7 +175,10 @@ final class IdentityDecisions {
         : difference;
   }
 
-  /** Lists the groups that an entity joins, or the subgroups that a group regains. */
+  /**
+   * Returns a note that lists the groups that an entity joins, or the subgroups that a group
+   * regains.
+   */
   private static List<Note> joinedGroups(Identity identity, Outcome merge) {
     Set<String> before =
         merge.before().get(identity.id()).stream()
@@ -177,7 +194,10 @@ final class IdentityDecisions {
                 .toList());
   }
 
-  /** Adds notes about the IDs and MFA secrets that only a pause can recover. */
+  /**
+   * Adds notes about the entity's or group's ID, alias IDs and MFA secrets, if this run doesn't
+   * recover them. Only a pause can, because the API can't write them.
+   */
   private Difference withLostIds(Difference difference, Identity original) {
     boolean byName = outcome.scope().trustsNames();
     if (kept.merged().copies().containsKey(original.id())) {
@@ -190,7 +210,8 @@ final class IdentityDecisions {
       return request.overwrite() && !byName ? ofCopy.marked(Mark.NEW_ID) : ofCopy;
     }
     List<Note> lost = new ArrayList<>();
-    // With --overwrite, the merge itself reports the secrets that it leaves.
+    // In a pause, report lost MFA secrets only without --overwrite. With that option, the merge
+    // itself reports the secrets that it leaves unchanged.
     boolean leavesMfaSecrets =
         outcome.scope().givesOldIds()
             ? (!request.overwrite()
@@ -215,8 +236,8 @@ final class IdentityDecisions {
   }
 
   /**
-   * Adds notes about the memberships and aliases that aren't recovered, or that go to a recreated
-   * copy.
+   * Adds notes about the memberships and aliases that aren't recovered, and about the memberships
+   * that go to a recreated entity or group instead of the deleted original.
    */
   private Difference withNotes(Difference difference, List<Leftover> notes) {
     List<Note> lost = new ArrayList<>();
@@ -257,8 +278,8 @@ final class IdentityDecisions {
   }
 
   /**
-   * Writes through the API neither restore nor remove IDs, so only an alias can have a broken
-   * reference.
+   * Returns the references that the aliases gain and lose through these writes. Writes through the
+   * API neither bring back nor remove IDs, so only an alias can have a broken reference.
    */
   private static ReferenceChange referencesOfAliases(List<Revert.EntityOrGroup> writes) {
     Set<String> now = new HashSet<>();

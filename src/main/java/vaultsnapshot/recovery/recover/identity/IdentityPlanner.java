@@ -35,9 +35,12 @@ import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveMounts;
 
 /**
- * Plans the entities and groups of a namespace, as a merge in which the incident ends now. With a
- * fresh snapshot, they get their old IDs. Otherwise the API shows the current state, and gives new
- * IDs.
+ * Plans the recovery of one namespace's entities and groups. It uses the same three-way merge as
+ * {@code undo}, with the running cluster as the state after the incident.
+ *
+ * <p>If the run may pause, the current state is read from a fresh snapshot, and deleted entities
+ * and groups get their original IDs back. Otherwise it is read through the API, and Vault gives
+ * them new IDs.
  */
 public final class IdentityPlanner {
   private final RecoveryRequest request;
@@ -48,20 +51,28 @@ public final class IdentityPlanner {
   private final IdentityStore old;
   private final IdentityStore now;
 
-  /** The auth methods of the snapshot, and those of them that the cluster has, by their UUIDs. */
+  /**
+   * The namespace's auth methods in the snapshot, by UUID. {@code currentMethods} has the subset
+   * that the running cluster has or gets back in this run.
+   */
   private final Map<String, MountState> methods = new HashMap<>();
 
   private final Map<String, MountState> currentMethods = new HashMap<>();
 
-  /** The wanted entities and groups by full path. A local alias's path maps to its entity. */
+  /**
+   * The requested entities and groups from the snapshot, by their paths including the namespace. A
+   * local alias's path maps to the alias's entity.
+   */
   private final Map<String, Identity> wanted = new TreeMap<>();
 
   /**
-   * Reads the current state.
+   * Reads the entities and groups from the snapshot and from the running cluster.
    *
-   * @param paths the complete paths of the wanted entities, groups and local aliases
-   * @param pause the snapshot of the cluster, if the run may pause
-   * @param returning the UUIDs of the auth methods that are recovered in this run
+   * @param paths the paths of the requested entities, groups and local aliases, including the
+   *     namespace
+   * @param pause a fresh snapshot of the running cluster; empty unless the run may pause
+   * @param returning the UUIDs of the mounts that this run recovers as a whole, such as disabled
+   *     auth methods
    */
   public IdentityPlanner(
       RecoveryRequest request,
@@ -72,14 +83,16 @@ public final class IdentityPlanner {
       Set<String> returning,
       Runnable onRead)
       throws IOException, InterruptedException {
-    // Entities and groups are merged together, so either all or none can be overwritten.
+    // One merge covers all entities and groups, so it overwrites only if the user allows that for
+    // every requested path.
     this.request =
         paths.stream().allMatch(request::overwrites) ? request.with(Permission.OVERWRITE) : request;
     this.older = older;
 
     this.mount = new MountState(identities, older.folderOf(identities), false);
     LiveMounts live = new LiveMounts(request.api());
-    // A cluster that was restored from this one has the same mount, and the same IDs.
+    // Recognize another cluster by the UUID of its identity mount. A cluster that was restored from
+    // the snapshot's cluster has the same UUID and the same entity IDs, so it counts as the same.
     this.isOtherCluster =
         live.atPathOf(identities)
             .filter(other -> !other.uuid().equals(identities.uuid()))
@@ -92,7 +105,7 @@ public final class IdentityPlanner {
           .map(identities.pathText()::concat)
           .filter(paths::contains)
 
-          // A local alias needs a line of its own only without its entity.
+          // A local alias gets its own plan entry only if its entity isn't requested too.
           .filter(path ->
               path.endsWith(identity.path())
                   || !paths.contains(identities.pathText() + identity.path()))
@@ -135,9 +148,10 @@ public final class IdentityPlanner {
   }
 
   /**
-   * Adds the decisions about entities and groups to the findings.
+   * Adds the decisions about entities and groups to the findings, and returns the planned writes.
    *
-   * @param refused the paths that other checks have refused. Their items stay as they are
+   * @param refused the paths that other checks have refused. The items at these paths stay
+   *     unchanged
    */
   public PlannedIdentities plan(Findings findings, Set<String> refused) throws IOException {
     Outcome outcome =
@@ -146,7 +160,8 @@ public final class IdentityPlanner {
             new IdentityScope(request.overwrite(), fresh.isPresent(), isOtherCluster),
             refused,
             findings.withheld());
-    // Without --overwrite, the plan shows what that option would change afterwards.
+    // Without --overwrite, merge a second time, so that the plan can show what that option would
+    // change in addition.
     IdentityScope overwriting =
         new IdentityScope(true, fresh.isPresent() && request.may(Permission.EXACT), isOtherCluster);
     Outcome kept =
@@ -174,10 +189,12 @@ public final class IdentityPlanner {
   }
 
   /**
-   * A merge without the identities that can't be recovered completely.
+   * The result of a merge that leaves out the entities and groups that can't be recovered
+   * completely.
    *
-   * @param before the state that the merge starts from
-   * @param blocked the reason for each such identity, by its ID in the snapshot
+   * @param before the entities and groups before the merge's writes
+   * @param blocked the conflict of each entity or group that was left out, by its ID in the
+   *     snapshot
    */
   record Outcome(
       IdentityStore before,
@@ -193,8 +210,9 @@ public final class IdentityPlanner {
   }
 
   /**
-   * Merges repeatedly, leaving out each identity that has a conflict. If it were partly recovered
-   * through the API, it would count as a different one with the same name.
+   * Repeats the merge until no requested entity or group has a new conflict, leaving out each one
+   * that does. An identity that the API recovered only in part would have a new ID, and would then
+   * count as a different identity with the same name.
    */
   private Outcome merge(
       IdentityStore current, IdentityScope scope, Set<String> refused, PathsLeftOut withheld) {
@@ -225,7 +243,8 @@ public final class IdentityPlanner {
 
   private UndoSelection selectionWithout(
       Set<String> blocked, Set<String> refused, PathsLeftOut withheld) {
-    // Start with a placeholder, because an empty selection means everything.
+    // Start with the identity mount's path as a placeholder, because an empty UndoSelection selects
+    // everything.
     Set<FullPath> lines = new HashSet<>(Set.of(mount.path()));
     Set<FullPath> oldCredentials = new HashSet<>();
     wanted.forEach((path, identity) -> {
@@ -240,7 +259,8 @@ public final class IdentityPlanner {
         Stream.concat(refused.stream(), request.selection().excluded().stream())
             .map(FullPath::new)
             .collect(Collectors.toCollection(HashSet::new));
-    // To UndoSelection, the group /dev also means /dev/eu. To 'recover', it means only itself.
+    // Names can contain slashes. In an UndoSelection, excluding the group /dev would also exclude
+    // the group /dev/eu, but 'recover' means only /dev. So pass such exclusions as exact paths.
     Set<FullPath> prefixes =
         lines.stream().flatMap(line -> line.withFolders().stream()).collect(Collectors.toSet());
     Set<FullPath> exact =

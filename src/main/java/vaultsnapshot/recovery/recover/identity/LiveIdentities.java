@@ -19,11 +19,15 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.write.api.LiveMount;
 
 /**
- * Reads the selected entities and groups through the API, and what the merge needs with them:
- * others with the same name, their members and groups, and the current owners of their aliases.
+ * Reads the selected entities and groups from the running cluster through the API. It also reads
+ * the related ones that the merge needs: entities and groups with the same names, members,
+ * containing groups, and the current owners of the aliases.
  */
 final class LiveIdentities {
-  /** With at least this many members, listing all entities is faster than reading each. */
+  /**
+   * If the selected groups have at least this many members, all entities are listed once, which is
+   * faster than reading each member.
+   */
   private static final int MANY = 100;
 
   private final LiveMount mount;
@@ -32,12 +36,12 @@ final class LiveIdentities {
   private final Runnable onRead;
   private final Map<String, Identity> found = new LinkedHashMap<>();
 
-  /** The paths that were read, and those that are still to be read. */
+  /** The API paths that have been read. {@code open} has the paths that are still to be read. */
   private final Set<String> asked = new HashSet<>();
 
   private final Deque<String> open = new ArrayDeque<>();
 
-  /** The IDs of all entities, if they were listed. */
+  /** The IDs of all entities in the running cluster's namespace; empty if they weren't listed. */
   private Optional<Set<String>> listed = Optional.empty();
 
   private LiveIdentities(LiveMount mount, IdentityStore old, Set<String> chosen, Runnable onRead) {
@@ -71,7 +75,8 @@ final class LiveIdentities {
     }
     List<String> ends = old.linkedTo(original).stream().map(Identity::idPath).toList();
     if (current.isPresent() && original.isEntity()) {
-      // An existing entity gets no memberships, so the token needs no right to read groups.
+      // An entity that still exists isn't added to its old groups, so continue even if the token
+      // may not read those groups.
       Task.unlessRefused(() -> readAll(ends));
       open.clear();
     } else {
@@ -85,7 +90,7 @@ final class LiveIdentities {
         JsonObject body =
             Json.of("alias_name", alias.name(), "alias_mount_accessor", alias.accessor());
         String path = mount.path() + "lookup/" + (original.isEntity() ? "entity" : "group");
-        // This request only reads.
+        // The lookup endpoint takes a write request, but changes nothing.
         Task.unlessRefused(() -> mount.api().write(path, body, body))
             .filter(holder -> !holder.isEmpty())
             .ifPresent(this::add);
@@ -113,7 +118,8 @@ final class LiveIdentities {
     Optional<Identity> original = old.get(id).filter(each -> each.idPath().equals(path));
     boolean isListable = listed.isPresent() && original.filter(Identity::isEntity).isPresent();
     if (isListable && listed.get().contains(id) && !chosen.contains(id)) {
-      // Of a member, the merge needs only to know that it exists.
+      // The merge only needs to know that a member exists, and the listing shows that. So use the
+      // snapshot's entity instead of reading the current one.
       found.putIfAbsent(id, original.get().withoutLinks());
       return;
     }
@@ -131,7 +137,9 @@ final class LiveIdentities {
     boolean isNew = old.get(current.id()).isEmpty();
     Optional<Identity> original = isNew ? old.namesakeOf(current) : Optional.empty();
     original.map(Identity::idPath).ifPresent(open::add);
-    // An identity's memberships show whether it is a true copy, or was only created by a login.
+    // Also read the members and groups of a selected group, and of an identity that may have
+    // replaced a deleted one. The memberships show whether someone recreated that identity, or a
+    // login created it automatically.
     if (original.isPresent()
         || current.isFromLogin()
         || (chosen.contains(current.id()) && !current.isEntity())) {

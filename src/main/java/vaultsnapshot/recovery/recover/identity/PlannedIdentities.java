@@ -21,10 +21,12 @@ import vaultsnapshot.recovery.write.api.OwnAccess;
 import vaultsnapshot.recovery.write.identity.IdentitySteps;
 
 /**
- * The writes to the entities and groups of one namespace.
+ * The planned writes to the entities and groups of one namespace.
  *
- * @param lines the IDs that each decision describes, by its key in the findings
- * @param fresh a snapshot of the cluster, if they can be written in a pause
+ * @param lines the IDs of the entities and groups that each decision covers, by the decision's key
+ *     in the findings
+ * @param fresh a fresh snapshot of the running cluster; empty if the writes can't be made in a
+ *     pause
  */
 public record PlannedIdentities(
     NamespacedMount mount,
@@ -41,12 +43,13 @@ public record PlannedIdentities(
     return lines.keySet().stream().anyMatch(findings::isInPause);
   }
 
-  /** Moves the entities and groups into the pause, if they can be written there. */
+  /** Assigns the writes to the pause instead of the API, unless they can't be made in a pause. */
   public void putInPause(Findings findings, SnapshotMounts older) throws IOException {
     if (fresh.isEmpty() || isInPause(findings)) {
       return;
     }
-    // Identities refer to each other, so the first line of the plan carries all their records.
+    // Entities and groups refer to each other, so all their storage records are attached to the
+    // first plan entry that writes something.
     IdentityRecords records = new IdentityRecords(older, fresh.get(), List.copyOf(writes), true);
     PauseContent content = PauseContent.join(writes.stream().map(records::inPause).toList());
     for (String key : lines.keySet().stream().filter(findings::writes).toList()) {
@@ -56,9 +59,9 @@ public record PlannedIdentities(
   }
 
   /**
-   * Returns the steps that write them through the API.
+   * Returns the steps that write the entities and groups through the API.
    *
-   * @param changes by their keys in the findings
+   * @param changes the plan's changes, by the keys of their decisions in the findings
    */
   public List<WriteStep> steps(Map<String, PlannedChange> changes, OwnAccess own, DataApi api) {
     Map<String, List<PlannedChange>> byId = new HashMap<>();

@@ -1,6 +1,7 @@
 /**
- * Lets the merge decide about the entities and groups that {@code recover} brings back. Start
- * reading at {@link vaultsnapshot.recovery.recover.identity.IdentityPlanner}.
+ * Plans how {@code recover} brings back entities and groups, using the three-way merge of
+ * {@code recovery.merge}. Start reading at
+ * {@link vaultsnapshot.recovery.recover.identity.IdentityPlanner}.
  */
 @NullMarked
 package vaultsnapshot.recovery.recover.identity;

@@ -10,24 +10,35 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
-/** What happens to an item. */
+/**
+ * What {@code recover} will do with an item, and how the item differs between the snapshot and the
+ * running cluster.
+ */
 public record Decision(Action action, Difference difference) {
   public enum Action {
     ADD,
     REPLACE,
     /** The item differs, but the user hasn't asked to replace it. */
     KEEP,
-    /** Nothing is written, but the difference names what stays different. */
+    /**
+     * The item needs no write. The decision's {@code Difference} can still list parts that aren't
+     * recovered.
+     */
     NONE,
-    /** The item matches the snapshot, but Vault will delete it. */
+    /**
+     * The item needs no write, but Vault is going to delete it, for example after
+     * {@code delete_version_after}.
+     */
     EXPIRES,
-    /** The item can't be written. The remark says why. */
+    /** The item can't be written. The remarks of the decision's {@code Difference} say why. */
     REFUSE
   }
 
   /**
-   * Chooses the action for any kind of item. Naming an item allows replacing it, but destroying its
-   * current value also requires {@code --overwrite}.
+   * Chooses the action for any kind of item. Selecting an item by its own path allows replacing it,
+   * but destroying its current value also requires {@code --overwrite}.
+   *
+   * @param isNamed whether the user selected the item by its own path, and not only by a prefix
    */
   public static Decision of(Difference difference, boolean isNamed, boolean overwrite) {
     if (difference.state() == Difference.State.LOSES_VALUE && isNamed && !overwrite) {
@@ -66,14 +77,17 @@ public record Decision(Action action, Difference difference) {
     return action == Action.ADD || action == Action.REPLACE;
   }
 
-  /** Returns whether the user expects the old item afterwards. */
+  /**
+   * Returns whether the plan tells the user that the cluster will have the snapshot's item after
+   * the run. That is the case unless the item is kept or refused.
+   */
   public boolean promisesItem() {
     return action != Action.KEEP && action != Action.REFUSE;
   }
 
   /**
-   * Returns how the item will still differ afterwards. The list can include skips without a reason,
-   * which the plan drops.
+   * Returns the plan's skip entries for the item, which say how it will still differ from the
+   * snapshot after the run. The list can include entries without a reason, which the plan drops.
    */
   public List<Skip> skipsAt(FullPath path) {
     Skip repair = new Skip(path, Skip.Category.NEEDS_REPAIR, difference.problems());

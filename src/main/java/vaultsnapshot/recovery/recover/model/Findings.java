@@ -27,14 +27,16 @@ import vaultsnapshot.recovery.snapshot.Folders;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * What the steps of the planner have found out so far. Paths are complete. Several threads of a
- * step can compare items. A later refusal removes an item from the plan, whether it was routed to
- * the API or the pause.
+ * Collects the results of planning a {@code recover} run: the decision for each item, and what the
+ * pause would write. All paths include the namespace.
+ *
+ * <p>Several threads can compare items at the same time. Refusing an item later removes its write
+ * from the plan, whether that write was assigned to the API or to the pause.
  */
 public final class Findings {
   /**
-   * The key suffix for a second item at the same path, such as a KV engine's settings and a secret
-   * named {@code config}.
+   * A suffix that is appended to a path to get a distinct map key for a second item at that path.
+   * For example, a KV engine's settings and a secret named {@code config} share a path.
    */
   public static final String TWIN = "\0";
 
@@ -42,7 +44,10 @@ public final class Findings {
   private final PathsLeftOut withheld;
   private final Runnable onCompared;
 
-  /** What happens to each item that differs, and what its write would do to IDs. */
+  /**
+   * The decision for each item that differs, by path. {@code references} has the IDs and references
+   * that each item's write would add or remove.
+   */
   private final Map<String, Decision> decisions = new ConcurrentSkipListMap<>();
 
   private final Map<String, ReferenceChange> references = new ConcurrentHashMap<>();
@@ -51,24 +56,28 @@ public final class Findings {
   private final AtomicInteger same = new AtomicInteger();
 
   /**
-   * What the pause would write of each item that it has compared. The API route skips these items.
+   * What the pause would write for each item that is assigned to it, by path. The API planner skips
+   * these items.
    */
   private final Map<String, PauseContent> inPause = new TreeMap<>();
 
   /** The items in {@link #inPause} that the API would have written if the run needed no pause. */
   private final Set<String> insteadOfApi = new HashSet<>();
 
-  /** The typed paths that match something in the snapshot. */
+  /** The requested paths that match something in the snapshot. */
   private final Set<String> found = new HashSet<>();
 
   private final Set<String> usedExclusions = new HashSet<>();
 
-  /** The typed paths that would match a folder, if they had a slash at their end. */
+  /** The requested paths that lack a trailing slash, although the snapshot has items below them. */
   private final Set<String> folders = new HashSet<>();
 
   /**
-   * @param withheld the exact paths that must stay as they are
-   * @param onCompared runs for each compared item
+   * Creates empty findings.
+   *
+   * @param withheld the exact paths of the items that must stay unchanged. No decision is recorded
+   *     for them
+   * @param onCompared a progress callback, which runs once for each compared item
    */
   public Findings(RecoveryRequest request, PathsLeftOut withheld, Runnable onCompared) {
     this.withheld = withheld;
@@ -76,7 +85,10 @@ public final class Findings {
     this.onCompared = onCompared;
   }
 
-  /** Returns a copy of the decisions, for a step that may have to start again. */
+  /**
+   * Returns a copy of the decisions and the pause's content, so that a planning step can be
+   * repeated from the same state. The copy doesn't record which requested paths were found.
+   */
   public Findings copy() {
     Findings copy = new Findings(request, withheld, onCompared);
     copy.decisions.putAll(decisions);
@@ -87,7 +99,12 @@ public final class Findings {
     return copy;
   }
 
-  /** Records the decision for an item. An unchanged item is only counted. */
+  /**
+   * Decides what to do with a compared item, and records the decision. An unchanged item is only
+   * counted.
+   *
+   * @param isNamed whether the user selected the item by its own path, and not only by a prefix
+   */
   public void add(String path, Difference difference, boolean isNamed, ReferenceChange change) {
     add(
         path,
@@ -116,9 +133,9 @@ public final class Findings {
   }
 
   /**
-   * Says that an item goes into the pause.
+   * Assigns an item to the pause, which writes it as storage records.
    *
-   * @param hasApi whether the API would have written it, had the run not paused
+   * @param hasApi whether the item would be written through the API if the run needed no pause
    */
   public void putInPause(String path, PauseContent content, boolean hasApi) {
     inPause.put(path, content);
@@ -142,12 +159,18 @@ public final class Findings {
     }
   }
 
-  /** Returns the path under which a plan lists an item. */
+  /**
+   * Returns the item's Vault path for a key in the map of decisions, without the suffix
+   * {@code TWIN}.
+   */
   public static FullPath pathOf(String key) {
     return new FullPath(key.replace(TWIN, ""));
   }
 
-  /** Updates an item's difference, unless the item is kept or refused. */
+  /**
+   * Applies a function to the {@code Difference} in an item's decision, for example to add a note.
+   * Does nothing if the item is kept or refused.
+   */
   public void amend(String path, UnaryOperator<Difference> change) {
     Decision before =
         decisions.getOrDefault(path, new Decision(Decision.Action.NONE, Difference.SAME));
@@ -156,12 +179,18 @@ public final class Findings {
     }
   }
 
-  /** Forgets the items of a mount that is recovered as a whole. */
+  /**
+   * Removes the decisions for all items below a mount's path, because the mount is recovered as a
+   * whole instead.
+   */
   public void forgetFolder(String folder) {
     decisions.keySet().removeIf(path -> path.startsWith(folder));
   }
 
-  /** Compares an item with the live cluster. If Vault refuses that, the others go on. */
+  /**
+   * Compares an item with the running cluster, and records the decision. If the comparison fails,
+   * only this item is refused, unless Vault is unreachable.
+   */
   public void compare(String path, Task<LiveComparison> compare, boolean isNamed)
       throws IOException, InterruptedException {
     try {
@@ -170,13 +199,16 @@ public final class Findings {
     } catch (ExplainedException failure) {
       refuse(path, Problem.ERROR.note(Failures.message(failure)));
       if (failure.canRetry()) {
-        // In an outage, thousands of requests would each time out.
+        // Fail now if Vault is down. Otherwise, thousands of further requests would each time out.
         request.api().ping();
       }
     }
   }
 
-  /** Notes that the snapshot has an item, and returns whether the user wants it. */
+  /**
+   * Returns whether the user has selected an item of the snapshot. Also records which exclusions
+   * match the item, and which requested path would match it with a trailing slash.
+   */
   public boolean wants(Selection selection, String item) {
     selection.lackingSlashFor(item).ifPresent(folder -> folders.add(folder.path()));
     if (!selection.excludes(item)) {
@@ -202,7 +234,10 @@ public final class Findings {
     return found.contains(path.path());
   }
 
-  /** Returns whether the snapshot has a folder with the name of this item. */
+  /**
+   * Returns whether a requested path lacks a trailing slash, although the snapshot has items below
+   * it.
+   */
   public boolean isFolder(WantedPath item) {
     return folders.contains(item.path());
   }
@@ -232,12 +267,12 @@ public final class Findings {
     return inPause.containsKey(path);
   }
 
-  /** Returns what the pause writes. */
+  /** Returns everything that the pause writes. */
   public PauseContent pause() {
     return PauseContent.join(List.copyOf(pauseParts().values()));
   }
 
-  /** Returns what the pause writes for each item. */
+  /** Returns what the pause writes for each item, by the item's path. */
   public Map<FullPath, PauseContent> pauseParts() {
     Map<FullPath, PauseContent> parts = new LinkedHashMap<>();
     inPause.forEach((key, content) -> {
@@ -261,7 +296,10 @@ public final class Findings {
     return decisions.keySet().stream().anyMatch(path -> path.startsWith(folder) && writes(path));
   }
 
-  /** Returns what the planned writes do to IDs, and what the other compared items depend on. */
+  /**
+   * Returns the input for the reference check, by path: the IDs and references that each planned
+   * write adds or removes, and only the dependencies of each item that isn't written.
+   */
   public Map<String, ReferenceChange> referencesOfWrites() {
     Map<String, ReferenceChange> written = new HashMap<>(references);
     written.replaceAll((path, change) -> writes(path) ? change : change.withoutWrite());
@@ -270,9 +308,9 @@ public final class Findings {
   }
 
   /**
-   * Returns the exclusions that match nothing, although the snapshot has the requested path above
-   * them. An excluded entity or group is checked whenever an identity was found, because it can be
-   * a member outside the requested paths.
+   * Returns the excluded paths that match no item, although a requested path above them was found
+   * in the snapshot. An excluded entity or group needs no requested path above it, because it can
+   * be a member of a requested group. It is checked if any requested entity or group was found.
    */
   public List<String> findUnusedExclusions(Selection selection) {
     return selection.excluded().stream()

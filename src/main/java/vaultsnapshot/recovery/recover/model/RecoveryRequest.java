@@ -10,10 +10,11 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 /**
  * What a user wants to recover.
  *
- * @param api reaches the cluster. Its namespace is the one in which the user types paths
- * @param typed the paths on the command line, without those from a file
- * @param oldCredentials the items whose credentials are reverted too
- * @param version a version of a single secret, instead of the newest
+ * @param api the client for the running cluster. Its namespace is the one that the user's paths are
+ *     relative to
+ * @param typed the paths on the command line, without those from a {@code --paths} file
+ * @param oldCredentials the items whose credentials are reverted too ({@code --old-credentials})
+ * @param version the version of a single KV secret to recover; empty for the newest version
  */
 public record RecoveryRequest(
     DataApi api,
@@ -23,15 +24,24 @@ public record RecoveryRequest(
     Optional<Long> version,
     Set<Permission> permissions) {
 
-  /** What the user allows. */
+  /** An option by which the user allows {@code recover} to do more than it does by default. */
   public enum Permission {
     /** Overwrite current values, even if that destroys them. */
     OVERWRITE,
-    /** Bring mounts back as a whole, also if the API could write their data. */
+    /**
+     * Recover a disabled mount as a whole in a pause, even if the API could write its data
+     * ({@code --whole}).
+     */
     WHOLE,
-    /** Pause the clients so that items keep their IDs, also if nothing else needs a pause. */
+    /**
+     * Pause clients so that items keep their original IDs, even if nothing else needs a pause
+     * ({@code --exact}).
+     */
     EXACT,
-    /** Like {@link #OVERWRITE}, for the items that the user has named by their own paths. */
+    /**
+     * Overwrite current values as {@link #OVERWRITE} does, but only for items that the user
+     * selected by their own paths, and not by a prefix.
+     */
     OVERWRITE_NAMED
   }
 
@@ -48,8 +58,9 @@ public record RecoveryRequest(
   }
 
   /**
-   * Without {@code --overwrite}, a folder only gets its missing items, because another value can be
-   * later work.
+   * Returns whether the run only recovers missing items. That is the case if all paths are prefixes
+   * and {@code --overwrite} isn't given, because an item that differs may have been changed on
+   * purpose.
    */
   public boolean onlyRefills(List<WantedPath> paths) {
     return !overwrite() && paths.stream().allMatch(WantedPath::isFolder);
@@ -66,7 +77,8 @@ public record RecoveryRequest(
   }
 
   /**
-   * Returns a complete path as the user types it. Outside their namespace, it has a slash in front.
+   * Converts a path that includes its namespace to the form that the user types: relative to the
+   * user's namespace, or with a leading slash if it is outside that namespace.
    */
   public String show(String path) {
     return new FullPath(path).typedIn(api.namespace());

@@ -10,8 +10,8 @@ import java.util.Set;
 import vaultsnapshot.recovery.snapshot.Folders;
 
 /**
- * Decides whether an item of any kind is selected. All paths begin at the root namespace. A lookup
- * doesn't get slower with the number of paths.
+ * The requested and excluded paths of a {@code recover} run, which decide whether an item is
+ * selected. All paths include the namespace. A lookup doesn't get slower with the number of paths.
  */
 public final class Selection {
   private final List<WantedPath> paths;
@@ -19,7 +19,10 @@ public final class Selection {
   private final Map<String, WantedPath> byPath = new HashMap<>();
 
   /**
-   * @param excluded items and folders to leave out
+   * Creates a selection.
+   *
+   * @param excluded the paths of the items to leave out, and the prefixes to leave out, which end
+   *     with a slash
    */
   public Selection(Collection<WantedPath> paths, Collection<String> excluded) {
     this.paths = paths.stream().distinct().toList();
@@ -39,7 +42,7 @@ public final class Selection {
     return excluded;
   }
 
-  /** Returns a selection of other paths that leaves out the same. */
+  /** Returns a selection with other requested paths and the same exclusions. */
   public Selection with(Collection<WantedPath> others) {
     return new Selection(others, excluded);
   }
@@ -48,7 +51,9 @@ public final class Selection {
     return !pathsOf(item).isEmpty() && !excludes(item);
   }
 
-  /** Returns whether the user has typed the item's own path, and not only a folder above it. */
+  /**
+   * Returns whether the user requested the item by its own path, and not only by a prefix above it.
+   */
   public boolean names(String item) {
     return !item.endsWith("/") && byPath.containsKey(item);
   }
@@ -57,17 +62,23 @@ public final class Selection {
     return Folders.upFrom(item).stream().anyMatch(excluded::contains);
   }
 
-  /** Returns whether something in a folder is left out. */
+  /** Returns whether a path prefix, or anything below it, is excluded. */
   public boolean excludesPartOf(String folder) {
     return excludes(folder) || excluded.stream().anyMatch(path -> path.startsWith(folder));
   }
 
-  /** Returns the wanted paths that are an item or contain it, the closest one first. */
+  /**
+   * Returns the requested paths that select an item: its own path first, then its prefixes from
+   * longest to shortest.
+   */
   public List<WantedPath> pathsOf(String item) {
     return Folders.upFrom(item).stream().map(byPath::get).filter(Objects::nonNull).toList();
   }
 
-  /** Returns the wanted path that would contain an item if it had a slash at its end. */
+  /**
+   * Returns the requested path that would be a prefix of the item's path if it ended with a slash,
+   * such as {@code secret/app} for {@code secret/app/db}.
+   */
   Optional<WantedPath> lackingSlashFor(String item) {
     return Folders.upFrom(item).stream()
         .skip(1)

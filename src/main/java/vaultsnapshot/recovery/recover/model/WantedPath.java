@@ -7,11 +7,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A path that the user has asked for.
+ * A path that the user has asked to recover.
  *
- * @param path a path in the snapshot. With a slash at its end, it means a folder or a mount
- * @param target where it goes. It differs only with {@code --to}
- * @param onlyPlace whether it selects only a mount's location, and not its contents
+ * @param path the Vault path in the snapshot. With a trailing slash, it selects everything under a
+ *     prefix or in a mount
+ * @param target the Vault path to write to. It differs from the source path only with {@code --to}
+ * @param onlyPlace whether to only move a mount back to this path, without recovering its contents
  */
 public record WantedPath(String path, String target, boolean onlyPlace) {
   private static final Pattern POLICY = Pattern.compile("sys/polic(?:y|ies/acl)(?:/(.*))?");
@@ -21,9 +22,10 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
   }
 
   /**
-   * Returns a path as the snapshot spells it.
+   * Normalizes the paths that the user typed, so that they match the paths of a snapshot's items.
    *
-   * @param target where it goes. Like in {@code cp}, a folder keeps the name of a single item
+   * @param target the destination from {@code --to}, if given. As with {@code cp}, a single item
+   *     keeps its name if the destination ends with a slash
    */
   public static WantedPath of(String path, Optional<String> target) {
     String from = spell(path);
@@ -36,7 +38,10 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
     return new WantedPath(from, to, false);
   }
 
-  /** Policies have two paths in the API. Their names and those of workflows are in lower case. */
+  /**
+   * Normalizes the path of a policy or workflow. The API has two paths for each policy, and the
+   * server stores the names of policies and workflows in lower case.
+   */
   private static String spell(String path) {
     if (path.startsWith("sys/workflows/manage/")) {
       return path.toLowerCase(Locale.ROOT);
@@ -62,12 +67,15 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
     return isFolder() ? this : new WantedPath(path + "/", target + "/", onlyPlace);
   }
 
-  /** Returns whether {@code part} is this path, or in the folder of this name. */
+  /** Returns whether {@code part} is this path or lies below it, ignoring trailing slashes. */
   public boolean contains(WantedPath part) {
     return part.asFolder().path.startsWith(asFolder().path);
   }
 
-  /** Returns whether both are entities or groups, so that a membership can link them. */
+  /**
+   * Returns whether both paths refer to entities or groups, so that one could be a member of the
+   * other.
+   */
   public boolean mayLinkTo(WantedPath other) {
     return isIdentity() && other.isIdentity();
   }
@@ -82,8 +90,8 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
   }
 
   /**
-   * Returns the path as {@link #of} normalizes it, now that the snapshot shows where its namespace
-   * ends.
+   * Normalizes the part of the path after its namespace, as {@link #of} does. This has to wait
+   * until the snapshot shows which leading segments are namespaces.
    */
   public WantedPath spelledIn(String namespacePrefix) {
     if (onlyPlace || path.equals(namespacePrefix) || !target.startsWith(namespacePrefix)) {
@@ -94,7 +102,10 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
         .withPrefix(namespacePrefix);
   }
 
-  /** Returns a copy with the spelling that the snapshot has for the same item. */
+  /**
+   * Returns a copy whose path is spelled as the snapshot stores it. The target changes too, unless
+   * the item is recovered to another path.
+   */
   public WantedPath storedAs(String spelling) {
     return new WantedPath(spelling, isCopy() ? target : spelling, onlyPlace);
   }

@@ -1,6 +1,7 @@
 /**
- * What the user asks for, and the findings that the API and pause planners add to. Nothing here
- * writes. Start reading at {@code RecoveryRequest}, and then at {@code Findings}.
+ * The data that the planners of {@code recover} share: the user's request, and the decisions about
+ * each item. Nothing here writes to Vault. Start reading at {@code RecoveryRequest}, and then at
+ * {@code Findings}.
  */
 @NullMarked
 package vaultsnapshot.recovery.recover.model;

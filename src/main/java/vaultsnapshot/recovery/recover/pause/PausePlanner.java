@@ -28,8 +28,9 @@ import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.write.MountItem;
 
 /**
- * The steps that plan what is recovered in the pause: whole mounts, and items as their records
- * ({@link RecordPlanner}). A snapshot of the cluster is taken only when one of them needs it.
+ * Plans what {@code recover} writes directly to storage in a pause: whole mounts, and single items
+ * as their storage records ({@link RecordPlanner}). It takes a fresh snapshot of the running
+ * cluster only when it first needs one.
  */
 public final class PausePlanner {
   final RecoveryRequest request;
@@ -37,7 +38,10 @@ public final class PausePlanner {
   final Findings findings;
   public final IdIndexes ids;
 
-  /** Whether the API could write the item of a record too. */
+  /**
+   * Tests whether the item that a storage record belongs to could also be recovered through the
+   * API.
+   */
   final BiPredicate<NamespacedMount, RecordName> isWritableByApi;
 
   private final Task<CurrentCluster> clusterReader;
@@ -62,9 +66,11 @@ public final class PausePlanner {
   }
 
   /**
-   * Plans a mount as a whole.
+   * Plans to recover a mount as a whole in the pause, with all its storage records except those of
+   * excluded items.
    *
-   * @param hasApi whether the API would have written its data, had the run not paused
+   * @param hasApi whether the mount's data would be written through the API if the run needed no
+   *     pause
    */
   public void planWhole(NamespacedMount mount, boolean hasApi)
       throws IOException, InterruptedException {
@@ -107,8 +113,8 @@ public final class PausePlanner {
   }
 
   /**
-   * Plans a mount as a whole instead of through the API, if it was disabled and nothing blocks its
-   * path.
+   * Plans to recover a mount as a whole instead of through the API, if it was disabled since the
+   * snapshot, had data, and nothing blocks its path.
    */
   public void planWholeIfDisabled(NamespacedMount mount) throws IOException, InterruptedException {
     SnapshotMounts now = currentMounts();
@@ -121,7 +127,7 @@ public final class PausePlanner {
     }
   }
 
-  /** Plans the items at these paths as their records. */
+  /** Plans to recover the items at these paths by writing their storage records in the pause. */
   public void planRecords(Map<WantedPath, NamespacedMount> paths)
       throws IOException, InterruptedException {
     if (!paths.isEmpty()) {
@@ -129,7 +135,10 @@ public final class PausePlanner {
     }
   }
 
-  /** Plans the items at these paths that stored records recover more exactly than the API. */
+  /**
+   * Among the items at these paths, assigns to the pause those that the API can't recover exactly.
+   * Skips mounts that the running cluster doesn't have in the same namespace.
+   */
   public void planWhereApiIsNotExact(Map<WantedPath, NamespacedMount> paths)
       throws IOException, InterruptedException {
     Map<WantedPath, NamespacedMount> mounted = new LinkedHashMap<>();

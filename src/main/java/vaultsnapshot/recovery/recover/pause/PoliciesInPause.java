@@ -19,12 +19,15 @@ import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.write.api.Policies;
 
 /**
- * Puts ACL policies into a pause that happens anyway. Otherwise, a role could be recovered while
- * its policy still grants too much.
+ * Writes ACL policies as storage records in a pause that happens anyway, instead of afterwards
+ * through the API. Otherwise, a role could be recovered while its policy still grants too much.
  */
 public record PoliciesInPause(SnapshotMounts older, SnapshotMounts fresh) {
 
-  /** Returns what the pause writes for each of these paths that is a policy. */
+  /**
+   * Returns what the pause writes to recover each policy among these paths. Other paths are
+   * ignored.
+   */
   public Map<FullPath, PauseContent> inPause(Set<FullPath> paths) throws IOException {
     Map<FullPath, PauseContent> contents = new HashMap<>();
     for (String namespace : fresh.snapshot().readableNamespaces()) {
@@ -69,7 +72,10 @@ public record PoliciesInPause(SnapshotMounts older, SnapshotMounts fresh) {
     return contents;
   }
 
-  /** OpenBao's check-and-set counter must not go backwards. */
+  /**
+   * Serializes the snapshot's policy with the {@code DataVersion} of the current policy, because
+   * OpenBao's check-and-set counter must not go backwards.
+   */
   private static byte[] withVersion(JsonObject wanted, Optional<byte[]> current) {
     current
         .flatMap(bytes -> Json.object(new String(bytes, UTF_8)))

@@ -41,9 +41,10 @@ import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /**
- * Compares the items at some paths as their stored records. It reads each snapshot once, however
- * many paths and mounts there are. Entities and groups share their records, so they have a planner
- * of their own.
+ * Plans the recovery of items by comparing their storage records in the older snapshot and in a
+ * fresh snapshot of the running cluster. The number of passes over each snapshot doesn't grow with
+ * the number of paths or mounts. Several entities or groups share one storage record, so they have
+ * a planner of their own.
  */
 final class RecordPlanner {
 
@@ -53,22 +54,30 @@ final class RecordPlanner {
   private final Map<WantedPath, NamespacedMount> paths;
   private final Selection selection;
 
-  /** The record names of the older snapshot, so that items of moved mounts keep their paths. */
+  /**
+   * Maps storage keys to Vault paths with the older snapshot's mount table. It is used for the
+   * fresh snapshot too, so that an item has the same path in both even if its mount was moved.
+   */
   private final RecordNames names;
 
-  /** The mounts to search, by their folders. */
+  /** The older snapshot's mounts to search, by their storage prefixes. */
   private final Map<String, NamespacedMount> mounts = new HashMap<>();
 
   private final Map<String, StoredItem> old = new LinkedHashMap<>();
   private final Map<String, StoredItem> now = new LinkedHashMap<>();
 
-  /** What the cluster has at the keys of the old records. */
+  /**
+   * The running cluster's decrypted records, by storage key, for the storage keys of the items that
+   * were read from the older snapshot.
+   */
   private final Map<String, byte[]> currentRecords = new HashMap<>();
 
   private final CaRecords cas = new CaRecords(old, now);
 
   /**
-   * @param paths each with its mount
+   * Prepares to plan the requested paths.
+   *
+   * @param paths the requested paths, each mapped to its mount in the older snapshot
    */
   RecordPlanner(PausePlanner pause, Map<WantedPath, NamespacedMount> paths) throws IOException {
     this.pause = pause;
@@ -86,9 +95,13 @@ final class RecordPlanner {
     }
   }
 
-  /** Plans all items. The cluster is only read if the snapshot has any. */
+  /**
+   * Plans all requested items. A fresh snapshot of the cluster is taken only if the request
+   * includes settings, or an item of the older snapshot that can be recovered.
+   */
   void planAll() throws IOException, InterruptedException {
-    // Settings have defaults even without a stored record.
+    // Collect the requested settings separately. Settings without a storage record have their
+    // default values, so they count as found even if the snapshot has no record for them.
     Set<String> settings = new HashSet<>();
     paths.forEach((path, mount) -> {
       if (ItemTable.namesSettings(
@@ -105,7 +118,8 @@ final class RecordPlanner {
         findings.refuse(folder.path(), Problem.NO_SINGLE_ITEMS.note());
       }
     }
-    // A salt can never be recovered, so refusing it needs no snapshot of the cluster.
+    // Some records, such as salts, can never be recovered. If the user named one, refuse it right
+    // away, which needs no snapshot of the cluster.
     List<StoredItem> compared = new ArrayList<>();
     for (StoredItem item : wanted) {
       if (!canGoBack(item) && selection.names(item.path())) {
@@ -127,12 +141,14 @@ final class RecordPlanner {
   }
 
   /**
-   * Plans only the items that Vault's API can't bring back exactly, and leaves the others to it.
+   * Plans only the items that Vault's API can't recover exactly. The remaining items are left to
+   * the API planner.
    */
   void planWhereApiIsNotExact() throws IOException, InterruptedException {
     List<StoredItem> wanted = readOld();
     readCurrent();
-    // A PKI engine's roles and settings refer to its issuers, so they take the same route.
+    // If a PKI engine lacks a requested issuer or key, all its requested items go into the pause,
+    // because its roles and settings refer to its issuers.
     Set<NamespacedMount> withCas = new HashSet<>();
     for (StoredItem item : wanted) {
       if (CaRecords.materialOf(item).isPresent() && !now.containsKey(item.id())) {
@@ -159,7 +175,10 @@ final class RecordPlanner {
         : ApiLimits.needsPause(item.source(), item.fields(), current.fields());
   }
 
-  /** Returns the wanted items of the older snapshot that nothing has compared yet. */
+  /**
+   * Reads the older snapshot, and returns the requested items that aren't assigned to the pause
+   * yet.
+   */
   private List<StoredItem> readOld() throws IOException {
     old.putAll(
         StoredItem.find(
@@ -220,7 +239,8 @@ final class RecordPlanner {
         plan(item, successors, broughtAlong.contains(item.id()));
       } else if (item.records().keySet().stream()
           .anyMatch(key -> !Arrays.equals(item.records().get(key), currentRecords.get(key)))) {
-        // In a folder, salts and the like count only if they differ, as in 'diff'.
+        // A record that can never be recovered, such as a salt, was selected by a prefix. Report it
+        // only if it differs, as 'diff' does.
         refuseFixed(item);
       }
     }
@@ -248,7 +268,10 @@ final class RecordPlanner {
     return Objects.requireNonNull(mounts.get(item.source().folder()));
   }
 
-  /** Plans settings that had their defaults in the older snapshot. */
+  /**
+   * Plans to reset settings to their defaults, because the older snapshot has no storage record for
+   * them.
+   */
   private void planDefaults(StoredItem current) throws IOException, InterruptedException {
     findings.markFound(selection, current.path());
     RecordComparison comparison =
@@ -260,7 +283,8 @@ final class RecordPlanner {
       throws IOException, InterruptedException {
     Optional<StoredItem> current = successors.inPlaceOf(item);
     Optional<StoredItem> namesake = successors.namesakeOf(item);
-    // A different key may have encrypted or signed data, so it is never replaced.
+    // Decide whether a different item that now has the same name may be replaced. A cryptographic
+    // key with other key material never is, because it may have encrypted or signed data.
     boolean givesWay =
         namesake.equals(current)
             && namesake
@@ -292,7 +316,11 @@ final class RecordPlanner {
   }
 
   /**
-   * @param alongside changes of other items' records, unless those are recovered themselves
+   * Records the decision for an item and assigns it to the pause. Refuses the item if its mount is
+   * gone or in another namespace, or if another role now has its role ID.
+   *
+   * @param alongside changes to other items' storage records that go with this write, such as the
+   *     CA chains of other issuers. They don't apply to items that are recovered themselves
    */
   private void decide(
       StoredItem item,

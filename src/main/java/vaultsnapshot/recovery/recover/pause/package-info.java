@@ -1,7 +1,8 @@
 /**
- * Plans what is recovered as stored records, which needs a pause and no code for each type of
- * mount. Start reading at {@link vaultsnapshot.recovery.recover.pause.PausePlanner}. The package
- * {@code recovery.pause} writes the result.
+ * Plans what {@code recover} writes directly as storage records. That requires a pause, but works
+ * without specific code for each type of mount. Start reading at
+ * {@link vaultsnapshot.recovery.recover.pause.PausePlanner}. The package {@code recovery.pause}
+ * performs the writes.
  */
 @NullMarked
 package vaultsnapshot.recovery.recover.pause;

@@ -115,7 +115,7 @@ final class DamageNames {
           record.isToken() ? "token" : "token accessor",
           Reading.SKIPPED);
     } else {
-      // The keys of lockouts and cubbyholes contain credentials.
+      // Don't show the storage keys of lockouts and cubbyholes, because they contain credentials.
       boolean isSensitive = Set.of("lockouts", "cubbyholes").contains(record.type().path());
       add(
           record,
@@ -197,7 +197,9 @@ final class DamageNames {
         switch (record.type().form()) {
           case OPAQUE, KV_METADATA, KV_VERSION, APP_ROLE, ROLE_ID, SECRET_ID, SECRET_ID_ACCESSOR ->
               true;
-          // A server loads its built-in policies when it unseals. All but 'default' count as noise.
+          // A damaged policy affects only itself, except for a built-in policy, which a server
+          // loads when it unseals. Only 'default' needs excluding here: the other built-in policies
+          // have the form NOISE.
           case JSON ->
               record.isTransitKey() || isInSystem(record, "policy/(?!default$).+|workflows/.+");
           case NOISE -> isInSystem(record, "token/(id|accessor)/.+");

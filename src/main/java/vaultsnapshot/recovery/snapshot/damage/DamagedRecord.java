@@ -9,10 +9,11 @@ import vaultsnapshot.recovery.snapshot.items.RecordNames;
 /**
  * A storage record that can't be decrypted.
  *
- * @param mount the path of its mount, with the namespace
- * @param path the Vault path of its item. If the item is unknown or other items depend on the
- *     record, a prefix that covers all of them, with a trailing slash
- * @param detail which of the records at that path it is; empty if it is the item itself
+ * @param mount the path of the record's mount, including the namespace
+ * @param path the Vault path of the record's item. If the item is unknown or other items depend on
+ *     the record, a prefix that covers all of them, with a trailing slash
+ * @param detail which of the item's records is damaged, such as "version 3"; empty if it is the
+ *     item's main record
  */
 public record DamagedRecord(
     String key, String mount, String path, String detail, Risk risk, Reading reading) {
@@ -20,9 +21,12 @@ public record DamagedRecord(
   /** How the damaged record affects a server that starts with it. */
   public enum Risk {
     OWN_ITEM,
-    /** A damaged lease seals the cluster, but can be left out without granting access. */
+    /**
+     * The record is a lease. A damaged lease makes the cluster seal itself, but a restore can leave
+     * it out without granting anyone access.
+     */
     LEASE,
-    /** The record can seal the cluster, or isn't known to be harmless. */
+    /** The record can make the cluster seal itself, or isn't known to be harmless. */
     CLUSTER
   }
 
@@ -34,7 +38,7 @@ public record DamagedRecord(
      * Comparisons don't need the record: a token, a lease, or an earlier version of a KV secret.
      */
     SKIPPED,
-    /** A command that needs the record fails. */
+    /** The record isn't hidden from commands, so a command that reads it fails. */
     FAILS
   }
 
@@ -62,7 +66,7 @@ public record DamagedRecord(
         .collect(Collectors.joining("\n"));
   }
 
-  /** Leaves out the key, which can contain a role ID. */
+  /** Returns the record's display name without its storage key, which can contain a role ID. */
   @Override
   public String toString() {
     return name();

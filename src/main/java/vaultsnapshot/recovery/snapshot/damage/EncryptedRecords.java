@@ -26,13 +26,19 @@ final class EncryptedRecords {
 
   enum Expectation {
     ENCRYPTED,
-    /** Servers store some records of {@code core/} in plain text, or encrypted by the seal. */
+    /**
+     * The record must decrypt only if it begins with the header of keyring encryption. Servers
+     * store some records of {@code core/} in plain text, or encrypted by the seal.
+     */
     ENCRYPTED_IF_HEADER,
-    /** The record is in a namespace that has its own keys, or is being deleted. */
+    /**
+     * The record is in a namespace that has its own unseal keys or is being deleted, so it isn't
+     * checked.
+     */
     OTHER_KEYS,
     /**
-     * The record may have any form. Examples are the chunks of a large write, and the leftovers of
-     * a disabled mount.
+     * The record may have any form, so it is no error if it doesn't decrypt. Examples are the
+     * chunks of a large write, and the leftovers of a disabled mount.
      */
     NONE
   }

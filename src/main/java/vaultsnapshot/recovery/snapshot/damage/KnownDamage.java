@@ -39,15 +39,19 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
    * keyring.
    */
   public static KnownDamage inSnapshot(OpenSnapshot snapshot) throws IOException {
-    // A record isn't damaged just because the keyring lacks its encryption key.
+    // Report no damage if the keyring may lack some of the snapshot's encryption keys, because
+    // intact records would then fail to decrypt too.
     return new KnownDamage(
         snapshot.hasNewestKey() ? RecordCheck.of(snapshot).damaged() : List.of(), false);
   }
 
   /**
-   * Like {@link #inSnapshot(OpenSnapshot)}, but faster.
+   * Finds the damaged records of a snapshot, as {@link #inSnapshot(OpenSnapshot)} does. It is
+   * faster, because it skips the records that are identical in an undamaged snapshot that was
+   * already checked.
    *
-   * @param checked the result of {@link #hideIn} for a similar snapshot
+   * @param checked another snapshot of the cluster that was already checked, as returned by
+   *     {@link #hideIn}
    */
   public static KnownDamage inSnapshot(OpenSnapshot snapshot, OpenSnapshot checked)
       throws IOException {
@@ -61,8 +65,8 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
   }
 
   /**
-   * Returns a view of the snapshot that hides the damaged records which commands can do without. It
-   * shares the snapshot's keys.
+   * Returns a view of the snapshot that hides the damaged records which commands can do without.
+   * The view shares the snapshot's keyring, so closing either closes both.
    */
   public OpenSnapshot hideIn(OpenSnapshot snapshot) {
     if (isEmpty()) {
@@ -78,8 +82,8 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
   }
 
   /**
-   * Returns the damage that a view from {@link #hideIn} was created with, or no damage for any
-   * other snapshot.
+   * Returns the damaged records of a snapshot view that {@link #hideIn} returned, or no records for
+   * any other snapshot.
    */
   public static KnownDamage behind(OpenSnapshot snapshot) {
     return snapshot.archive() instanceof View view
@@ -87,7 +91,10 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
         : new KnownDamage(List.of(), false);
   }
 
-  /** The reverse of {@link #hideIn}. */
+  /**
+   * Returns the complete snapshot, including its damaged records, for a view that {@link #hideIn}
+   * returned. Any other snapshot is returned as it is.
+   */
   public static OpenSnapshot reveal(OpenSnapshot snapshot) {
     return snapshot.archive() instanceof View view
         ? snapshot.reading(view.readable().whole())

@@ -15,8 +15,10 @@ import vaultsnapshot.recovery.snapshot.storage.Keyring;
  * The result of decrypting every record of a snapshot. The archive's checksums can't replace this,
  * because the server computes them from whatever its storage holds.
  *
- * @param locked the records in namespaces that have their own keys, or are being deleted
- * @param unchecked the records that don't decrypt, but can be like that in a healthy snapshot
+ * @param locked the number of records in namespaces that have their own unseal keys, or are being
+ *     deleted
+ * @param unchecked the number of records that don't decrypt, but don't count as damaged because a
+ *     healthy snapshot can have such records
  */
 public record RecordCheck(
     long decrypted, long unencrypted, long locked, long unchecked, List<DamagedRecord> damaged) {
@@ -41,8 +43,8 @@ public record RecordCheck(
   }
 
   /**
-   * Advances {@code other} to the record's storage key, and returns whether it has an identical
-   * record. Both readers are sorted by key.
+   * Advances {@code other} to the record's storage key, and returns whether {@code other} has an
+   * identical record there. Both readers are sorted by storage key.
    */
   private static boolean advanceTo(EntryReader record, EntryReader other) throws IOException {
     while (!Arrays.equals(record.entry(), other.entry())) {
@@ -50,8 +52,8 @@ public record RecordCheck(
         return false;
       }
     }
-    // The next records are probably identical too. Advancing now lets the next call see that
-    // without decoding keys.
+    // The next records are probably identical too. Advance now, so that the next call can compare
+    // their bytes without decoding storage keys.
     other.next("");
     return true;
   }

@@ -9,12 +9,20 @@ import vaultsnapshot.recovery.snapshot.Folders;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 
-/** The items that are damaged in any of the compared snapshots, by their paths in the first one. */
+/**
+ * The items that can't be compared, because they have a damaged record in any of the compared
+ * snapshots. Each is identified by its Vault path in the first snapshot.
+ */
 public final class UnreadableItems {
   private final Set<Unreadable> items = new LinkedHashSet<>();
   private final Set<String> paths = new HashSet<>();
 
-  /** An item, or everything below a path that ends with a slash. */
+  /**
+   * An item that can't be compared, or all items below a path that ends with a slash.
+   *
+   * @param isInCluster whether the damaged record is in the running cluster, and not in a stored
+   *     snapshot
+   */
   public record Unreadable(String path, boolean isInCluster) {
     public boolean covers(String item) {
       return path.endsWith("/") ? item.startsWith(path) : item.equals(path);
