@@ -33,7 +33,9 @@ public final class AwsProfileChoice {
     this.logins = new Logins(this.variables);
   }
 
-  /** Takes the values of {@code --profile} and {@code --region}, before the command runs. */
+  /**
+   * Stores the values of {@code --profile} and {@code --region}. Call this before the command runs.
+   */
   public void useOptions(Optional<String> profile, Optional<String> region) {
     typedProfile = profile;
     typedRegion = region;
@@ -57,9 +59,9 @@ public final class AwsProfileChoice {
   }
 
   /**
-   * Returns the Region from {@code --region}, the environment or the profile, in that order.
+   * Returns the Region from {@code --region}, the environment or the AWS profile, in that order.
    *
-   * @param configured the profile in samconfig.toml
+   * @param configured the name of the AWS profile that samconfig.toml specifies, if any
    */
   public Optional<String> namedRegion(Optional<String> configured) throws InvalidInputException {
     String profile = requireProfile(typedProfile.or(() -> configured));
@@ -67,14 +69,17 @@ public final class AwsProfileChoice {
     return typedRegion.or(variables::region).or(() -> ofProfile);
   }
 
-  /** Like {@link #namedRegion}, but falls back to the Region of this EC2 instance. */
+  /**
+   * Returns the Region from {@code --region}, the environment or the AWS profile, or else the
+   * Region of this EC2 instance.
+   */
   public Optional<String> region(Optional<String> configured) throws InvalidInputException {
     Optional<String> named = namedRegion(configured);
     if (named.isPresent() || !variables.allowsInstanceMetadata()) {
       return named;
     }
     try {
-      // The chain turns every failure of its provider into an SdkClientException.
+      // Wrap the provider in a chain, which turns each of its failures into an SdkClientException.
       return Optional.of(
           new AwsRegionProviderChain(new InstanceProfileRegionProvider()).getRegion().id());
     } catch (SdkClientException none) {
@@ -83,10 +88,10 @@ public final class AwsProfileChoice {
   }
 
   /**
-   * Returns a session, without logging in. A profile's sessions share one login, which uses STS in
-   * the Region of the first session.
+   * Returns the session for a Region, without fetching credentials. All sessions of a profile share
+   * their credentials, so STS is called in the Region of the profile's first session.
    *
-   * @param configured the profile in samconfig.toml
+   * @param configured the name of the AWS profile that samconfig.toml specifies, if any
    */
   public synchronized AwsSession session(Optional<String> configured, String region)
       throws InvalidInputException {
@@ -107,8 +112,8 @@ public final class AwsProfileChoice {
   }
 
   /**
-   * Rejects an unknown profile. Otherwise, a typo would fall back to this machine's IAM role, which
-   * may be in another account.
+   * Returns the name of the AWS profile to use, and rejects a profile that doesn't exist.
+   * Otherwise, a typo would fall back to this machine's IAM role, which may be in another account.
    */
   private String requireProfile(Optional<String> chosen) throws InvalidInputException {
     String name = chosen.orElse(variables.profile());

@@ -22,18 +22,24 @@ public final class AwsSession {
     this.credentials = credentials;
   }
 
-  /** Returns a session with the same login, for a resource in another Region. */
+  /** Returns a session with the same credentials, for a resource in another Region. */
   public AwsSession inRegion(String region) {
     return new AwsSession(settings.inRegion(region), credentials);
   }
 
-  /** Returns a client that the caller must close. Its first request logs in, if necessary. */
+  /**
+   * Returns a client that the caller must close. Credentials aren't fetched until a request needs
+   * them.
+   */
   public <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C client(
       B builder, Apache5HttpClient.Builder http) {
     return settings.build(builder, http, credentials);
   }
 
-  /** Gets the credentials now, so that an expired login doesn't look like a failed request. */
+  /**
+   * Fetches the AWS credentials now, so that an expired login is reported as a configuration error
+   * instead of as the failure of a later request.
+   */
   public AwsCredentials logIn() throws InvalidInputException {
     try {
       return credentials.resolveCredentials();

@@ -26,13 +26,19 @@ final class AwsVariables {
         .anyMatch(name -> name.startsWith(prefix) && get(name).isEmpty());
   }
 
-  /** As in the SDK, a system property overrides the variable. */
+  /**
+   * Returns the value of an SDK setting. As in the SDK, its system property overrides its
+   * environment variable.
+   */
   Optional<String> get(SystemSetting setting) {
     return nonBlank(System.getProperty(setting.property()))
         .or(() -> get(setting.environmentVariable()));
   }
 
-  /** For SAM, AWS_DEFAULT_PROFILE overrides AWS_PROFILE. */
+  /**
+   * Returns the name of the AWS profile that the environment selects, or "default". As in SAM,
+   * AWS_DEFAULT_PROFILE overrides AWS_PROFILE.
+   */
   String profile() {
     return get("AWS_DEFAULT_PROFILE")
         .or(() -> get(ProfileFileSystemSetting.AWS_PROFILE))

@@ -71,7 +71,10 @@ public final class CaBundle {
     }
   }
 
-  /** Java's trust store can hold a CA that the bundle lacks, such as an S3-compatible store's. */
+  /**
+   * Returns trust managers for both the bundle's CAs and the JVM's. The JVM's trust store can hold
+   * a CA that the bundle lacks, such as that of an S3-compatible store.
+   */
   private static TrustManager[] withJavaCas(List<X509Certificate> bundle)
       throws GeneralSecurityException, IOException {
     List<X509Certificate> cas = new ArrayList<>(bundle);

@@ -30,13 +30,13 @@ record ClientSettings(
       B builder, Apache5HttpClient.Builder http, AwsCredentialsProvider credentials) {
     new EmptyEndpoints(variables, files, profile).hideFrom(builder);
     trust.ifPresent(http::tlsTrustManagersProvider);
-    // From the profile file and name, the SDK reads the profile's endpoints, and its FIPS and
-    // dual-stack settings.
+    // Pass the profile file and name, so that the SDK reads the profile's endpoints and its FIPS
+    // and dual-stack settings.
     ClientOverrideConfiguration given = builder.overrideConfiguration();
     ClientOverrideConfiguration.Builder override =
         given.toBuilder().defaultProfileFile(files.all()).defaultProfileName(profile);
-    // Keep a client's own retry strategy, because retrying a Lambda invocation would take a second
-    // backup.
+    // Don't apply max_attempts to a client that has its own retry strategy: retrying a Lambda
+    // invocation, for example, would take a second backup.
     Optional<Integer> attempts = maxAttempts();
     if (attempts.isPresent() && given.retryStrategy().isEmpty()) {
       override.retryStrategy(retries -> retries.maxAttempts(attempts.get()));
@@ -57,7 +57,10 @@ record ClientSettings(
         .map(Integer::valueOf);
   }
 
-  /** Returns a client for requests that carry a token instead of a signature. */
+  /**
+   * Returns a client without AWS credentials, for requests that authenticate with an SSO or OIDC
+   * token instead of a signature.
+   */
   <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C unsigned(B builder) {
     return build(builder, AwsHttpClients.builder(), AnonymousCredentialsProvider.create());
   }

@@ -17,7 +17,10 @@ record EmptyEndpoints(AwsVariables variables, ProfileFiles files, String profile
   private static final String VARIABLE = "AWS_ENDPOINT_URL";
   private static final String SETTING = "endpoint_url";
 
-  /** The services whose name in settings differs from their package in the SDK. */
+  /**
+   * Maps an SDK package name to the service's name in endpoint variables and the AWS config file,
+   * where the two differ.
+   */
   private static final Map<String, String> SERVICES =
       Map.of("secretsmanager", "secrets_manager", "ssooidc", "sso_oidc");
 

@@ -23,10 +23,10 @@ final class LoginFailure {
   private LoginFailure() {}
 
   /**
-   * Returns an exception that the SDK's clients propagate. {@code AwsSettingsError} extracts its
-   * message.
+   * Returns an exception about an AWS profile, of a type that the SDK's clients pass on to their
+   * caller. {@code AwsSettingsError} extracts its message.
    *
-   * @param problem continues the sentence "The AWS profile ..."
+   * @param problem the rest of a sentence that begins "The AWS profile 'NAME'"
    */
   static SdkClientException of(String profile, String problem) {
     return withMessage("The AWS profile '%s' %s".formatted(profile, problem));
@@ -66,14 +66,18 @@ final class LoginFailure {
                 connectionRemedy(failure).orElse(remedy(chain, causes))));
   }
 
-  /** Returns whether STS is down or disabled in the Region, whatever the credentials. */
+  /**
+   * Returns whether an error means that STS is down or disabled in the Region, so that no
+   * credentials would work.
+   */
   static boolean isOfStsRegion(Throwable cause) {
     return cause instanceof RegionDisabledException
         || (cause instanceof StsException error && error.statusCode() >= 500);
   }
 
   private static String cause(ProfileChain.Source source, Throwable root) {
-    // The JSON parser's message quotes its input, which can contain a secret key.
+    // Don't show the JSON parser's message: it quotes its input, which can contain a secret access
+    // key.
     if (root.getClass().getName().contains(".jackson.")) {
       return "the credential data isn't valid JSON";
     }
@@ -106,8 +110,8 @@ final class LoginFailure {
   }
 
   private static String remedy(ProfileChain chain, List<Throwable> causes) {
-    // An error from STS means that the source profile's login worked, so logging in again won't
-    // help.
+    // Don't suggest logging in again after an error from STS. Such an error means that the source
+    // profile's login worked, and only assuming the role failed.
     return logInAgain(chain)
         .filter(_ -> causes.stream().noneMatch(StsException.class::isInstance))
         .orElse(

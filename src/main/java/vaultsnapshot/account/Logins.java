@@ -19,7 +19,10 @@ final class Logins {
     this.variables = variables;
   }
 
-  /** Returns the credentials of the profile, and never those of another source. */
+  /**
+   * Returns the credentials of the profile in {@code settings}. Unlike the SDK's default chain,
+   * this never falls back to environment variables or this machine's IAM role.
+   */
   AwsCredentialsProvider ofProfile(ClientSettings settings) {
     ProfileChain chain = ProfileChain.of(settings.files(), settings.profile());
     return login(chain, settings).explainedBy(failure -> LoginFailure.explain(chain, failure));

@@ -10,12 +10,14 @@ import software.amazon.awssdk.profiles.ProfileProperty;
 /**
  * An AWS profile, followed by its chain of {@code source_profile} references.
  *
- * @param links empty if the profile doesn't exist. It ends early at a missing or circular source
+ * @param links the profiles in the chain, each with its source of credentials, starting with the
+ *     named profile. The list is empty if that profile doesn't exist, and ends early at a missing
+ *     or circular {@code source_profile}
  */
 record ProfileChain(String name, List<Link> links) {
   /**
-   * Where credentials come from. If a profile has several, the AWS CLI uses the first in this
-   * order.
+   * Where a profile's credentials come from. If a profile configures several sources, the AWS CLI
+   * uses the first in this order.
    */
   enum Source {
     ROLE,
@@ -35,7 +37,8 @@ record ProfileChain(String name, List<Link> links) {
     Optional<Profile> next = files.all().profile(name);
     while (next.isPresent()) {
       Profile profile = next.get();
-      // A source profile's keys override its role. That is how a profile can be its own source.
+      // In a source profile, access keys take precedence over a role. This lets a profile with both
+      // name itself as its source_profile.
       boolean usesRole = isRole(profile) && (links.isEmpty() || !hasKeys(profile));
       Link link = new Link(profile.name(), usesRole ? Source.ROLE : sourceOf(files, profile));
       if (links.contains(link)) {
@@ -54,12 +57,17 @@ record ProfileChain(String name, List<Link> links) {
     return links.isEmpty() ? new Link(name, Source.NONE) : links.getFirst();
   }
 
-  /** Returns the profile with which the user logs in. */
+  /**
+   * Returns the last profile in the chain, which provides the initial credentials and is the
+   * profile that the user logs in to.
+   */
   Link last() {
     return links.isEmpty() ? first() : links.getLast();
   }
 
-  /** Returns the chain of the first profile's {@code source_profile}. */
+  /**
+   * Returns the chain without its first profile, or nothing if no {@code source_profile} follows.
+   */
   Optional<ProfileChain> rest() {
     return links.size() < 2
         ? Optional.empty()

@@ -15,9 +15,9 @@ import vaultsnapshot.core.text.Printable;
 /**
  * The user's AWS config and credentials files.
  *
- * @param all both files, merged
- * @param credentials only the credentials file, whose access keys take precedence over the config
- *     file's
+ * @param all the profiles of both files, merged
+ * @param credentials the profiles of the credentials file alone, whose access keys take precedence
+ *     over the config file's
  */
 record ProfileFiles(ProfileFile all, ProfileFile credentials) {
   private static final Pattern SETTING = Pattern.compile("([\\w.-]+)\\s*[=:](.*)");
@@ -45,12 +45,13 @@ record ProfileFiles(ProfileFile all, ProfileFile credentials) {
   }
 
   /**
-   * Removes the indentation and upper case that the AWS CLI ignores, but the SDK's parser doesn't.
-   * Line numbers stay the same.
+   * Rewrites an AWS config file so that the SDK's parser reads it as the AWS CLI does: removes
+   * indentation, and converts setting names to lower case. Line numbers stay the same.
    */
   static String normalize(String text) {
     StringBuilder result = new StringBuilder();
-    // Only a line that is indented further than the setting before it continues that setting.
+    // Track the indentation of the previous setting. A line that is indented further continues that
+    // setting, so it must keep its indentation.
     int settingIndent = Integer.MAX_VALUE;
     for (String line : text.lines().toList()) {
       String content = line.stripLeading();

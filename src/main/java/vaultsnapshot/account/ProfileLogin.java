@@ -8,18 +8,21 @@ import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.core.exception.SdkClientException;
 
 /**
- * The credentials of one source. All clients of a command share them, because a {@code
- * credential_process} can ask for a password, and AWS accepts each MFA code only once. The SDK's
- * providers renew them before they expire.
+ * The cached AWS credentials of one profile, web identity or machine role. All clients of a command
+ * share them, because a {@code credential_process} can ask for a password, and AWS accepts each MFA
+ * code only once. The SDK's providers renew them before they expire.
  */
 final class ProfileLogin implements AwsCredentialsProvider {
   private final Supplier<AwsCredentialsProvider> factory;
   private Optional<AwsCredentialsProvider> working = Optional.empty();
 
-  /** A failed first login isn't retried. A failed renewal is, because AWS may recover soon. */
+  /**
+   * The failure of the first attempt to get credentials, which is rethrown instead of trying again.
+   * A failed renewal isn't stored, because AWS may recover soon.
+   */
   private Optional<RuntimeException> firstFailure = Optional.empty();
 
-  /** Creates a login that does nothing until it is asked for credentials. */
+  /** Creates a provider that doesn't call {@code factory} until credentials are first requested. */
   ProfileLogin(Supplier<AwsCredentialsProvider> factory) {
     this.factory = factory;
   }

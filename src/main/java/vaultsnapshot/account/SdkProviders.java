@@ -29,15 +29,17 @@ import software.amazon.awssdk.services.sts.model.AssumeRoleRequest;
 import vaultsnapshot.core.config.AwsHttpClients;
 
 /**
- * Creates the SDK's credential providers with a session's clients. By default, the providers would
- * build clients that ignore the session's Region, endpoints and CA bundle. The clients stay open
- * for renewals.
+ * Creates the SDK's credential providers, and gives them STS, SSO and sign-in clients with a
+ * session's settings. By default, the providers would build clients that ignore the session's
+ * Region, endpoints and CA bundle. The clients stay open, because they also renew the credentials.
  */
 record SdkProviders(AwsVariables variables, ClientSettings settings) {
   private static final String SESSION_NAME = "vault-snapshot";
 
   /**
-   * @param sourceProfile the login of the profile's {@code source_profile}
+   * Creates the credential provider for one profile in a chain of source profiles.
+   *
+   * @param sourceProfile the credentials of the profile's source profile, if it has one
    */
   AwsCredentialsProvider of(
       ProfileChain.Link link, Optional<AwsCredentialsProvider> sourceProfile) {
@@ -69,7 +71,7 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
         variables.get(SdkSystemSetting.AWS_ROLE_SESSION_NAME));
   }
 
-  /** Returns the role of this container or EC2 instance. */
+  /** Returns the credentials of this container's or EC2 instance's IAM role. */
   AwsCredentialsProvider machineRole() {
     AwsCredentialsProviderChain.Builder chain =
         AwsCredentialsProviderChain.builder()
@@ -182,15 +184,19 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
         .build();
   }
 
-  /** The SDK has no public reader for the token of a profile without {@code sso_session}. */
+  /**
+   * Returns the cached SSO token of a legacy profile, which has no {@code sso_session}. It uses the
+   * SDK's internal classes, because there is no public API for this.
+   */
   private SdkTokenProvider legacyToken(String startUrl) {
     String cache = variables.file("~/.aws/sso/cache").toString();
     return new SsoAccessTokenProvider(SsoTokenFileUtils.generateCachedTokenPath(startUrl, cache));
   }
 
   private AwsCredentialsProvider consoleLogin(Profile profile) {
-    // A console login can only be renewed in the Region that issued it. Older caches don't record
-    // that Region, but 'aws login' uses the profile's.
+    // Use the profile's Region, because credentials from 'aws login' can only be renewed in the
+    // Region that issued them. Older login caches don't record that Region, but 'aws login' uses
+    // the profile's.
     ClientSettings clients =
         profile.property(ProfileProperty.REGION).map(settings::inRegion).orElse(settings);
     return LoginCredentialsProvider.builder()

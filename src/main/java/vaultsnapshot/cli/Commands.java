@@ -138,9 +138,10 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
   }
 
   /**
-   * Picocli replaces {@code @FILE} with the file's words even after {@code --}, and reads
-   * {@code @@} as a literal {@code @}. The command that {@code open} runs must get its arguments as
-   * typed, because Vault's CLI has the same syntax for files with secrets.
+   * Escapes the arguments after {@code open --}, so that the child process gets them as typed.
+   * Picocli replaces {@code @FILE} with the file's contents even after {@code --}, and reads
+   * {@code @@} as a literal {@code @}. Vault's CLI uses the same {@code @FILE} syntax for files
+   * with secrets, so picocli must not expand them.
    */
   private static String[] protectCommandOfOpen(CommandLine root, String... arguments) {
     List<String> words = List.of(arguments);
@@ -163,20 +164,21 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
   }
 
   /**
-   * Returns a parser with only the commands that the arguments need. Without arguments, it has all
-   * commands.
+   * Returns a parser with only the subcommands that the arguments need. Without arguments, the
+   * parser has all subcommands.
    */
   CommandLine commandLine(String... typed) {
     CommandLine root = new CommandLine(this);
     AwsOptions aws = new AwsOptions();
-    // Picocli reads each command by reflection. Loading all of them would slow startup noticeably.
+    // Register only the subcommands that are needed. Picocli reads each by reflection, so loading
+    // all of them would slow startup noticeably.
     if (typed.length == 1 && HELP_OPTIONS.contains(typed[0])) {
       allCommands().forEach(command -> root.addSubcommand(Overview.headerOf(command)));
     } else {
       findStandalone(typed).ifPresentOrElse(root::addSubcommand, () -> addAllCommands(root));
       addAwsOptions(root, aws);
     }
-    // As with the AWS CLI, these options can also come before the command.
+    // As with the AWS CLI, --profile and --region can also come before the subcommand.
     AwsOptions leading = new AwsOptions();
     root.addMixin("aws", leading);
     Overview.addTo(root, context.layouts().out());
@@ -191,8 +193,9 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
   }
 
   /**
-   * Returns the commands that work without the others in the parser, unlike help and completion. If
-   * a new one changes no cluster, add it to {@link #READ_ONLY} too.
+   * Returns the subcommands that can run as the parser's only subcommand. Help and completion
+   * can't, because they describe all subcommands. If you add a subcommand that changes no cluster,
+   * add it to {@link #READ_ONLY} too.
    */
   private List<Object> standaloneCommands() {
     return List.of(
@@ -246,7 +249,8 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
       return;
     }
     if (command.getSubcommands().isEmpty()) {
-      // The setup command runs before there is a stack to choose.
+      // The setup command gets no --cluster option: that selects an existing CloudFormation stack,
+      // and setup runs before there is one.
       if (!command.getCommandName().equals("setup")) {
         command.addMixin("cluster", context.cluster());
       }

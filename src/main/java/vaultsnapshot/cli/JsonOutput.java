@@ -34,8 +34,8 @@ final class JsonOutput {
     for (String word : arguments) {
       command = command.getSubcommands().getOrDefault(word, command);
     }
-    // kv is excluded, so that a script never mistakes an error document for a secret or a complete
-    // list.
+    // The kv commands print no JSON error document, so that a script never mistakes an error for a
+    // secret or a complete list.
     return command.getCommandSpec().findOption("--json") != null
         && !command.getParent().getCommandName().equals("kv");
   }
@@ -48,7 +48,10 @@ final class JsonOutput {
     failure = Optional.of(message);
   }
 
-  /** Returns what the command has printed. After a failure, that is always one document. */
+  /**
+   * Returns the command's buffered output. If the command failed, the result is always a single
+   * JSON object with an {@code error} field.
+   */
   String text(int exitCode, SecretsInArguments secrets) {
     if (exitCode == ExitCode.SUCCESS) {
       return document.toString(UTF_8);

@@ -42,7 +42,8 @@ public final class Main {
             .with(
                 terminal ? Layout.Streams.ofTerminal(System.getenv()) : Layout.Streams.ofScript());
     int exitCode = InterruptHandler.run(() -> new Commands(context).run(arguments));
-    // On a full disk, a secret that was cut off would otherwise look like a success.
+    // Fail if standard output couldn't be written. On a full disk, a truncated secret would
+    // otherwise look like a success.
     if (exitCode == ExitCode.SUCCESS && output.failure().isPresent()) {
       context.fail(
           "The command succeeded, but its standard output couldn't be written in full: %s."
@@ -62,7 +63,10 @@ public final class Main {
     System.setProperty("aws.sharedCredentialsFile", "/dev/null");
   }
 
-  /** Without the crypto provider, the help starts faster. */
+  /**
+   * Returns whether the command needs the native crypto provider. Help, version and completion
+   * don't, and start faster without it.
+   */
   private static boolean needsCrypto(List<String> arguments) {
     return !arguments.isEmpty()
         && !HELP_COMMANDS.contains(arguments.getFirst())

@@ -35,12 +35,15 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Shows a plan and gets it approved. At a prompt, the user can first read all of it, narrow it, or
- * save it.
+ * Shows a plan and gets it approved. At the prompt, the user can first view the full plan, exclude
+ * paths from it, or save it.
  */
 public final class ApprovalPrompt {
 
-  /** A typo shouldn't send for the key holders again. */
+  /**
+   * How many invalid answers in a row end the prompt. Retries are allowed because starting over
+   * after a typo would mean entering the unseal keys again.
+   */
   private static final int ATTEMPTS = 3;
 
   private final Inputs inputs;
@@ -116,7 +119,10 @@ public final class ApprovalPrompt {
     Line.print(lines, context.out(), context.layouts().out());
   }
 
-  /** A person can be answering even if the output is redirected. */
+  /**
+   * Returns whether the user will be asked to approve the plan. A person may be answering "Apply?"
+   * even if the output is redirected, so that question doesn't require a terminal.
+   */
   private boolean asks() throws IOException, InterruptedException {
     return !inputs.interaction().dryRun()
         && run.plan().canApply()
@@ -146,7 +152,10 @@ public final class ApprovalPrompt {
     return older.chosen().isPresent();
   }
 
-  /** Returns false if the user declines. A plan that writes nothing needs no approval. */
+  /**
+   * Asks for any approval that the plan needs, and returns false if the user declines. A plan that
+   * writes nothing needs no approval.
+   */
   boolean approve() throws IOException, InterruptedException {
     requireFeasiblePause();
     if (prompts()) {
@@ -155,7 +164,8 @@ public final class ApprovalPrompt {
     if (!run.plan().canApply()) {
       return true;
     }
-    // Scripts answer this question on standard input, even if they also pass --confirm.
+    // Without a terminal, "Apply?" is answered on standard input. --confirm doesn't answer it,
+    // because that option only supplies the host name.
     if (needsYes() && !context.confirmsWithYesHint("Apply?")) {
       return false;
     }
@@ -171,8 +181,9 @@ public final class ApprovalPrompt {
   }
 
   /**
-   * Asks until the user approves or quits. After an exclusion, the narrowed plan still needs an
-   * answer, even if options would approve it.
+   * Prompts until the user approves or declines, and returns whether to proceed. After the user
+   * excludes paths, the narrowed plan needs an answer too, even if {@code --yes} or
+   * {@code --confirm} would have approved it.
    */
   private boolean prompt() throws IOException, InterruptedException {
     int mistakes = 0;
@@ -201,7 +212,7 @@ public final class ApprovalPrompt {
       } else if (handle(answer)) {
         mistakes = 0;
       } else if (++mistakes < ATTEMPTS) {
-        // The answer can be an unseal key, so it isn't repeated.
+        // Don't print the answer, because the user may have pasted an unseal key.
         context.warn(
             host.isPresent()
                 ? "That doesn't match. Type the host name shown in the prompt, or q to quit."
@@ -235,8 +246,8 @@ public final class ApprovalPrompt {
   }
 
   /**
-   * Runs an option, which may have its arguments on the same line. Returns false if there is no
-   * such option.
+   * Runs a choice from the prompt's menu, such as {@code d PATH} for details. Returns false if the
+   * answer isn't on the menu.
    */
   private boolean handle(String answer) throws IOException, InterruptedException {
     String[] words = (answer + " ").split("\\s", 2);
@@ -273,7 +284,7 @@ public final class ApprovalPrompt {
         .toList();
   }
 
-  /** A typed path means an item and everything below it. */
+  /** Returns a predicate that matches the typed paths and everything below them. */
   private static Predicate<FullPath> under(List<FullPath> typed) {
     return path -> !Collections.disjoint(typed, UndoSelection.waysToType(path));
   }
@@ -286,7 +297,7 @@ public final class ApprovalPrompt {
     Pager.show(context, lines, "q for the menu (where 'd PATH' shows one path)", options());
   }
 
-  /** Plans again as with {@code --exclude}. */
+  /** Recomputes the plan as if these paths had been passed to {@code --exclude}. */
   private void exclude(List<FullPath> typed) throws IOException, InterruptedException {
     PreparedRun narrowed = run;
     List<FullPath> meant = typed.stream().map(this::withMissingSlash).toList();
@@ -308,7 +319,8 @@ public final class ApprovalPrompt {
         }
       }
     }
-    // A plan also has paths that --exclude can't name, such as those in a moved mount.
+    // Also drop any planned paths that remain under the excluded ones. --exclude can't match every
+    // path in a plan, such as the items of a mount that has moved since the snapshot.
     Set<FullPath> rest =
         narrowed
             .plan()

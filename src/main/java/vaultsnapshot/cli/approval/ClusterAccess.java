@@ -27,7 +27,7 @@ import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
-/** The cluster that a command changes, and the keys that open its snapshots. */
+/** Gives a command access to the cluster that it changes, and decrypts that cluster's snapshots. */
 public record ClusterAccess(
     CommandContext context,
     ScriptInput input,
@@ -36,7 +36,7 @@ public record ClusterAccess(
     Optional<Path> spareKey)
     implements ClusterConnection {
 
-  /** Returns the API in the namespace in which the user types paths. */
+  /** Returns a client for Vault's API in the user's namespace ({@code VAULT_NAMESPACE}). */
   public DataApi api() throws InvalidInputException {
     return vault.data(ClusterLogin.token(context), context.namespace());
   }
@@ -48,7 +48,8 @@ public record ClusterAccess(
   PlanReport.Cluster describe() throws IOException, InterruptedException {
     SealStatus status = vault.system().sealStatus(address());
     if (status.sealed()) {
-      // A sealed node doesn't know its cluster. Behind a load balancer, the others can be fine.
+      // A sealed node doesn't report its cluster's ID, so ask the active node. Behind a load
+      // balancer, other nodes may be unsealed.
       status = vault.system().clusterSealStatus(vault.findActiveNode().address());
     }
     return new PlanReport.Cluster(
@@ -94,7 +95,11 @@ public record ClusterAccess(
     return context.clock();
   }
 
-  /** Returns the cluster's current keys. The caller closes the result, and can't read its data. */
+  /**
+   * Takes and decrypts a snapshot of the running cluster, only to get its current keyring. The
+   * snapshot's file is already deleted on return, so its data can't be read. The caller closes the
+   * result.
+   */
   public OpenSnapshot currentKeys() throws IOException, InterruptedException {
     try (StagedFile file = StagedFile.createIn(context.temporaryFolder())) {
       return CurrentData.open(context, logIn(), file, unsealer);

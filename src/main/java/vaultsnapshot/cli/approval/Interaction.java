@@ -1,11 +1,14 @@
 package vaultsnapshot.cli.approval;
 
 /**
- * Says which questions a run of {@code recover} or {@code undo} may ask. Scripts pipe their
- * answers, so allowing one more question without a terminal breaks them.
+ * Decides which questions a run of {@code recover} or {@code undo} may ask. Scripts pipe in their
+ * answers, so allowing a new question without a terminal would break them.
+ *
+ * <p>{@code yes}, {@code confirm}, {@code json} and {@code out} say whether the command-line option
+ * of that name was given.
  *
  * @param dryRun whether {@code --dry-run} or {@code --out} was given
- * @param saved whether the run applies a saved plan. The other fields are the options of that name
+ * @param saved whether the run applies a saved plan ({@code --plan})
  */
 public record Interaction(
     boolean terminal,
@@ -22,27 +25,34 @@ public record Interaction(
     HOST_NAME,
     /** Which paths to exclude. */
     EXCLUDE,
-    /** Whether a KV path was meant without its {@code data/}. */
+    /**
+     * Whether to remove the API's {@code data/} or {@code metadata/} segment from a KV v2 path that
+     * the user typed.
+     */
     FIX_PATH,
-    /** Whether to use a KV version that Vault still holds, which needs no keys. */
+    /**
+     * Whether to roll back to a KV version that the running cluster still has, which needs no
+     * unseal keys.
+     */
     HELD_VERSION,
     /**
-     * Whether to apply a plan that overwrites a named item, although {@code --overwrite} is
-     * missing.
+     * Whether to overwrite an item whose exact path the user typed, although {@code --overwrite}
+     * wasn't given.
      */
     ASSUME_OVERWRITE,
-    /** Whether to pause, so that items keep their IDs. */
+    /** Whether to accept a pause (downtime), so that recreated items keep their original IDs. */
     KEEP_IDS,
     /** Whether to trust a snapshot with an unexpected seal key. */
     OTHER_SEAL_KEY,
-    /** Whether to search older snapshots for paths that this one lacks. */
+    /** Whether to search older snapshots for requested paths that the selected snapshot lacks. */
     SEARCH_ABSENT,
-    /** Whether to search older snapshots for another plan. */
+    /** Whether to search older snapshots for one that yields a different plan. */
     SEARCH_OTHER,
-    /** Which interval to undo. */
+    /** Which interval between two snapshots to undo, if the user gave no times. */
     PICK_INCIDENT,
     /**
-     * Whether to apply, or save for review, a plan that covers more time than the user has typed.
+     * Whether to apply, or save for review, an {@code undo} plan that covers a longer period than
+     * the user asked for.
      */
     WIDER_PERIOD
   }
@@ -51,7 +61,8 @@ public record Interaction(
     return switch (question) {
       case APPLY -> !dryRun && !yes;
       case HOST_NAME -> !dryRun && !confirm;
-      // A narrower plan can write other things than the saved one, such as an entity with a new ID.
+      // Don't let the user alter a saved plan. With fewer paths, it could write something that
+      // wasn't reviewed, such as an entity with a new ID.
       case EXCLUDE, FIX_PATH -> terminal && !saved;
       case ASSUME_OVERWRITE -> isReviewedByPerson();
       case HELD_VERSION, SEARCH_OTHER -> isReviewedByPerson() && !needsSinglePlan();
@@ -67,7 +78,10 @@ public record Interaction(
     return terminal && !dryRun && !yes && !saved;
   }
 
-  /** Returns whether the run must consist of one plan, so that one document describes it. */
+  /**
+   * Returns whether the run must consist of one plan, because a single JSON document describes the
+   * run. Such a run can't search older snapshots, which would produce more plans.
+   */
   public boolean needsSinglePlan() {
     return json || out || saved;
   }

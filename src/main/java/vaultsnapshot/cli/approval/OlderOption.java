@@ -10,7 +10,10 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
 
-/** The option {@code [o]lder} at one prompt, and what the user has chosen with it. */
+/**
+ * The menu choice {@code [o]lder} at a plan's approval prompt, which searches older snapshots. An
+ * instance serves one prompt, and remembers which snapshots the user chose to search.
+ */
 public final class OlderOption {
   private final OlderSnapshots all;
   private final OlderSnapshots older;
@@ -18,8 +21,11 @@ public final class OlderOption {
   private boolean hasTime;
 
   /**
-   * @param all the snapshots that a time can select, including those newer than the plan's
-   * @param older the snapshots that {@code o} alone searches
+   * Creates the menu choice for one prompt.
+   *
+   * @param all the snapshots that {@code o TIME} can select, including those newer than the plan's
+   *     snapshot
+   * @param older the snapshots that {@code o} without a time searches
    */
   public OlderOption(OlderSnapshots all, OlderSnapshots older) {
     this.all = all;
@@ -39,8 +45,8 @@ public final class OlderOption {
   }
 
   /**
-   * Parses {@code o} or {@code o TIME}, and stores the snapshots to search. Prints a warning and
-   * returns false if there are none.
+   * Parses the answer {@code o} or {@code o TIME}, and stores the snapshots to search. Prints a
+   * warning and returns false if the time is invalid or no snapshot qualifies.
    */
   public boolean choose(String answer) {
     String time = answer.replaceFirst("\\S+", "").strip();
@@ -48,7 +54,7 @@ public final class OlderOption {
     Optional<OlderSnapshots> selected = hasTime ? parse(time).map(all::upTo) : Optional.of(older);
     chosen = selected.filter(snapshots -> !snapshots.isEmpty());
     if (chosen.isEmpty()) {
-      // The answer can be an unseal key, so it isn't repeated.
+      // Don't print the answer, because the user may have pasted an unseal key.
       all.context()
           .warn(
               selected.isEmpty()
@@ -73,12 +79,15 @@ public final class OlderOption {
     }
   }
 
-  /** Returns the snapshots to search, if the user has asked for that. */
+  /** Returns the snapshots to search, or nothing if the user hasn't chosen {@code [o]lder}. */
   public Optional<OlderSnapshots> chosen() {
     return chosen;
   }
 
-  /** Returns the snapshot that {@code --snapshot} would select for the user's time. */
+  /**
+   * Returns the snapshot that {@code --snapshot TIME} would select, if the user answered {@code o
+   * TIME}.
+   */
   public Optional<SnapshotName> atChosenTime() {
     return chosen.filter(_ -> hasTime).stream()
         .flatMap(snapshots -> snapshots.newestFirst().stream())

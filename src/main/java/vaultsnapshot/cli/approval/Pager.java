@@ -13,8 +13,8 @@ final class Pager {
   /**
    * Prints the lines page by page, until the user answers anything but Enter.
    *
-   * @param choices the end of the question after each page
-   * @param menu follows the last page, so each page leaves room for it
+   * @param choices the text that follows "Enter for more," in the question after each page
+   * @param menu the text that the caller prints after the last page. Each page leaves room for it
    */
   static void show(CommandContext context, List<Line> lines, String choices, String menu)
       throws IOException, InterruptedException {

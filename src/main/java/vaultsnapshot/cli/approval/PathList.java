@@ -19,14 +19,23 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 
-/** Reads the file of {@code --paths}: the lines of {@code diff}, or plain paths. */
+/**
+ * Reads the file passed to {@code --paths}, which contains output lines of {@code diff} or plain
+ * paths.
+ */
 public final class PathList {
   private static final int MAX_BYTES = 16 << 20;
 
-  /** Word processors and chat programs turn a hyphen into a dash. */
+  /**
+   * Matches the -, ~ or + at the start of a line of {@code diff}. Dashes count as -, because word
+   * processors and chat programs turn a hyphen into a dash.
+   */
   private static final Pattern SIGN = Pattern.compile("([-~+\\u2013\\u2014\\u2212])\\h+");
 
-  /** A path as {@link Printable#shellWord} writes it, or in double quotes, or as it is. */
+  /**
+   * Matches a path and the rest of its line. The path can be quoted as {@link Printable#shellWord}
+   * quotes it, in double quotes, or unquoted.
+   */
   private static final Pattern PATH =
       Pattern.compile(
           "(?:'(?<single>[^']+)'|\\$'(?<escaped>[^']+)'|\"(?<double>[^\"]+)\"|(?<plain>[^\\h'\"\\u2018\\u201c$][^\\h]*))(?<rest>\\h.*)?");
@@ -53,7 +62,7 @@ public final class PathList {
     }
   }
 
-  /** Reads each path as it would be read from the command line. */
+  /** Normalizes each path in the same way as a path on the command line, and drops empty paths. */
   private static List<WantedPath> asTyped(List<WantedPath> lines) {
     List<WantedPath> paths = new ArrayList<>();
     for (WantedPath line : lines) {
@@ -65,10 +74,13 @@ public final class PathList {
     return paths;
   }
 
-  /** Skips empty lines, comments, and what was added: {@code recover} never deletes an item. */
+  /**
+   * Parses the paths in a {@code --paths} file. Skips empty lines, comments, and the lines of
+   * {@code diff} for added items (+), because {@code recover} never deletes an item.
+   */
   public static List<WantedPath> parse(String text) throws InvalidInputException {
     Set<WantedPath> paths = new LinkedHashSet<>();
-    // grep can add colors.
+    // Strip ANSI color codes, which grep can add.
     List<String> lines = text.replaceAll("\\e\\[[\\d;]*[mK]", "").lines().toList();
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i).replaceAll("^[\\h\\uFEFF\\u200B]+|[\\h\\u001A\\u200B]+$", "");
@@ -81,7 +93,8 @@ public final class PathList {
         throw invalid(i, "isn't UTF-8. Save the file as UTF-8");
       }
       Matcher path = PATH.matcher(line.substring(hasSign ? sign.end() : 0));
-      // Without a sign, one blank more probably belongs to the path.
+      // In a line without diff's -, ~ or +, reject text that follows the path after a single space.
+      // It is probably the rest of an unquoted path.
       if (!path.matches()
           || (!hasSign
               && path.group("rest") != null
@@ -91,7 +104,8 @@ public final class PathList {
             "is neither a single path nor a line copied from the output of 'vault-snapshot diff'. Correct or remove the line. If a path contains spaces, put it in straight quotes, as in 'secret/my app'");
       }
       String name = nameIn(path);
-      // Such a line says that a mount was moved, and nothing about its items.
+      // A diff line such as "~ secret/" means that the mount was moved, so it selects only the
+      // mount's location, not its items.
       boolean isMove =
           hasSign
               && sign.group(1).equals("~")
@@ -133,12 +147,18 @@ public final class PathList {
             .orElseThrow();
   }
 
-  /** The line can contain a secret, so the message doesn't repeat it. */
+  /**
+   * Returns the error for an invalid line. The message gives only the line number, because the line
+   * could contain a secret.
+   */
   private static InvalidInputException invalid(int index, String problem) {
     return new InvalidInputException("--paths", "line %d %s".formatted(index + 1, problem));
   }
 
-  /** The escapes stand for bytes of UTF-8. */
+  /**
+   * Decodes the backslash escapes of a shell's {@code $'...'} string. Each hexadecimal escape is
+   * one byte of UTF-8.
+   */
   private static String unescape(String text) {
     String bytes = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     String plain =

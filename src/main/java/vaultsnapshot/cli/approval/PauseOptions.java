@@ -10,7 +10,10 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.pause.PausePlan;
 
-/** The options with which a user accepts a pause. */
+/**
+ * The command-line options with which a user accepts a pause's downtime, and the risk of losing
+ * concurrent writes.
+ */
 public final class PauseOptions {
   @Option(
       names = "--confirm",
@@ -39,12 +42,16 @@ public final class PauseOptions {
     }
   }
 
-  /** A wrong {@code --confirm} stops every run, before any key is entered. */
+  /**
+   * Fails if {@code --confirm} was given and doesn't match the cluster's host name. This is checked
+   * before any unseal key is entered, even if the run turns out not to need the confirmation.
+   */
   void checkConfirmation(ClusterAccess access) throws IOException, InterruptedException {
     if (confirmed.isEmpty()) {
       return;
     }
-    // A run without a pause must work even if the active node can't be reached directly.
+    // Compare with VAULT_ADDR first, which needs no request. A run without a pause must work even
+    // if the active node can't be reached directly.
     boolean matchesAddress =
         !VaultAddressParser.isLoopback(access.address())
             && VaultAddressParser.host(access.address()).equalsIgnoreCase(confirmed.get());

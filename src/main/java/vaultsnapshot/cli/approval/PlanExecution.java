@@ -32,8 +32,9 @@ import vaultsnapshot.recovery.saved.SavedPlanCheck;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Runs a plan of {@code recover} or {@code undo}: limits it to a saved plan if there is one, gets
- * it approved through an {@link ApprovalPrompt}, writes it, and prints the result.
+ * Runs a plan of {@code recover} or {@code undo}: restricts it to the changes in the saved plan if
+ * there is one, gets it approved through an {@link ApprovalPrompt}, applies it, and prints the
+ * result.
  */
 public record PlanExecution(
     ClusterAccess access,
@@ -67,8 +68,9 @@ public record PlanExecution(
   }
 
   /**
-   * Fails early, before the user enters any key, if this is the wrong cluster or it is still
-   * paused.
+   * Checks and describes the running cluster. Fails early, before the user enters any unseal key,
+   * if the cluster doesn't match the saved plan or {@code --confirm}, or if another run has paused
+   * it.
    */
   public PlanReport.Cluster checkCluster() throws IOException, InterruptedException {
     PlanReport.Cluster cluster = access.describe();
@@ -80,7 +82,11 @@ public record PlanExecution(
     return cluster;
   }
 
-  /** For a dry run, the result says whether the real run would be complete. */
+  /**
+   * Shows a plan, gets it approved and applies it. With {@code --plan}, only the changes that the
+   * saved plan lists are applied. For a dry run, the result says whether the real run would be
+   * complete.
+   */
   public RunResult run(PreparedRun planned) throws IOException, InterruptedException {
     if (saved.isEmpty()) {
       return run(promptFor(planned, OlderOption.none(context())));
@@ -111,12 +117,18 @@ public record PlanExecution(
         promptFor(limited.run(), excluded, OlderOption.none(context())), limited.unresolved());
   }
 
-  /** Like {@link #run(PreparedRun)}, without a saved plan. */
+  /**
+   * Shows the prompt's plan, gets it approved and applies it, without checking it against a saved
+   * plan.
+   */
   public RunResult run(ApprovalPrompt prompt) throws IOException, InterruptedException {
     return askAndWrite(prompt, List.of());
   }
 
-  /** Shows a plan without asking. The run's record stays as not started. */
+  /**
+   * Shows a plan without asking for approval or applying it. The status in the run's JSON record
+   * remains "not started".
+   */
   public PlanReport showOnly(PreparedRun planned) throws IOException, InterruptedException {
     ApprovalPrompt prompt = promptFor(planned, OlderOption.none(context()));
     prompt.show();
@@ -124,7 +136,10 @@ public record PlanExecution(
   }
 
   /**
-   * @param unresolved problems of a saved plan that the limited plan no longer shows
+   * Shows the plan, gets it approved, applies it, and prints the result.
+   *
+   * @param unresolved the failures listed in the saved plan that could be repaired now, but stay
+   *     unrepaired because the saved plan doesn't approve the change. They are added to the result
    */
   private RunResult askAndWrite(ApprovalPrompt prompt, List<Skip> unresolved)
       throws IOException, InterruptedException {
@@ -141,7 +156,8 @@ public record PlanExecution(
     }
     runRecord.start(access.api());
     RunResult result = write(prompt.run(), prompt.report()).leaving(unresolved);
-    // The commands that the result suggests depend on what differs now.
+    // Rebuild the report after the writes, because the commands that the result suggests depend on
+    // which paths still differ.
     PlanReport report =
         prompt.run().report(prompt.report().downtime()).excluding(prompt.report().excluded());
     runRecord.planned(report);
@@ -203,7 +219,10 @@ public record PlanExecution(
     return result;
   }
 
-  /** A script may log only one of the two streams, and {@code --json} shows no plan. */
+  /**
+   * Returns whether standard error should repeat the failures that the plan already lists. A script
+   * may log only one of the two output streams, and {@code --json} prints no text plan.
+   */
   private boolean repeatsFailures() {
     return options.listsAll(context()) && (options.json() || !context().layouts().areMerged());
   }

@@ -16,7 +16,10 @@ import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.http.HttpTransport;
 
-/** The options for the plan of {@code recover} and {@code undo}. */
+/**
+ * The command-line options of {@code recover} and {@code undo} that control how a plan is shown,
+ * saved and applied.
+ */
 public final class PlanOptions {
   @Option(names = "--dry-run", description = "Show the plan, and change nothing.")
   private boolean dryRun;
@@ -46,7 +49,7 @@ public final class PlanOptions {
           "Send up to N reads and writes to Vault at once, from 1 to 64 (default: 8). More is faster over a slow link, but can trip a rate limit quota.")
   private int parallelism = ParallelCalls.DEFAULT_THREADS;
 
-  /** Creates the run's client, which the caller closes. */
+  /** Creates the run's Vault client, which the caller closes. */
   public VaultClient connect(CommandContext context) throws InvalidInputException {
     if (parallelism < 1 || parallelism > HttpTransport.MAX_PARALLELISM) {
       throw new InvalidInputException(
@@ -78,15 +81,20 @@ public final class PlanOptions {
         plan.isPresent());
   }
 
-  /** Returns whether the output is for a script, or the user has asked for every item. */
+  /**
+   * Returns whether to print lists in full instead of shortening them, which is the case with
+   * {@code --all} or if the output is for a script.
+   */
   public boolean listsAll(CommandContext context) {
     return all || context.layouts().out().isPlain();
   }
 
   /**
-   * Checks the files before the user enters any key, and returns the plan to apply.
+   * Reads the saved plan that {@code --plan} names, if any, and checks that the {@code --out} file
+   * can be written. Both happen before the user enters any unseal key.
    *
-   * @param selecting the command's options that a saved plan replaces
+   * @param selecting the names of the options that select what to write, which can't be combined
+   *     with {@code --plan}
    */
   public Optional<SavedPlan> readSavedPlan(
       Operation operation, ParseResult arguments, List<String> selecting)

@@ -15,13 +15,18 @@ import vaultsnapshot.recovery.saved.PlanMacs;
 import vaultsnapshot.recovery.saved.Replannable;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
-/** A {@link PlannedRun}, with what the CLI needs to show, narrow, save and confirm it. */
+/**
+ * A {@link PlannedRun}, with what the CLI needs to show its plan, exclude paths from it, save it
+ * and get it approved.
+ */
 public interface PreparedRun extends Replannable<PreparedRun> {
 
   /**
-   * What the user must answer before anything is written.
+   * The confirmations that the user must give before anything is written.
    *
-   * @param host present if they must type this cluster's host name
+   * @param needsYes whether the user must answer "Apply?" or pass {@code --yes}
+   * @param host the cluster whose host name the user must type or pass to {@code --confirm}, if
+   *     that is required
    */
   record Approval(boolean needsYes, Optional<TargetCluster> host) {}
 
@@ -40,11 +45,16 @@ public interface PreparedRun extends Replannable<PreparedRun> {
   PlanReport report(Optional<PlanReport.Downtime> downtime)
       throws IOException, InterruptedException;
 
-  /** Returns what a saved plan needs to plan again. */
+  /**
+   * Returns the command's arguments as JSON. A saved plan stores them, so that {@code --plan} can
+   * recompute the plan.
+   */
   JsonObject request();
 
   /**
-   * Plans again as with {@code --exclude}, which also reaches into groups and disabled mounts.
+   * Recomputes the plan as if the path had been passed to {@code --exclude}. The path can be an
+   * item inside a disabled mount. Excluding an entity or group also leaves its memberships in other
+   * groups unchanged.
    *
    * @throws InvalidInputException if the path matches nothing
    */
@@ -52,7 +62,10 @@ public interface PreparedRun extends Replannable<PreparedRun> {
 
   Approval approval(PauseOptions options) throws IOException, InterruptedException;
 
-  /** Returns the snapshot's file, which shows the progress. */
+  /**
+   * Returns the temporary file of the snapshot to recover from. Its progress line is also used to
+   * count the writes.
+   */
   TemporarySnapshot file();
 
   default RunResult conclude(RunResult ofWrites) throws IOException, InterruptedException {

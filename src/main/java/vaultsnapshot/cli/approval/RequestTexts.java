@@ -17,8 +17,8 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Describes the request in a saved plan. Its changes alone don't show where a copy comes from, or
- * which version is recovered.
+ * Describes the command and paths that a saved plan was made from. The plan's changes alone don't
+ * show the source of a copy ({@code --to}), or which KV version is recovered.
  */
 final class RequestTexts {
   private final List<Line> lines = new ArrayList<>();
@@ -30,7 +30,10 @@ final class RequestTexts {
     this.folding = folding;
   }
 
-  /** Returns no lines for the record of a run, which has no request. */
+  /**
+   * Returns the lines that describe a saved plan's command and paths. Returns no lines if the file
+   * is the JSON record of a run, which doesn't store them.
+   */
   static List<Line> of(PlanFile file, Folding folding) throws InvalidInputException {
     RequestTexts texts = new RequestTexts(file.report().cluster().namespace(), folding);
     switch (file.report().operation()) {
@@ -84,7 +87,10 @@ final class RequestTexts {
     return SafeText.word(new FullPath(path).typedIn(namespace));
   }
 
-  /** Each line starts with its label, so that a path can't pass for a line of the plan. */
+  /**
+   * Adds one line for each value. Every line repeats the label, so that a crafted path can't be
+   * mistaken for a line of the plan.
+   */
   private void add(String label, Stream<String> values) {
     for (String value : folding.first(values.toList())) {
       lines.add(new Line("%-9s %s".formatted(label, value), Layout.Colour.NONE));

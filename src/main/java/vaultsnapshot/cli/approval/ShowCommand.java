@@ -17,7 +17,10 @@ import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.cli.terminal.InputEndedException;
 import vaultsnapshot.cli.terminal.Layout;
 
-/** Prints a saved plan or the record of a pause. */
+/**
+ * Prints a saved plan, or the JSON record of the plan and result that a run with a pause leaves
+ * behind.
+ */
 @Command(
     name = "show",
     mixinStandardHelpOptions = true,

@@ -26,14 +26,21 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.write.api.LiveMount;
 
-/** Checks the token of {@code recover} or {@code undo} before anyone is asked for a key. */
+/**
+ * Checks the permissions of the user's Vault token for {@code recover} or {@code undo}, before
+ * anyone is asked for an unseal key.
+ */
 public record TokenCheck(ClusterAccess access) {
-  /** Each path can cost a request. Planning checks the token again. */
+  /**
+   * The most requested paths that are checked, because each can cost a request to Vault. Planning
+   * checks the token again later.
+   */
   private static final int MAX_PATHS = 20;
 
   /**
-   * Checks only the read permissions, because the plan decides which mounts an undo writes to, and
-   * whether it pauses.
+   * Checks that the token has the read permissions that {@code undo} needs. Write permissions can't
+   * be checked yet, because only the plan shows which mounts are written and whether a pause is
+   * needed.
    */
   public void forUndo() throws IOException, InterruptedException {
     VaultSession session = access.logIn();
@@ -49,13 +56,17 @@ public record TokenCheck(ClusterAccess access) {
     requireReading(check);
   }
 
-  /** Items that the API reaches need no administrator, so most requests aren't checked. */
+  /**
+   * Checks that the token can take a snapshot and pause the cluster, if a requested path is known
+   * to need a snapshot of the running cluster. Most paths are recovered through Vault's API without
+   * such permissions, so for them this only warns if the token can't see their mount.
+   */
   public void forRecovery(RecoveryRequest request) throws IOException, InterruptedException {
     List<String> needingSnapshot = new ArrayList<>();
     List<String> withoutMount = new ArrayList<>();
     for (WantedPath path : request.selection().paths().stream().limit(MAX_PATHS).toList()) {
       String target = request.show(path.target());
-      // The lookup also fails for an expired token.
+      // This lookup also detects an expired token, for which it throws.
       Optional<LiveMount> live = LiveMount.find(request.api(), target);
       if (path.onlyPlace()) {
         continue;
@@ -77,14 +88,18 @@ public record TokenCheck(ClusterAccess access) {
     }
   }
 
-  /** Only warns, because the mount may have moved to a path that the token can use. */
+  /**
+   * Warns that the token can't see a mount for these paths, and prints the policy rules that it may
+   * lack. This isn't an error, because the mount may have moved to a path that the token can use.
+   */
   private void warnAboutMounts(List<String> paths) throws IOException, InterruptedException {
     Map<String, Set<String>> needed = new LinkedHashMap<>();
     for (String path : paths) {
       String inner = namespacePrefixOf(path);
       String namespace = FullPath.prefixOf(access.context().namespace()) + inner;
       String rest = path.substring(inner.length());
-      // Only the snapshot shows where an unlisted mount ends, and most have one segment.
+      // If sys/mounts doesn't list the mount, assume that its path is the first segment, as it is
+      // for most mounts. Only the snapshot has the real mount path.
       String first = rest.split("/", 2)[0];
       Optional<String> mount =
           access.api().readIfAllowed(inner + "sys/mounts").keySet().stream()
@@ -110,7 +125,9 @@ public record TokenCheck(ClusterAccess access) {
   }
 
   /**
-   * Returns the namespaces at the start of a typed path. Every token may list its mounts in one.
+   * Returns the leading segments of a typed path that are namespaces, or an empty string. A prefix
+   * counts as a namespace if {@code sys/internal/ui/mounts}, which every token may read, responds
+   * under it.
    */
   private String namespacePrefixOf(String path) throws IOException, InterruptedException {
     String prefix = "";
@@ -131,7 +148,10 @@ public record TokenCheck(ClusterAccess access) {
     return check.run(() -> RateLimits.read(check.cluster().data("")));
   }
 
-  /** Returns whether recovering the path is known to take a snapshot of the cluster. */
+  /**
+   * Returns whether recovering the path is known to require a snapshot of the running cluster,
+   * because Vault's API alone isn't enough.
+   */
   private static boolean needsClusterSnapshot(
       RecoveryRequest request, String target, Optional<LiveMount> live) {
     return request.may(Permission.WHOLE)

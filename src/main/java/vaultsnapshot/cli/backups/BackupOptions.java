@@ -24,14 +24,14 @@ public final class BackupOptions {
   private boolean json;
 
   public String label() throws InvalidInputException {
-    // Normalising could turn a pasted unseal key into a valid label, and put it in an object name.
+    // Don't normalize a label that looks like a secret. That could turn a pasted unseal key into a
+    // valid label, which would then appear in an S3 key.
     return Labels.normalise(label)
         .filter(normal -> normal.equals(label) || !SecretsInArguments.hasSecret(label))
         .orElseThrow(() ->
             new InvalidInputException("--label", "got '%s'. %s".formatted(label, Labels.ADVICE)));
   }
 
-  /** Prints the command's result. */
   public void print(CommandContext context, Receipt receipt) {
     Receipt.StoredObject object = receipt.object();
     context.printData(

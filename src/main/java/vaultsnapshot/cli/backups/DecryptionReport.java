@@ -8,10 +8,13 @@ import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
 
 /**
- * The result of {@code verify --decrypt}. A damaged entry ends the command before there is one.
+ * The result of a successful {@code verify --decrypt}. If a storage entry is damaged, the command
+ * fails without creating this report.
  *
- * @param authentic whether the snapshot's own seal key confirms its checksums
- * @param isKeyDoubtful whether that key could be a forger's
+ * @param authentic whether the snapshot's sealed checksums were verified with its seal key, which
+ *     detects tampering
+ * @param isKeyDoubtful whether the seal key differs from that of earlier snapshots or couldn't be
+ *     compared with it, so that the whole snapshot could be forged
  */
 record DecryptionReport(
     String location, RecordCheck entries, boolean authentic, boolean isKeyDoubtful) {

@@ -80,8 +80,8 @@ public final class ListCommand implements Callable<Integer> {
       SnapshotPage page =
           new SnapshotPageReader(store.catalog(), store.settings().cluster(), context::note)
               .page(since, first, limit);
-      // Some S3-compatible stores have no versioning, and read-only credentials often can't list
-      // versions.
+      // Skip the check for prematurely deleted snapshots if S3 refuses it. Some S3-compatible
+      // stores have no versioning, and read-only credentials often can't list object versions.
       Optional<List<String>> deleted =
           Task.unlessRefused(new EarlyDeletions(store.catalog())::find);
       context.printData(json ? page.toJson(deleted).strip() : text(page));
@@ -106,14 +106,17 @@ public final class ListCommand implements Callable<Integer> {
     Layout layout = context.layouts().out();
     String table = layout.isPlain() ? forScripts(page) : forTerminal(page, SnapshotPage.Entry::key);
     if (!layout.isPlain() && table.lines().anyMatch(line -> line.length() > layout.width())) {
-      // Show the short name instead of the S3 key. All commands accept it too.
+      // The table is too wide, so show each snapshot's short name instead of its S3 key. All
+      // commands accept the short name too.
       table = forTerminal(page, entry -> entry.key().replaceAll("^.*/|\\.snap$", ""));
     }
     String more = page.next().map(". For the next page, add --from "::concat).orElse("");
     return "%s\n%s of %s%s".formatted(table, page.entries().size(), page.total(), more);
   }
 
-  /** Scripts read these columns by position, and need sizes in exact bytes. */
+  /**
+   * Formats the list for scripts, which read the columns by position and need sizes in exact bytes.
+   */
   private static String forScripts(SnapshotPage page) {
     TextTable table =
         new TextTable(2, 3).row("TIME", "KEPT UNTIL", "BYTES", "INDEX", "STATE", "KEY");

@@ -28,7 +28,7 @@ import vaultsnapshot.core.telemetry.Log;
 
 /** Takes a backup from the command line, with the user's own token and AWS credentials. */
 public final class ManualBackup {
-  /** What goes to standard error. */
+  /** How much a backup logs to standard error, and in which format. */
   public enum Output {
     NOTHING,
     WARNINGS,

@@ -81,7 +81,7 @@ public final class SpareKeyCommand implements Callable<Integer> {
     return ExitCode.SUCCESS;
   }
 
-  /** Validates the destination early, before the key holders enter their recovery keys. */
+  /** Checks that the spare key can be stored, before the key holders enter their recovery keys. */
   private void requireDestination() throws InvalidInputException {
     if (file.isEmpty()) {
       if (SnapshotFile.find(chosen.value()).isPresent()

@@ -115,7 +115,10 @@ public final class VerifyCommand implements Callable<Integer> {
     return report.passed() ? ExitCode.SUCCESS : ExitCode.DAMAGED;
   }
 
-  /** The verdict goes to standard error, because scripts read one line for each snapshot. */
+  /**
+   * Prints whether all snapshots passed. This goes to standard error, because scripts expect
+   * standard output to have only the result of each snapshot.
+   */
   private void printVerdict(VerificationReport report) {
     String all = Amounts.count(report.snapshots().size(), "snapshot");
     if (report.passed()) {
@@ -133,8 +136,9 @@ public final class VerifyCommand implements Callable<Integer> {
       try {
         SnapshotSelector.requirePlain(context, selected);
       } catch (DamagedArchiveException otherFile) {
-        // A file in another format can still be a good backup, so it isn't called damaged. Only
-        // --json reports it as failed, because scripts need a report.
+        // A file that isn't a plain snapshot archive may still be a good backup in another format,
+        // so throw its explanation instead of marking it BAD. Only --json lists it as failed,
+        // because scripts need a report.
         if (json) {
           return failed(selected, otherFile);
         }

@@ -14,10 +14,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * Says which argument is wrong, and what was probably meant. Any argument can be a secret, so the
- * message shows only names that are short words, and the position of everything else.
+ * Says which command-line argument is wrong, and what was probably meant. Any argument could be a
+ * secret, so the message quotes only short words, and identifies other arguments by their position.
  *
- * @param arguments all that were typed
+ * @param arguments the complete command line, without the program name
  */
 public record ArgumentErrorText(List<String> arguments, ParameterException failure) {
   private static final Pattern SHORT_WORD = Pattern.compile("[a-z]{1,12}(-[a-z]{1,12})?");
@@ -43,7 +43,10 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
         : withoutValues();
   }
 
-  /** Returns the line that says where the help is. */
+  /**
+   * Returns the text that tells the user how to get help, and lists the subcommands if one was
+   * expected.
+   */
   public String advice() {
     String help = "For help, run: " + command().qualifiedName() + " --help";
     return commandNames().isEmpty() || command().parent() == null
@@ -74,9 +77,10 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
   private String describeOption(String argument) {
     String name = argument.replaceFirst("(?s)=.*", "");
     String word = name.replaceFirst("^--?", "");
-    // Vault's own options have only one dash.
+    // Look for a similar option with two dashes, because users of Vault's CLI often type only one.
     String suggestion = hintFor(word).orElseGet(() -> suggest("--" + word, optionNames()));
-    // After a single letter, a value can follow without a space, as in -pSECRET.
+    // Don't print an option with one dash unless it resembles a known option. It could be a single
+    // letter followed by a value, as in -pSECRET.
     boolean mayHaveValue = !name.startsWith("--") && word.length() > 1 && suggestion.isEmpty();
     if (mayHaveValue || !SHORT_WORD.matcher(word).matches()) {
       return "%s is an unknown option. It isn't shown, because it may contain a secret. %s"
@@ -88,7 +92,10 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
     return "Unknown option '%s'.%s".formatted(name, suggestion);
   }
 
-  /** Explains the options of Vault and Terraform that people type out of habit. */
+  /**
+   * Returns a hint for an option of Vault's CLI or Terraform that people type out of habit, such as
+   * {@code -mount}.
+   */
   private Optional<String> hintFor(String option) {
     return switch (option) {
       case "mount" -> Optional.of(" Include the mount in the path, as in secret/app/db.");
@@ -108,7 +115,10 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
         : " To skip the confirmation, use %s.".formatted(String.join(" and ", options));
   }
 
-  /** If an argument is repeated, its last occurrence is the extra one. */
+  /**
+   * Names an argument by its position, as in "Argument 3". If the argument appears several times,
+   * the last occurrence is taken to be the unexpected one.
+   */
   private String position(String argument) {
     int index = arguments.lastIndexOf(argument);
     return index < 0 ? "An argument" : "Argument " + (index + 1);
@@ -145,7 +155,10 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
         || (letters >= 3 && name.startsWith(typed));
   }
 
-  /** Counts the letters that are added, missing, replaced, or swapped with their neighbour. */
+  /**
+   * Returns the edit distance between two words: the number of letters that are added, missing,
+   * replaced, or swapped with their neighbor.
+   */
   private static int typingErrors(String typed, String name) {
     int[][] errors = new int[typed.length() + 1][name.length() + 1];
     for (int i = 0; i <= typed.length(); i++) {

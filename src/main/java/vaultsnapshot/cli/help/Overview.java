@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.core.config.Version;
 
-/** The help of {@code vault-snapshot} itself: all commands, by purpose. */
+/** The top-level help of {@code vault-snapshot}, which lists all commands grouped by purpose. */
 public final class Overview {
   private static final int WIDTH = 80;
 
@@ -40,7 +40,10 @@ public final class Overview {
         .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> layout.wrap(list(root)));
   }
 
-  /** Returns what the overview shows of a command, without the cost of reading its options. */
+  /**
+   * Returns a stub of a command with only its name and one-line description. That is all the
+   * top-level help needs, and avoids the cost of reading the command's options by reflection.
+   */
   public static CommandSpec headerOf(Object command) {
     Command annotation = command.getClass().getAnnotation(Command.class);
     CommandSpec header = CommandSpec.create().name(annotation.name());
@@ -50,7 +53,7 @@ public final class Overview {
 
   private static void style(CommandLine command) {
     CommandSpec specification = command.getCommandSpec();
-    // Without a version, the option --version of a subcommand prints nothing.
+    // Set the version on every subcommand, or its --version option would print nothing.
     specification.version("vault-snapshot " + Version.NUMBER);
     UsageMessageSpec usage = specification.usageMessage();
     usage.abbreviateSynopsis(true).sortOptions(false).synopsisHeading("%nUsage: ");

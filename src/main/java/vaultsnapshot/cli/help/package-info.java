@@ -1,6 +1,6 @@
 /**
- * The help, the version, the shells' completion, and what to say about wrong arguments. Start
- * reading at {@code Overview}.
+ * The help, version and shell completion commands, and the error messages for invalid arguments.
+ * Start reading at {@code Overview}.
  */
 @NullMarked
 package vaultsnapshot.cli.help;

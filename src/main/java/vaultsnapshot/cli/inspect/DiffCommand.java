@@ -232,13 +232,17 @@ public final class DiffCommand implements Callable<Integer> {
     try {
       return patch ? SecretFields.between(before, after, diff) : Map.of();
     } catch (DamagedArchiveException damaged) {
-      // The list of changes doesn't depend on the values, so it is still right.
+      // Only warn. The list of changes is computed without the secrets' values, so it is still
+      // correct.
       context.warn("Warning: The changed fields of secrets aren't shown. " + damaged.getMessage());
       return Map.of();
     }
   }
 
-  /** Prints the changes from each snapshot since a time to the next. */
+  /**
+   * Prints the changes between consecutive snapshots since {@code start}, and returns the exit
+   * code.
+   */
   private int history(Instant start, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
     List<Interval> intervals = new ArrayList<>();
@@ -278,9 +282,10 @@ public final class DiffCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns the snapshots since a time, plus the preceding one as the baseline.
+   * Returns the snapshots taken since {@code start}, newest first, plus the preceding snapshot as
+   * the baseline.
    *
-   * @param leftOut gets those that can't be read
+   * @param leftOut the list to which the names of unreadable snapshots are added
    */
   private List<ListedSnapshot> newestFirst(
       CatalogConnection store, Instant start, List<SnapshotName> leftOut)
@@ -291,7 +296,7 @@ public final class DiffCommand implements Callable<Integer> {
     }
     List<ListedSnapshot> chosen = new ArrayList<>();
     for (ListedSnapshot listed : all) {
-      // Selecting by time skips pre-restore backups.
+      // Skip pre-restore backups, as every selection of snapshots by time does.
       if (listed.name().beforeRestore()) {
         continue;
       }

@@ -52,7 +52,10 @@ import vaultsnapshot.recovery.snapshot.items.FieldChange;
  */
 record DiffTexts(
     CommandContext context, Scope scope, boolean json, boolean patch, Optional<Path> spareKey) {
-  /** One long path mustn't push the details of all lines to the right. */
+  /**
+   * The maximum width of the path column. Longer paths overflow it, so that one long path doesn't
+   * push the details of all lines to the right.
+   */
   private static final int MAX_ALIGNED = 48;
 
   private static final int MAX_LISTED = 20;
@@ -64,13 +67,15 @@ record DiffTexts(
   private static final int MAX_TYPED = 3;
 
   /**
-   * Two compared snapshots.
+   * Two compared snapshots and their differences.
    *
-   * @param from where the first one is
-   * @param since the time that selects the first one
-   * @param until the time that selects the second one
+   * @param from the first snapshot's S3 URI or file path
+   * @param to the second snapshot's S3 URI or file path, or the address of the running cluster
+   * @param since the time of the first snapshot
+   * @param until the time of the second snapshot
    * @param secretFields the changed fields of KV secrets, by path
-   * @param uncovered the time after the second one that the user has asked for too
+   * @param uncovered the gap between the second snapshot and the later end time that the user asked
+   *     for, if any. Changes in that gap aren't shown
    */
   record Interval(
       String from,
@@ -87,7 +92,9 @@ record DiffTexts(
   }
 
   /**
-   * @param typedFrom the first argument
+   * Prints the differences between two snapshots, followed by notes and a summary.
+   *
+   * @param typedFrom the command's FROM argument, which a suggested command repeats
    */
   void printChanges(Interval interval, String typedFrom) {
     SnapshotDiff diff = interval.diff();
@@ -105,7 +112,8 @@ record DiffTexts(
             ("%-" + width + "s  %s")
                 .formatted(IntervalSummary.signed(item.change()), details(item.change(), diff))
                 .strip());
-        // As comments, these lines are skipped if the output is passed to --paths.
+        // Print the changed fields as comments, so that they are skipped if the output is passed to
+        // --paths.
         fieldLines(interval, item).forEach(line -> context.printData("#   " + line));
         Layout layout = context.layouts().out();
         item.policy()
@@ -145,7 +153,10 @@ record DiffTexts(
     return CommandRenderer.of(context, ParallelCalls.DEFAULT_THREADS, spareKey);
   }
 
-  /** Scripts read this table, so it has every interval. */
+  /**
+   * Returns a table with the number of changes in each interval between snapshots. Scripts read
+   * this table, so it includes intervals without changes.
+   */
   private String counts(List<Interval> intervals) {
     boolean withLines = !scope.paths().isEmpty();
     TextTable table =
@@ -233,7 +244,10 @@ record DiffTexts(
     }
   }
 
-  /** Returns the command that reverts what was changed or deleted in an interval. */
+  /**
+   * Returns advice on reverting what was changed or deleted in an interval, usually with a command,
+   * or nothing if items were only added.
+   */
   private Optional<String> recovery(Interval interval) {
     List<ChangedItem> reverted =
         interval.diff().items().stream()
@@ -244,13 +258,14 @@ record DiffTexts(
       return Optional.empty();
     }
     if (reverted.stream().anyMatch(item -> item.change().hasCredentials())) {
-      // Suggest no command: only a plan shows whether the old credentials are wanted, and what they
-      // would overwrite.
+      // Don't suggest a command if passwords or keys have changed. The user must first see in a
+      // plan what the old credentials would overwrite, and decide whether to revert them.
       return Optional.of(
           "The last edit changed passwords or keys, in the interval ending %s. 'recover' and 'undo' only revert those with --old-credentials. The snapshot before it is %s"
               .formatted(interval.until(), SafeText.word(interval.from())));
     }
-    // For a prefix or a mount, --overwrite would also revert later work.
+    // Suggest 'recover --overwrite' only for a few single items, and 'undo' otherwise. For a path
+    // prefix or a mount, --overwrite would also revert later work.
     boolean areFewItems =
         paths.size() <= MAX_TYPED && paths.stream().noneMatch(path -> path.endsWith("/"));
     SuggestedCommand command =
@@ -318,7 +333,6 @@ record DiffTexts(
     }
   }
 
-  /** Describes a change, without its time. */
   private static List<String> details(Change change) {
     List<String> details = new ArrayList<>();
     if (change.createdAgain()) {

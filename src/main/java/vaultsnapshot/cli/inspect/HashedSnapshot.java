@@ -16,7 +16,7 @@ import vaultsnapshot.core.archive.Sha256;
  * Computes a snapshot's SHA-256 while a command reads it. The receipt has a hash too, but doesn't
  * prove which bytes were read.
  *
- * @param onHash gets the hash in hexadecimal after a complete read
+ * @param onHash the callback that receives the hash, in hexadecimal, after a complete read
  */
 record HashedSnapshot(SelectedSnapshot original, Consumer<String> onHash)
     implements SelectedSnapshot {

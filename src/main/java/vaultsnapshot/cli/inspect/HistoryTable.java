@@ -12,7 +12,8 @@ import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 
 /**
- * The result of {@code diff --since} on a terminal: a line for each interval with changes or a gap.
+ * The result of {@code diff --since} on a terminal. It has a line for each interval between
+ * snapshots that has changes or couldn't be fully compared.
  */
 final class HistoryTable {
   private static final int TIMES_WIDTH = 2 * "2026-12-24T09:23:00Z  ".length();
@@ -27,9 +28,11 @@ final class HistoryTable {
   }
 
   /**
-   * @param intervals the oldest first
-   * @param unreadable the times of the snapshots that they leave out
-   * @param details returns what follows an interval's changes
+   * Renders the table.
+   *
+   * @param intervals the compared pairs of snapshots, oldest first
+   * @param unreadable the times of the snapshots that were skipped because they couldn't be read
+   * @param details a function that returns the text to print after an interval's changes
    */
   static String text(
       Layout layout,

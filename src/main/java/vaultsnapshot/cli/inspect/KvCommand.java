@@ -77,7 +77,7 @@ public record KvCommand(CommandContext context) {
     return ExitCode.SUCCESS;
   }
 
-  /** Returns whether there was nothing to list. */
+  /** Prints the secrets as a table, and returns true if there were none. */
   private boolean listAsTable(OpenSnapshot opened, String prefix, String start)
       throws IOException, InterruptedException {
     KvListing listing = new KvListing(context, prefix);
@@ -97,7 +97,10 @@ public record KvCommand(CommandContext context) {
     return listing.isEmpty();
   }
 
-  /** Returns the secrets of the namespace that VAULT_NAMESPACE and the path's prefix name. */
+  /**
+   * Returns the KV secrets of one namespace, whose path is {@code VAULT_NAMESPACE} followed by
+   * {@code prefix}.
+   */
   private KvSecrets secrets(OpenSnapshot snapshot, String prefix) throws IOException {
     return new KvSecrets(snapshot.namespace(SecretPath.strip(base() + prefix)));
   }
@@ -208,7 +211,8 @@ public record KvCommand(CommandContext context) {
                   secret.path(), name, Printable.line(String.join(", ", secret.data().keySet()))));
     }
     String value = text(secret.data().get(name)) + "\n";
-    // Programs need the exact value, but a terminal would interpret its control characters.
+    // Escape control characters only on a terminal, which would interpret them. Programs need the
+    // exact value.
     String shown = SafeOutput.isTerminal() ? Printable.lines(value) : value;
     context.out().writeBytes(shown.getBytes(StandardCharsets.UTF_8));
   }

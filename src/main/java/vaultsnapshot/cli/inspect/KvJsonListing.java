@@ -5,7 +5,10 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.kv.ListedSecret;
 
-/** Prints {@code kv list --json} as the secrets are read, so that memory doesn't grow with them. */
+/**
+ * Prints {@code kv list --json} as the secrets are read, so that memory use doesn't grow with their
+ * number.
+ */
 final class KvJsonListing {
   private final CommandContext context;
   private final String prefix;

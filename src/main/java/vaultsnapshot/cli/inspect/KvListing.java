@@ -8,9 +8,15 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.kv.ListedSecret;
 
-/** Prints the rows of {@code kv list}, with the same memory for any number of secrets. */
+/**
+ * Prints the rows of {@code kv list} in batches, so that memory use doesn't grow with the number of
+ * secrets.
+ */
 final class KvListing {
-  /** Sorting needs the paths in memory, so a longer list is sorted in batches of this size. */
+  /**
+   * The number of rows that are sorted and printed at a time. This limits memory use, but means
+   * that a longer list is only sorted within each batch.
+   */
   private static final int BATCH_SIZE = 10_000;
 
   private static final int NAMED_DELETED = 10;
@@ -25,8 +31,8 @@ final class KvListing {
   private boolean isEmpty = true;
 
   /**
-   * Holds only two strings, because a batch of whole secrets would outlive the young GC generation,
-   * and grow the heap.
+   * A secret's path and its formatted output line. The batch holds these instead of whole secrets,
+   * which would survive young-generation garbage collections and grow the heap.
    */
   private record Row(String path, String text) {}
 
@@ -59,19 +65,26 @@ final class KvListing {
     }
   }
 
-  /** Uses concatenation, because a format string would be parsed again for every secret. */
+  /**
+   * Formats one row. It uses concatenation, because a format string would be parsed again for every
+   * secret.
+   */
   private static String line(String version, String time, String path) {
     return version + blanks(VERSION_WIDTH, version) + time + blanks(TIME_WIDTH, time) + path + "\n";
   }
 
-  /** Fills a column, and adds the gap to the next one. */
+  /**
+   * Returns the spaces that pad {@code text} to the column's width, plus two that separate the
+   * columns.
+   */
   private static String blanks(int width, String text) {
     return " ".repeat(Math.max(0, width - text.length()) + 2);
   }
 
   private void printBatch() {
     batch.sort(Comparator.comparing(Row::path));
-    // Writing each line separately would take most of the time.
+    // Print the batch in one call, because separate writes for each line would dominate the running
+    // time.
     context.out().print(batch.stream().map(Row::text).collect(Collectors.joining()));
     batch.clear();
   }

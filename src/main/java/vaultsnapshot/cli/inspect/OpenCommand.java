@@ -118,14 +118,15 @@ public final class OpenCommand implements Callable<Integer> {
   }
 
   /**
-   * Splits the positional arguments into the snapshot and the command. Picocli drops the {@code
-   * --}, so its position comes from the original arguments.
+   * Splits the positional arguments into the snapshot and the command to run. Picocli drops the
+   * {@code --} between them, so its position is taken from the original arguments.
    */
   private void splitWords() throws InvalidInputException {
     List<String> typed = specification.commandLine().getParseResult().expandedArgs();
     int separator = typed.indexOf("--");
     int before = words.size() - (separator < 0 ? 0 : typed.size() - separator - 1);
-    // In "open -- FILE COMMAND", the separator also protects a file whose name begins with a dash.
+    // If -- comes first, as in "open -- FILE COMMAND", the next word is still the snapshot. This
+    // allows a file name that begins with a dash.
     if (before == 0 && option.isEmpty() && !words.isEmpty()) {
       before = 1;
     }
@@ -140,7 +141,10 @@ public final class OpenCommand implements Callable<Integer> {
     argument = SnapshotArgument.required(words.stream().limit(before).findFirst(), option);
   }
 
-  /** Notices a mistyped command before the download. */
+  /**
+   * Fails if the command to run isn't on the PATH, so that a typo is reported before the snapshot
+   * is downloaded.
+   */
   private void requireProgram() throws InvalidInputException {
     if (!command.isEmpty() && InstalledServer.findProgram(path(), command.getFirst()).isEmpty()) {
       throw new InvalidInputException(
@@ -171,8 +175,8 @@ public final class OpenCommand implements Callable<Integer> {
       test.ifPresent(running -> running.noteServer(program));
       try (TemporarySnapshot file = TemporarySnapshot.copy(context, watched);
           OpenSnapshot source = spareKey.unseal(context, file.read())) {
-        // Decrypt every record: the server gets no leases and reads few records, so a successful
-        // start proves little.
+        // Decrypt every storage record to find damage. The temporary server gets no leases and
+        // reads few records, so a successful start proves little.
         RecordCheck records = RecordCheck.of(source);
         if (record) {
           records.requireIntact();

@@ -22,8 +22,8 @@ import vaultsnapshot.stack.AwsAccount;
 import vaultsnapshot.stack.status.ClusterMetrics;
 
 /**
- * Puts the result of {@code open --record} into the cluster's metrics, where status and the alarms
- * read it, and prints it for an auditor.
+ * Records the result of a restore test ({@code open --record}) as a CloudWatch metric, which
+ * {@code status} and the alarms read. It also prints a one-line summary as evidence for auditors.
  */
 final class RestoreTestRecord {
   private static final String UNKNOWN = "unknown";
@@ -39,7 +39,10 @@ final class RestoreTestRecord {
     this.metrics = metrics;
   }
 
-  /** Finds the cluster before the test, so that a missing snapshot is recorded too. */
+  /**
+   * Prepares to record a restore test of the given snapshot. The cluster is determined before the
+   * test, so that a failure can be recorded even if the snapshot doesn't exist.
+   */
   static RestoreTestRecord forSnapshot(CommandContext context, String snapshot)
       throws IOException, InterruptedException {
     if (SnapshotFile.find(snapshot).isPresent()
@@ -57,8 +60,8 @@ final class RestoreTestRecord {
   }
 
   /**
-   * Refuses settings that name different clusters, so that the test's result isn't recorded for the
-   * wrong one.
+   * Fails if the snapshot, {@code --cluster} and {@code CLUSTER_NAME} name different clusters, so
+   * that the test's result isn't recorded for the wrong cluster.
    */
   private static void requireOneCluster(CommandContext context, String snapshot, String opened)
       throws InvalidInputException {
@@ -95,10 +98,10 @@ final class RestoreTestRecord {
   }
 
   /**
-   * Runs the test, records its result, and returns the exit code. Ctrl-C records nothing.
+   * Runs the restore test, records its result, and returns the exit code. Ctrl-C records nothing.
    *
-   * @param report prints a failure, and returns its exit code. The auditor's line must come after
-   *     it
+   * @param report a function that prints an exception from the test and returns its exit code. It
+   *     is called here so that the test's summary line comes after the error
    */
   int run(Task<Integer> test, ToIntFunction<Exception> report)
       throws IOException, InterruptedException {

@@ -1,6 +1,6 @@
 /**
- * The commands that look into snapshots: {@code diff}, {@code kv}, {@code usage} and {@code open}.
- * Start reading at {@code DiffCommand}. Each of the other commands has a class with its name too.
+ * The commands that inspect snapshots: {@code diff}, {@code kv}, {@code usage} and {@code open}.
+ * Each has a class that is named after it. Start reading at {@code DiffCommand}.
  */
 @NullMarked
 package vaultsnapshot.cli.inspect;

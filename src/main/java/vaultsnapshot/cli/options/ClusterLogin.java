@@ -17,13 +17,16 @@ import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.ClientPause;
 
-/** Reaches the cluster at {@code VAULT_ADDR} with the user's token. */
+/** Connects to the cluster at {@code VAULT_ADDR} with the user's Vault token. */
 public final class ClusterLogin {
   private static final Duration QUOTA_WAIT = Duration.ofMinutes(1);
 
   private ClusterLogin() {}
 
-  /** Like {@link #connect}, but retries the requests that the cluster's rate limits reject. */
+  /**
+   * Creates a Vault client that retries requests that a rate limit quota rejects. The caller closes
+   * it.
+   */
   public static VaultClient connectWithRetries(CommandContext context)
       throws InvalidInputException {
     return connectWithRetries(context, ParallelCalls.DEFAULT_THREADS);
@@ -43,8 +46,9 @@ public final class ClusterLogin {
   }
 
   /**
-   * Checks whether a pause caused the rate limiting. A pause looks like any other quota, except
-   * that it leaves the quotas readable.
+   * Returns whether the rate limiting comes from a pause of {@code recover} or {@code undo}. A
+   * pause rejects requests like any other quota, but leaves the quota configuration readable, which
+   * identifies it.
    */
   private static boolean isPaused(DataApi api) {
     try {
@@ -57,7 +61,7 @@ public final class ClusterLogin {
     }
   }
 
-  /** Checks the variables and creates a client, which the caller closes. */
+  /** Validates the Vault environment variables and creates a client, which the caller closes. */
   public static VaultClient connect(CommandContext context) throws InvalidInputException {
     return new VaultClient(settings(context), Deadlines.transfer());
   }
@@ -74,7 +78,7 @@ public final class ClusterLogin {
     return new Secret(VaultVariables.token(context.environmentWithToken()));
   }
 
-  /** Returns a session with the active node. */
+  /** Finds the active node, and returns a session with it that uses the user's Vault token. */
   public static VaultSession logIn(CommandContext context, VaultClient vault)
       throws InvalidInputException, VaultException, InterruptedException {
     return vault.login(vault.findActiveNode(), new Login.Token(token(context)));

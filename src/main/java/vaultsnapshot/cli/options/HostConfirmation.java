@@ -13,11 +13,12 @@ public final class HostConfirmation {
   private HostConfirmation() {}
 
   /**
-   * Returns only if the user has named the cluster.
+   * Has the user confirm the cluster by its host name, and throws if the name is missing or wrong.
    *
-   * @param confirmed the value of {@code --confirm}
-   * @param purpose completes "To ..., type its host name"
-   * @param otherName an accepted alternative to the host name
+   * @param confirmed the value of {@code --confirm}. If it is empty, the user is prompted
+   * @param purpose the words that complete the prompt "To ..., type its host name"
+   * @param otherName a name that is accepted in place of the host name, such as
+   *     {@code CLUSTER_NAME}
    */
   public static void require(
       CommandContext context,
@@ -43,7 +44,7 @@ public final class HostConfirmation {
   public static void requireOneOf(List<String> hostNames, String answer)
       throws InvalidInputException {
     if (hostNames.stream().noneMatch(answer::equalsIgnoreCase)) {
-      // The answer can be an unseal key, so the message doesn't repeat it.
+      // Don't include the answer in the message, because the user may have pasted an unseal key.
       throw refused("Wrong host name: expected '%s'".formatted(hostNames.getFirst()));
     }
   }

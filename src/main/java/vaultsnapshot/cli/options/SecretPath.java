@@ -14,7 +14,9 @@ import vaultsnapshot.core.errors.InvalidInputException;
  */
 public final class SecretPath implements ITypeConverter<String> {
   /**
-   * The name of an entity or group can have slashes anywhere: /admins and admins are two groups.
+   * Matches the part of an entity's or group's path that precedes its name. Slashes after that part
+   * must not be normalized, because a name can have them anywhere: "/admins" and "admins" are
+   * different groups.
    */
   private static final Pattern IDENTITY =
       Pattern.compile("(?:^|/)identity/+(?:entity|group)/+name/");
@@ -28,7 +30,10 @@ public final class SecretPath implements ITypeConverter<String> {
     return path.strip().replaceAll("^/+|/+$", "").replaceAll("/+", "/");
   }
 
-  /** Reads the paths of an optional parameter, where picocli would hide a converter's message. */
+  /**
+   * Parses the paths of an optional positional parameter. They can't be parsed by a picocli
+   * converter, because picocli would hide the converter's error message for such a parameter.
+   */
   public static List<String> readAll(List<String> typed) throws InvalidInputException {
     try {
       return typed.stream().map(new SecretPath()::convert).toList();

@@ -10,8 +10,8 @@ import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 
 /**
- * The snapshot of a command that accepts it either as a positional argument or as {@code
- * --snapshot}.
+ * The argument that selects a command's snapshot, given either positionally or as
+ * {@code --snapshot}.
  */
 public final class SnapshotArgument {
   @Parameters(paramLabel = "SNAPSHOT", arity = "0..1", description = SnapshotSelector.DESCRIPTION)
@@ -22,7 +22,7 @@ public final class SnapshotArgument {
 
   private Optional<String> resolved = Optional.empty();
 
-  /** Returns the snapshot, or the newest one if none is named. */
+  /** Returns the argument that selects the snapshot, or "newest" if there is none. */
   public String value() throws InvalidInputException {
     if (resolved.isEmpty()) {
       resolved = either(argument, option);
@@ -30,7 +30,10 @@ public final class SnapshotArgument {
     return resolved.orElse(SnapshotSelector.NEWEST);
   }
 
-  /** Returns the snapshot of a command that must not guess it. */
+  /**
+   * Returns the argument that selects the snapshot, and fails if there is none. This is for
+   * commands that must not default to the newest snapshot.
+   */
   public String required() throws InvalidInputException {
     return required(argument, option);
   }

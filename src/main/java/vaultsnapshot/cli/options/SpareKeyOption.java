@@ -24,12 +24,15 @@ public class SpareKeyOption {
     return file;
   }
 
-  /** Returns what decrypts the command's snapshots. The caller closes it. */
+  /**
+   * Returns an unsealer for the command's snapshots, which prompts for unseal keys as needed. The
+   * caller closes it.
+   */
   public SnapshotUnsealer unsealer(CommandContext context) throws IOException {
     return KeyDialog.unsealer(context, file);
   }
 
-  /** Decrypts a command's only snapshot. The caller closes it. */
+  /** Decrypts a snapshot, for a command that reads only one. The caller closes the result. */
   public OpenSnapshot unseal(CommandContext context, SealedSnapshot snapshot)
       throws IOException, InterruptedException {
     try (SnapshotUnsealer unsealer = unsealer(context)) {

@@ -46,7 +46,7 @@ public final class YesOption {
     }
   }
 
-  /** Asks the final question, unless the option has answered it. */
+  /** Asks for the final confirmation, unless {@code --yes} was given. */
   public boolean confirms(CommandContext context, String question)
       throws IOException, InterruptedException {
     if (yes) {

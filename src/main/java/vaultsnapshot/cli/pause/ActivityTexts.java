@@ -10,7 +10,10 @@ import vaultsnapshot.recovery.pause.Activity;
 final class ActivityTexts {
   private ActivityTexts() {}
 
-  /** Says why an attempt has failed. */
+  /**
+   * Returns the message that lists the writes and running requests that made an attempt at a pause
+   * fail.
+   */
   static String disturbance(Activity activity) {
     return "Vault may have changed data although clients were blocked:" + list(activity);
   }

@@ -24,10 +24,10 @@ public final class PauseProgress implements PauseListener {
     this.context = context;
   }
 
-  /** Returns the line for a step. */
+  /** Returns the progress message for a stage of the pause. */
   public static String text(Stage stage) {
     return switch (stage) {
-      // "Restoring" would suggest that all data is being reverted.
+      // Avoid the word "Restoring", which would suggest that all data is being reverted.
       case SENDING -> "Writing the recovered data. Don't interrupt this.";
       case APPLYING -> "The node accepted the data. Waiting for the node to apply it.";
       case REPEATING ->

@@ -12,7 +12,10 @@ import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.pause.PauseResult;
 import vaultsnapshot.recovery.pause.PauseRunner;
 
-/** Tells the user how a pause has ended, and keeps the run's record beside its backup. */
+/**
+ * Tells the user how a pause ended, and saves the JSON record of the run next to the backup file
+ * that the pause takes of the cluster.
+ */
 public final class PauseReport implements PauseRunner.Listener {
   private final CommandContext context;
   private final PausePlan plan;

@@ -26,9 +26,10 @@ public final class PauseTexts {
   private PauseTexts() {}
 
   /**
-   * Returns the estimate and the warnings that a plan shows for its pause.
+   * Returns the estimated downtime and the warnings that a plan shows for its pause.
    *
-   * @param isAuthentic whether the snapshot's sealed checksums were checked
+   * @param isAuthentic whether the snapshot to recover from was checked for tampering, by verifying
+   *     its sealed checksums
    */
   public static PlanReport.Downtime downtime(PausePlan plan, boolean isAuthentic) {
     List<String> lines = new ArrayList<>(ScheduleTexts.plan(plan.schedule()));
@@ -54,7 +55,10 @@ public final class PauseTexts {
         plan.schedule().expectedLength().plusMillis(500).toSeconds(), lines);
   }
 
-  /** Says whether the clients are still paused, or else for how long they were. */
+  /**
+   * Returns a message that says whether clients are still blocked, or else how long the pause
+   * lasted.
+   */
   static String end(PauseResult result, String program) {
     String state = StageTexts.state(result.pause(), program);
     if (result.pause().clients() != PauseState.Clients.PAUSE_ENDED
@@ -76,7 +80,10 @@ public final class PauseTexts {
                         String.join(", ", plan.target().standbys().keySet()))));
   }
 
-  /** Names the steps after the restore that an interrupted command may have missed. */
+  /**
+   * Returns advice on the steps that follow a pause's restore, such as restarting standbys. It is
+   * for a command that stopped early and may have skipped those steps.
+   */
   static List<String> unfinished(PausePlan plan) {
     List<String> lines = new ArrayList<>();
     if (plan.items().stream().anyMatch(MergedItem::needsActivation)) {

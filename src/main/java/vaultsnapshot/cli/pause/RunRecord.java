@@ -27,9 +27,9 @@ import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 
 /**
- * The JSON record of a run's plan and result, whether or not it succeeds. {@code --json} prints it.
- * A pause also saves it next to its backup, because Vault's audit log doesn't show what a pause
- * writes.
+ * The JSON record of a run's plan and result, whether or not the run succeeds. {@code --json}
+ * prints it. A run with a pause also saves it next to the pause's backup of the cluster, because
+ * Vault's audit log doesn't show what a pause writes.
  */
 public final class RunRecord implements AutoCloseable {
   private static final Pattern UNCHANGED =
@@ -52,7 +52,10 @@ public final class RunRecord implements AutoCloseable {
     this.isPrinted = isPrinted;
   }
 
-  /** Returns the context for everything else that the command prints. */
+  /**
+   * Returns the context for the command's text output. With {@code --json}, that text goes to
+   * standard error, so that standard output has only the JSON.
+   */
   public CommandContext textContext() {
     return isPrinted ? context.withTextOnStandardError() : context;
   }
@@ -81,7 +84,7 @@ public final class RunRecord implements AutoCloseable {
     result = Optional.of(RunResult.of(Status.UNFINISHED));
   }
 
-  /** Returns whether a plan was approved, and so may have been written. */
+  /** Returns whether a plan was approved, so that the command may have written to the cluster. */
   public boolean hasStarted() {
     return run.has("startedAt");
   }
@@ -91,16 +94,17 @@ public final class RunRecord implements AutoCloseable {
   }
 
   /**
-   * Returns whether any plan of this command has sent a write. If so, the command must not say that
-   * nothing was changed.
+   * Returns whether this command has sent any write to Vault, for the current plan or an earlier
+   * one. If so, the command must not say that nothing was changed.
    */
   public boolean hasSentWrites() {
     return runners.stream().anyMatch(PlanRunner::hasSentWrites);
   }
 
   /**
-   * Corrects an error's claim that nothing was changed, if an earlier plan of this command has
-   * already written. The check that threw the error can't know that.
+   * Corrects an error message that says that nothing was changed, if an earlier plan of this
+   * command has already written to the cluster. The code that threw the error doesn't know about
+   * earlier plans.
    */
   public ExplainedException corrected(ExplainedException refusal) {
     Matcher claim = UNCHANGED.matcher(refusal.getMessage());
@@ -117,14 +121,17 @@ public final class RunRecord implements AutoCloseable {
         : new ExplainedException(message, refusal);
   }
 
-  /** Saves the document before the pause begins, so that even a killed run leaves its plan. */
+  /**
+   * Saves this JSON record next to the pause's backup file. This happens before the pause begins,
+   * so that the plan is on disk even if the process is killed.
+   */
   void keepBeside(Path backup) throws ExplainedException {
     file = Optional.of(Path.of(backup.toString().replaceFirst("[.]snap$", ".json")));
     run.addProperty("backup", backup.toString());
     JsonFile.write(file.get(), document());
   }
 
-  /** Deletes the record of a pause that has written nothing. */
+  /** Deletes the saved JSON record, after a pause that wrote nothing to the cluster. */
   void deleteFile() throws IOException {
     Files.deleteIfExists(file.orElseThrow());
     file = Optional.empty();

@@ -28,8 +28,8 @@ public final class ScheduleTexts {
                   .formatted(schedule.attempts(), PlanRenderer.duration(schedule.longestLength())));
     }
     Map<String, Long> expiring = schedule.expiries().renewableWithin(schedule.expectedLength());
-    // Vault Agent can discard a token after a rejected renewal, even if the token would outlast the
-    // pause.
+    // Always warn about renewals: Vault Agent can discard a token after a rejected renewal, even if
+    // the token would outlast the pause.
     lines.add(
         "Renewals are refused too, so clients such as Vault Agent can lose short-lived tokens.");
     if (!expiring.isEmpty()) {

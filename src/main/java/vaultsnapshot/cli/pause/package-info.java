@@ -1,6 +1,6 @@
 /**
- * Reports a pause and keeps the record of its run, and the command {@code end-pause}. Start reading
- * at {@link vaultsnapshot.cli.pause.PauseReport}.
+ * The messages about a pause, the JSON record of a run, and the command {@code end-pause}. Start
+ * reading at {@link vaultsnapshot.cli.pause.PauseReport}.
  */
 @NullMarked
 package vaultsnapshot.cli.pause;

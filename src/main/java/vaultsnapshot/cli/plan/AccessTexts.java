@@ -13,16 +13,20 @@ import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.SecretId;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
-/** Describes whom an access change affects. The plan of {@code restore} uses the same words. */
+/**
+ * Describes whom an access change, such as a reverted policy or role, affects. The plans of
+ * {@code recover}, {@code undo} and {@code restore} all use these texts.
+ */
 public final class AccessTexts {
   private static final int MAX_SECRET_IDS = 3;
 
   private AccessTexts() {}
 
   /**
-   * Returns what a policy is attached to, and the secret IDs that become valid again.
+   * Returns lines that say how many roles, users, entities and groups have a changed policy, and
+   * which AppRole secret IDs become valid again.
    *
-   * @param listsAll whether to list every secret ID, and not only a few
+   * @param listsAll whether to list every secret ID instead of only the first few
    */
   public static List<String> describe(FullPath path, AccessChange access, boolean listsAll) {
     List<String> lines = new ArrayList<>();
@@ -64,7 +68,10 @@ public final class AccessTexts {
                 : ", metadata " + SafeText.word(secretId.metadata()));
   }
 
-  /** Returns what a result says if secret IDs were recovered. */
+  /**
+   * Returns advice on how to destroy the AppRole secret IDs that the changes made valid again, or
+   * nothing if there are none.
+   */
   public static Optional<String> destroyAdvice(Collection<AccessChange> changes, String namespace) {
     List<String> roles =
         changes.stream()

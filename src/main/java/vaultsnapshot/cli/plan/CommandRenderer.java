@@ -12,13 +12,15 @@ import vaultsnapshot.core.vault.UrlPaths;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Prints suggested commands so that they work when pasted. Each starts on a line of its own, whose
- * indentation keeps it from being wrapped.
+ * Renders suggested commands so that they work when pasted. Each command starts on a new line, and
+ * its indentation keeps it from being word-wrapped.
  *
- * @param program how the user has started the CLI
- * @param namespace the namespace in which the user types paths
- * @param sharedOptions the options with which another command finds the same bucket
- * @param parallelism the running command's, which the user may have lowered for a quota
+ * @param program the name or path with which the user started the CLI
+ * @param namespace the user's {@code VAULT_NAMESPACE}, to which paths in commands are relative
+ * @param sharedOptions the options, such as {@code --cluster} and {@code --profile}, that a
+ *     suggested command needs to find the same S3 bucket
+ * @param parallelism the running command's {@code --parallelism}, which is passed on because the
+ *     user may have lowered it to stay within a rate limit quota
  */
 public record CommandRenderer(
     String program,
@@ -38,7 +40,10 @@ public record CommandRenderer(
         spareKey);
   }
 
-  /** Returns nothing if the command has a path that can't be typed. */
+  /**
+   * Returns the command as a line to paste, or nothing if one of its paths can't be expressed as a
+   * command-line argument.
+   */
   public Optional<String> render(SuggestedCommand command) {
     return command.words(namespace).map(this::line);
   }
@@ -68,7 +73,7 @@ public record CommandRenderer(
     return new CommandWords(namespace, start);
   }
 
-  /** Returns the command that shows when something has changed at these paths. */
+  /** Returns a {@code diff --since} command that shows when the data at these paths changed. */
   public String history(List<FullPath> paths) {
     return words("diff", "--since", "7d")
         .each("--path", paths)
@@ -81,7 +86,7 @@ public record CommandRenderer(
   /**
    * Returns the command that compares two snapshots.
    *
-   * @param to nothing means the running cluster
+   * @param to the second snapshot, or empty to compare with the running cluster
    */
   public String diff(String from, Optional<String> to, List<String> options) {
     CommandWords words = words("diff").file(from);

@@ -8,9 +8,15 @@ import java.util.regex.Pattern;
 import vaultsnapshot.cli.options.SecretPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
-/** Collects the arguments of a suggested command, in a form that the CLI reads back unchanged. */
+/**
+ * Collects the arguments of a suggested command, written so that the CLI parses each path and file
+ * name as intended.
+ */
 final class CommandWords {
-  /** The parser reads these as an option and as a file of arguments, and strips white space. */
+  /**
+   * Matches a first character that the argument parser would misread: a dash starts an option, an
+   * at sign names a file of arguments, and leading whitespace is stripped.
+   */
   private static final Pattern MISREAD_START = Pattern.compile("[-@\\p{javaWhitespace}]");
 
   private final String namespace;
@@ -27,7 +33,10 @@ final class CommandWords {
     return this;
   }
 
-  /** Adds a file, or another argument that selects a snapshot. */
+  /**
+   * Adds a file name or another argument that selects a snapshot. Prepends "./" if the parser would
+   * misread its first character.
+   */
   CommandWords file(String name) {
     return add(MISREAD_START.matcher(name).lookingAt() ? "./" + name : name);
   }
@@ -47,7 +56,10 @@ final class CommandWords {
     return this;
   }
 
-  /** Returns nothing if the CLI would read a path as another one. */
+  /**
+   * Returns the arguments, or nothing if the CLI would parse one of the added paths as a different
+   * path.
+   */
   Optional<List<String>> toList() {
     return Optional.of(List.copyOf(words)).filter(_ -> isTypeable);
   }

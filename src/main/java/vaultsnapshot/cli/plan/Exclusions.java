@@ -12,11 +12,11 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * The paths that a run leaves alone, and that its suggested commands must leave alone too.
+ * The paths that a run excludes, and that its suggested commands must exclude too.
  *
- * @param typed the paths that a user can type after {@code --exclude}
- * @param untypeable the paths that only the prompt or a saved plan can exclude, such as items in a
- *     moved mount
+ * @param typed the excluded paths that can be passed to {@code --exclude}
+ * @param untypeable the excluded paths that {@code --exclude} can't match, such as items in a moved
+ *     mount. Only the approval prompt or a saved plan can exclude them
  */
 public record Exclusions(NavigableSet<FullPath> typed, NavigableSet<FullPath> untypeable) {
   public static final Exclusions NONE = of(List.of(), List.of());
@@ -30,8 +30,9 @@ public record Exclusions(NavigableSet<FullPath> typed, NavigableSet<FullPath> un
   }
 
   /**
-   * Returns the exclusions that a command for these paths needs. Returns nothing if one of the
-   * paths is itself excluded, or if a needed exclusion can't be typed.
+   * Returns the exclusions that a command for only these paths must keep. Returns nothing if there
+   * can be no such command, because one of the paths is itself excluded, or a needed exclusion
+   * can't be passed to {@code --exclude}.
    */
   Optional<Exclusions> narrowedTo(List<FullPath> paths) {
     boolean isExcluded =
@@ -44,8 +45,9 @@ public record Exclusions(NavigableSet<FullPath> typed, NavigableSet<FullPath> un
   }
 
   /**
-   * Returns the exclusions at or under the paths. Excluding an entity or group also keeps its
-   * memberships in other groups as they are.
+   * Returns the exclusions in {@code all} that affect the given paths: those at or under a path. If
+   * any path is an entity or group, all excluded entities and groups count too, because excluding
+   * one also protects its memberships in other groups.
    */
   static List<FullPath> affecting(List<FullPath> paths, NavigableSet<FullPath> all) {
     List<FullPath> found = new ArrayList<>();

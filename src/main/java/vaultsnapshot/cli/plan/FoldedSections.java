@@ -12,14 +12,18 @@ import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
 
 /**
- * Fits sections into a number of lines. Every section keeps its heading and its count, and every
- * group of rows gets one line. The remaining room goes to small groups and risky sections first.
+ * Shortens ("folds") a plan's sections to fit a given number of lines. Every section keeps its
+ * heading and item count, and every group of similar rows gets at least one line. The remaining
+ * lines go to small groups and risky sections first.
  */
 final class FoldedSections {
   private static final int MAX_GROUPS = 12;
   private static final int MAX_FOOTER_ROWS = 10;
 
-  /** Groups up to this size are shown by name before the larger ones, in whichever section. */
+  /**
+   * The most rows in a small group. The small groups of all sections get to list their item names
+   * before any larger group does.
+   */
   private static final int SMALL = 12;
 
   private final List<Section> sections;
@@ -43,7 +47,10 @@ final class FoldedSections {
   }
 
   /**
-   * @param hint is added if anything is left out, and says how to see it
+   * Renders the sections, shortened if necessary to fit {@code height} screen rows.
+   *
+   * @param hint the text that says how to see everything, which is appended if the sections were
+   *     shortened
    */
   static List<Line> fit(List<Section> sections, Layout layout, int height, String hint) {
     if (sections.stream().mapToInt(section -> section.rows().size()).sum() <= Math.max(height, 0)) {
@@ -91,7 +98,10 @@ final class FoldedSections {
     fill(others);
   }
 
-  /** A command for many paths can fill the screen, so only the reason remains then. */
+  /**
+   * Adds the notes that each section's rows share, where there is room. A note that ends in a
+   * command with many paths can fill the screen, so long notes are cut down to the reason.
+   */
   private void showFooters() {
     for (int i = 0; i < sections.size(); i++) {
       Section section = sections.get(i);
@@ -105,7 +115,9 @@ final class FoldedSections {
     }
   }
 
-  /** Shows a part of what is too long to show in full. */
+  /**
+   * Uses the remaining room to show the beginning of each group that is too long to show in full.
+   */
   private void fill(List<RowGroup> candidates) {
     for (RowGroup group : candidates) {
       if (room() > 0 && (group.size() == 1 || !reached.containsKey(group))) {

@@ -14,10 +14,11 @@ import vaultsnapshot.recovery.inspect.diff.Change.Kind;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 
 /**
- * What has changed from one readable snapshot to the next, for a line on a terminal.
+ * A one-line summary of the changes from one readable snapshot to the next, for a terminal.
  *
- * @param first the first few changes, deletions first
- * @param gaps what couldn't be compared. It can hide changes
+ * @param first the first few changes, with deletions before other changes
+ * @param gaps descriptions of what couldn't be compared, such as "2 unreadable snapshots". If there
+ *     are any, changes may be missing from the summary
  */
 public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<String> gaps) {
   private static final int MAX_NAMED = 3;
@@ -47,7 +48,10 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
         gaps);
   }
 
-  /** Summarizes unreadable snapshots at the start or the end of a history. */
+  /**
+   * Returns a summary with no changes, only a count of unreadable snapshots. It stands for the
+   * snapshots before the first readable one or after the last.
+   */
   public static IntervalSummary ofUnreadable(int snapshots) {
     return new IntervalSummary(
         List.of(),
@@ -61,9 +65,10 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
   }
 
   /**
-   * Names as many changes as fit, and at least one.
+   * Returns the summary as one line, which names as many changed paths as fit on the screen, but at
+   * least one.
    *
-   * @param indent the width of the columns before it
+   * @param indent the number of characters that precede the summary on its line
    */
   public String text(Layout layout, int indent) {
     int named = first.size();
@@ -91,7 +96,10 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
     return String.join(", ", parts);
   }
 
-  /** Returns the change's path after its sign. */
+  /**
+   * Returns the changed path, preceded by + if it was added, ~ if it was changed, or - if it was
+   * deleted.
+   */
   public static String signed(Change change) {
     return switch (change.kind()) {
           case ADDED -> "+ ";
@@ -101,7 +109,7 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
         + Printable.shellWord(change.path());
   }
 
-  /** Returns the line that stands for the hidden intervals. */
+  /** Returns the line that counts the intervals that a table omits because they have no changes. */
   public static String ofHidden(long count, boolean areOthersShown) {
     return "%s %s no changes."
         .formatted(

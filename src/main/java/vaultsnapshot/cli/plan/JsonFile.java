@@ -12,7 +12,10 @@ import vaultsnapshot.core.errors.Failures;
 public final class JsonFile {
   private JsonFile() {}
 
-  /** Replaces the file in one step, so that a full disk can't leave half a document. */
+  /**
+   * Writes the document, replacing the file atomically so that a full disk can't leave half a
+   * document.
+   */
   public static void write(Path file, JsonObject document) throws ExplainedException {
     try {
       Path temporary =

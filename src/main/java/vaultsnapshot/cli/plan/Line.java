@@ -13,8 +13,7 @@ public record Line(String text, Colour colour) {
   static final Line EMPTY = new Line("", Colour.NONE);
 
   /**
-   * Wraps a text between words. A line of it that starts with a space is a command, and stays
-   * whole.
+   * Word-wraps a text. A line that starts with a space is taken to be a command, and isn't wrapped.
    */
   static List<Line> wrap(String indent, String text, Colour colour, Layout layout) {
     return text.lines()
@@ -25,12 +24,18 @@ public record Line(String text, Colour colour) {
         .toList();
   }
 
-  /** Counts screen rows. The terminal itself breaks long commands and paths. */
+  /**
+   * Returns how many screen rows the lines take. A long command or path takes several, because the
+   * terminal wraps it.
+   */
   static int height(List<Line> lines, Layout layout) {
     return lines.stream().mapToInt(line -> layout.window().rowsOf(line.text)).sum();
   }
 
-  /** Returns the first lines that fit above a question, and at least one. */
+  /**
+   * Returns as many of the leading lines as fit on the screen together with the question, but at
+   * least one line.
+   */
   public static List<Line> page(List<Line> lines, String question, Layout layout) {
     int room = layout.window().rows() - height(wrap("", question, Colour.NONE, layout), layout);
     int count = 0;

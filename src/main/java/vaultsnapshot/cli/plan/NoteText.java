@@ -14,10 +14,13 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Puts a note into words. The other methods return its arguments, quoted for the terminal.
+ * Renders a note of a plan, which has only a code, paths and values, as a message. Also has helpers
+ * for building such messages, which quote the note's paths and values for the terminal, or suggest
+ * a command.
  *
- * @param item the path that the note is listed under
- * @param peers all paths that share this text, so that one command repairs them
+ * @param item the path under which the note is listed
+ * @param peers the paths of all items that share this message, so that one suggested command
+ *     repairs them all
  */
 public record NoteText(
     PlanReport.Operation operation,
@@ -47,27 +50,43 @@ public record NoteText(
     };
   }
 
-  /** Returns the text for a plan's row. The plan has one command for all old credentials. */
+  /**
+   * Returns the message to show in an item's row of the plan. For an item that keeps its current
+   * credentials, this omits the suggested command, because the plan prints one command for all such
+   * items.
+   */
   String inRow() {
     return note.keepsCredentials() ? "keeps its current " + unquoted() : text();
   }
 
-  /** Ends a sentence with the way to recover the note's own items. */
+  /**
+   * Returns the end of a sentence of advice, such as "run: ...", that says how to recover the items
+   * under which the note is listed.
+   */
   String recover(Flag... flags) {
     return suggest.recoverItems(peers, flags);
   }
 
-  /** Like {@link #recover}, for the paths that the note refers to. */
+  /**
+   * Returns the end of a sentence of advice that says how to recover the other paths that the note
+   * refers to, such as a missing mount.
+   */
   String recoverOthers(Flag... flags) {
     return suggest.recover(own -> own.recoverOnly(note.paths(), flags), flags);
   }
 
-  /** Ends a sentence with the command that also recovers the paths that the note refers to. */
+  /**
+   * Returns the end of a sentence of advice that says how to recover the paths that the note refers
+   * to, in addition to the paths that the user requested.
+   */
   String includingOthers() {
     return suggest.recover(own -> own.including(note.paths()));
   }
 
-  /** Ends a sentence with the way to recover a transit key under another name. */
+  /**
+   * Returns the end of a sentence of advice that says how to recover a transit key under its name
+   * plus {@code suffix}.
+   */
   String copy(String suffix) {
     return suggest.isCopy()
         ? "choose a new name with --to."
@@ -110,8 +129,9 @@ public record NoteText(
   }
 
   /**
-   * For values that never come from the cluster, such as the names of credentials in our own
-   * tables.
+   * Returns the note's values, separated by commas and without shell quoting. Use this only for
+   * values that can't come from the cluster, such as the names of credential fields that the CLI
+   * defines.
    */
   String unquoted() {
     return Printable.line(String.join(", ", note.values()));

@@ -106,7 +106,10 @@ final class NoticeTexts {
     };
   }
 
-  /** Returns a general caveat in one line, for a plan whose changes need the space. */
+  /**
+   * Returns a one-line version of a general caveat, for a plan that is shortened to fit the screen.
+   * Returns nothing if the notice has no short version.
+   */
   static Optional<String> brief(Note notice) {
     return Optional.ofNullable(
         switch (notice.code()) {

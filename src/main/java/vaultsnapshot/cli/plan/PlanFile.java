@@ -29,10 +29,11 @@ import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * A saved plan, or the record of a run. {@code show} and {@code --plan} both read it with this
- * class, so what a reviewer doesn't see isn't approved.
+ * The contents of a saved plan, or of the JSON record of a finished or interrupted run.
+ * {@code show} and {@code --plan} both read the file with this class, so {@code --plan} can't
+ * approve anything that {@code show} doesn't display.
  *
- * @param result present in the record of a run
+ * @param result the run's result, or empty for a saved plan
  */
 public record PlanFile(
     PlanReport report,
@@ -50,9 +51,10 @@ public record PlanFile(
       Optional<PlanReport.Downtime> downtime) {}
 
   /**
-   * Reads and checks a file.
+   * Reads and validates a file.
    *
-   * @param subject the option or command that a failure is reported under
+   * @param subject the option or command, such as {@code --plan}, that begins the error message if
+   *     the file is invalid
    */
   public static PlanFile read(Path file, String subject) throws InvalidInputException {
     JsonObject json = parse(file, subject);
@@ -88,7 +90,8 @@ public record PlanFile(
                 Json.objectOrEmpty(Json.objectOrEmpty(json, "request"), "window"),
                 TimeWindow.class),
             plan,
-            // The warnings are stored messages, which describe the cluster at that time.
+            // Drop the downtime warnings. They are stored as free text, and describe the cluster as
+            // it was when the file was written.
             header
                 .downtime()
                 .map(downtime -> new PlanReport.Downtime(downtime.seconds(), List.of())),
@@ -113,7 +116,8 @@ public record PlanFile(
             Json.text(run.orElse(json), run.isPresent() ? "startedAt" : "savedAt")
                 .map(Instant::parse),
             json);
-    // A file that can't be shown must not be applied either.
+    // Render the file once and discard the output. A file that 'show' fails on can't have been
+    // reviewed, so --plan must reject it too.
     file.render(Layout.PLAIN, Instant.EPOCH);
     return file;
   }
@@ -139,7 +143,10 @@ public record PlanFile(
     };
   }
 
-  /** Returns the request of a saved plan, as {@code --plan} reads it. */
+  /**
+   * Returns the command's arguments that a saved plan stores, parsed in the same way as for
+   * {@code --plan}. Returns nothing if the file isn't a saved plan.
+   */
   public <T extends Record> Optional<T> request(Class<T> type, String subject)
       throws InvalidInputException {
     return convert(
@@ -153,7 +160,10 @@ public record PlanFile(
     return lines;
   }
 
-  /** Returns one screen: the given lines, and the plan as it is grouped at a prompt. */
+  /**
+   * Returns an overview that fits on one screen: the lines in {@code first}, followed by the plan,
+   * shortened as at the approval prompt, and any result.
+   */
   public List<Line> overview(List<Line> first, Layout layout, Instant now) {
     List<Line> lines = new ArrayList<>(first);
     lines.addAll(author(layout, now));

@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 public record PlanJson(PlanReport report) {
   static final int FORMAT_VERSION = 1;
 
-  /** Returns the document of a command that has no plan yet. */
+  /** Returns the JSON document for a command that ends before it has a plan. */
   public static JsonObject empty(PlanReport.Operation operation) {
     return Json.of("formatVersion", FORMAT_VERSION, "command", RecordJson.label(operation));
   }
@@ -88,7 +88,9 @@ public record PlanJson(PlanReport report) {
     return json;
   }
 
-  /** Returns an entry for each reason. */
+  /**
+   * Converts skipped items to JSON. An item with several reasons gets a separate entry for each.
+   */
   private List<JsonObject> skips(List<Skip> skips) {
     List<JsonObject> entries = new ArrayList<>();
     for (Skip skip : skips) {
@@ -132,7 +134,10 @@ public record PlanJson(PlanReport report) {
     }
   }
 
-  /** Also escapes the control characters that JSON allows, because people print these files. */
+  /**
+   * Formats a document as JSON text. It also escapes the control characters that JSON allows in
+   * strings, because people print these files on a terminal.
+   */
   public static String print(JsonObject document) {
     return Printable.lines(RecordJson.print(document));
   }

@@ -23,11 +23,12 @@ import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Reads what {@link PlanJson} writes back into a {@link Plan}. It takes codes and values, and never
- * the stored messages.
+ * Parses the JSON that {@link PlanJson} writes into a {@link Plan}. It reads each note's code and
+ * values, and never its stored message text.
  *
- * <p>People also review the JSON itself. If the file's summary of a fact was edited, the fact is
- * therefore left out, so that it doesn't count as reviewed.
+ * <p>People also review the JSON itself, so they rely on derived fields such as
+ * {@code irreversible} and a policy's {@code diff}. If such a field was edited to hide a fact, that
+ * fact is left out of the plan, so that it doesn't count as reviewed.
  */
 public final class PlanReader {
   private static final Map<String, Note.Code> CODES =
@@ -84,6 +85,8 @@ public final class PlanReader {
   private PlanReader() {}
 
   /**
+   * Parses the plan in a JSON document.
+   *
    * @throws JsonParseException if a field is missing or invalid
    */
   static Plan plan(JsonObject json) {
@@ -104,7 +107,10 @@ public final class PlanReader {
         notices(result.notices()));
   }
 
-  /** Notices aren't indented, so the free text of an error could pass for lines of the plan. */
+  /**
+   * Parses plan-wide notices, and rejects any other kind of note. Notices are printed without
+   * indentation, so an error note's free text could otherwise imitate lines of the plan.
+   */
   private static List<Note> notices(List<Noted> entries) {
     List<Note> notes = notes(entries);
     if (!notes.stream().allMatch(note -> note.code() instanceof Notice)) {

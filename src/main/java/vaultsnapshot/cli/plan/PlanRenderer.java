@@ -32,19 +32,25 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
   private static final int MAX_SAME_NOTICES = 2;
   private static final int MAX_COMMAND_ROWS = 3;
 
-  /** How much a plan says beside its changes. */
+  /**
+   * How much of the notices and advice a plan prints after its changes: shortened, all but the
+   * routine notices, or everything.
+   */
   private enum Caveats {
     BRIEF,
     USUAL,
     ALL
   }
 
-  /** Returns the plan with all of its items. */
+  /** Returns the plan with all of its items, but without routine notices. */
   public List<Line> complete() {
     return unfolded(Caveats.USUAL);
   }
 
-  /** Like {@link #complete}, with the caveats that almost every plan has. */
+  /**
+   * Returns the plan with all of its items and notices, including the routine notices that almost
+   * every plan has.
+   */
   public List<Line> details() {
     return unfolded(Caveats.ALL);
   }
@@ -58,15 +64,19 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
         totals());
   }
 
-  /** Returns all details of some paths. */
+  /**
+   * Returns the plan's rows for the matching paths with all details, without the header, notices or
+   * totals.
+   */
   public List<Line> detailsOf(Predicate<FullPath> isShown) {
     return Section.unfolded(new Sections(report).ofPlan(isShown), layout);
   }
 
   /**
-   * Returns as much of the plan as fits on one screen.
+   * Returns the plan, shortened if necessary to fit on one screen.
    *
-   * @param howToUnfold completes "To see everything, ..."
+   * @param howToUnfold the words that complete the hint "To see everything, ...", such as "add
+   *     --all"
    */
   public List<Line> folded(String howToUnfold) {
     int height =
@@ -116,13 +126,17 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
     return join(Line.wrap("", text, Colour.NONE, layout), List.of(Line.EMPTY));
   }
 
-  /** Each backup revokes its own token, so one revoked token between two snapshots is normal. */
+  /**
+   * Returns whether a notice is too common to show by default. Each backup revokes its own Vault
+   * token, so exactly one revoked token between two snapshots is normal.
+   */
   private boolean isRoutine(Note notice) {
     return notice.equals(Notice.TOKENS_REVOKED.note(1)) && !report.plan().changes().isEmpty();
   }
 
   /**
-   * The advice on old credentials follows the sections, so that folding a long plan can't hide it.
+   * Returns advice on reverting the passwords and keys that the plan leaves unchanged. It is
+   * printed after the sections instead of in them, so that shortening a long plan can't hide it.
    */
   private List<Line> oldCredentials(Caveats caveats) {
     List<FullPath> paths = report.plan().withCurrentCredentials();
@@ -195,8 +209,9 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
   }
 
   /**
-   * Counts the irreversible changes that have a second risk. Each change appears in one section
-   * only, so the other section's count misses them.
+   * Returns a sentence that counts the irreversible changes that also affect access, or were
+   * written outside the requested period. Each change appears in only one section, so the sections
+   * for those two risks don't count them.
    */
   private String overlappingRisks() {
     List<String> counts = new ArrayList<>();

@@ -15,7 +15,8 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * A plan with everything that its reader needs to know. The text and the JSON are both rendered
  * from it.
  *
- * @param clusterName the name under which the user backs up the cluster, if that is certain
+ * @param clusterName the {@code CLUSTER_NAME} under which the cluster's backups are stored, if that
+ *     is known for certain
  * @param snapshots the snapshot to recover from, and for {@code undo} also the snapshot after the
  *     incident, unless that is the running cluster
  * @param excluded the paths that the user has excluded
@@ -39,10 +40,13 @@ public record PlanReport(
   /**
    * The cluster that the plan changes.
    *
-   * @param namespace the namespace in which the user types paths
+   * @param namespace the user's {@code VAULT_NAMESPACE}, to which displayed paths are relative
    */
   public record Cluster(String address, String id, String name, String namespace) {
-    /** Returns the name under which a snapshot of this very cluster is stored. */
+    /**
+     * Returns the {@code CLUSTER_NAME} in a snapshot's S3 key, but only if the snapshot has this
+     * cluster's ID.
+     */
     public Optional<String> nameIn(OpenedSnapshot stored) throws IOException {
       return stored.snapshot().clusterId().equals(Optional.of(id))
           ? stored.file().clusterName()

@@ -18,12 +18,16 @@ import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
 import vaultsnapshot.core.text.Printable;
 
-/** Compares two policy documents: rule by rule for people, and line by line for JSON. */
+/**
+ * Compares two versions of a Vault policy: rule by rule for text output, and line by line for JSON
+ * output.
+ */
 public final class PolicyDiff {
   private static final int CONTEXT_LINES = 2;
 
   /**
-   * The algorithm's time grows with the square of the edits. Larger documents are shown as
+   * The most lines or rules, in both policies together, that are compared. The diff algorithm's
+   * time grows with the square of the number of edits, so larger policies are shown as entirely
    * replaced.
    */
   private static final int MAX_LINES = 20_000;
@@ -34,7 +38,10 @@ public final class PolicyDiff {
 
   private PolicyDiff() {}
 
-  /** Returns lines that start with {@code "- "}, {@code "+ "}, or two spaces for context. */
+  /**
+   * Returns a line-by-line diff, whose lines start with {@code "- "}, {@code "+ "}, or two spaces
+   * for context.
+   */
   public static List<String> lines(String before, String after) {
     List<String> old = before.lines().toList();
     List<String> wanted = after.lines().toList();
@@ -59,7 +66,10 @@ public final class PolicyDiff {
     return withoutDistantLines(removalsFirst(all));
   }
 
-  /** Returns only the changed rules, each with its path. */
+  /**
+   * Returns a diff of only the changed rules, each on one line with its path. Falls back to a
+   * line-by-line diff if a policy can't be split into rules.
+   */
   static List<String> rules(String before, String after) {
     Optional<List<PolicyFormatter.Rule>> old = PolicyFormatter.of(before);
     Optional<List<PolicyFormatter.Rule>> wanted = PolicyFormatter.of(after);
@@ -88,7 +98,10 @@ public final class PolicyDiff {
     return rules.stream().map(rule -> Printable.line(rule.line())).toList();
   }
 
-  /** Compares the layout of the rules that both have, and the indentation of the others. */
+  /**
+   * Returns whether the two policies also differ in whitespace: either an unchanged rule is laid
+   * out differently, or their first indented lines have different indentation.
+   */
   private static boolean isReformatted(
       List<PolicyFormatter.Rule> old, List<PolicyFormatter.Rule> wanted) {
     Set<String> lines = old.stream().map(PolicyFormatter.Rule::line).collect(Collectors.toSet());
@@ -121,7 +134,8 @@ public final class PolicyDiff {
   }
 
   /**
-   * A changed capability means nothing without its path, so the first line of its block stays too.
+   * Replaces unchanged lines that are far from any change with "...". The first line of each
+   * changed block is always kept, because a changed capability is meaningless without its path.
    */
   private static List<String> withoutDistantLines(List<String> all) {
     BitSet kept = new BitSet();
@@ -142,8 +156,9 @@ public final class PolicyDiff {
   }
 
   /**
-   * Breaks long lines itself, because the terminal would continue them where the plan's own lines
-   * start.
+   * Returns the colored diff of two policies. Long lines are split here and indented, because the
+   * terminal would continue them at the left margin, where they could be mistaken for lines of the
+   * plan.
    */
   public static List<Line> render(String indent, String before, String after, Layout layout) {
     int room =
@@ -169,7 +184,7 @@ public final class PolicyDiff {
     StringBuilder part = new StringBuilder();
     int used = 0;
     for (int character : text.codePoints().toArray()) {
-      // A terminal may give a non-ASCII character two columns.
+      // Count a non-ASCII character as two columns, because a terminal may display it that wide.
       int width = character < 128 ? 1 : 2;
       if (used + width > columns) {
         parts.add(part.toString());

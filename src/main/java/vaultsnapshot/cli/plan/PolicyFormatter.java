@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Lays out a policy in HCL or JSON with one rule on each line, so that a diff shows each change
- * with its path. It interprets nothing, and drops only whitespace and the commas between rules.
+ * Reformats an HCL or JSON policy with one rule on each line, so that a diff shows each change with
+ * its path. It doesn't interpret the rules, and drops only whitespace and the commas between rules.
  */
 final class PolicyFormatter {
   private static final Pattern TOKEN =
@@ -17,6 +17,9 @@ final class PolicyFormatter {
           "\"(?:\\\\.|[^\"\\\\\\n])*+\"|(?:#|//)[^\\n]*|(?s:/\\*.*?\\*/)|[\\w.+-]++|[^ \\t\\r\\n]");
 
   /**
+   * One rule or comment of a policy.
+   *
+   * @param line the rule, reformatted as a single line
    * @param source the rule's text in the original policy
    */
   record Rule(String line, String source) {}
@@ -30,13 +33,17 @@ final class PolicyFormatter {
     this.policy = policy;
   }
 
-  /** Returns nothing for heredocs, interpolations and broken texts, whose whitespace may matter. */
+  /**
+   * Splits a policy into rules. Returns nothing if the policy has a heredoc, an interpolation or an
+   * unterminated string or comment, because whitespace may be significant there.
+   */
   static Optional<List<Rule>> of(String policy) {
     return policy.contains("${") ? Optional.empty() : new PolicyFormatter(policy).split();
   }
 
   private Optional<List<Rule>> split() {
-    // In JSON, the rules are inside the document and its "path" object.
+    // In a JSON policy, the rules are two levels deep: inside the top-level object and its "path"
+    // object.
     int ruleDepth = policy.stripLeading().startsWith("{") ? 2 : 0;
     int depth = 0;
     String previous = "";
@@ -46,7 +53,8 @@ final class PolicyFormatter {
         return Optional.empty();
       }
       if (token.startsWith("#") || token.startsWith("/")) {
-        // Within a line, a comment could pass for a part of its rule, or seem to disable one.
+        // Give each comment a line of its own. Inside a rule's line, it could be mistaken for part
+        // of the rule, or seem to comment out the rest.
         rules.add(new Rule(token.strip(), token));
         start = line.isEmpty() ? tokens.end() : start;
       } else if (token.equals(",") && line.isEmpty()) {

@@ -214,7 +214,8 @@ final class ProblemTexts {
     }
     IdOwner.Kind kind = note.note().constant(0, IdOwner.Kind.class);
     if (kind == IdOwner.Kind.ROLE) {
-      // The options depend on whether the role exists, which the plan doesn't know.
+      // Describe the options instead of suggesting a command. They depend on whether the role still
+      // exists, which the plan doesn't know.
       return "Recover %s, with %s. If the role exists with another role ID, that also takes --overwrite --old-credentials."
           .formatted(what, note.suggest().snapshotOption());
     }

@@ -107,7 +107,10 @@ final class ReasonTexts {
     };
   }
 
-  /** Returns the ways to resolve the conflicts among the reasons of one path. */
+  /**
+   * Returns advice for each conflict among the reasons why one path is skipped: how to revert the
+   * item anyway, and how to exclude it.
+   */
   static List<String> remedies(List<NoteText> reasons) {
     Set<String> reverts = new LinkedHashSet<>();
     Set<String> accepts = new LinkedHashSet<>();
@@ -148,7 +151,8 @@ final class ReasonTexts {
       case TRIMMED -> "To recover those versions as a separate key, " + note.copy("-untrimmed");
       case ENGINE_DISABLED ->
           "To recover the mount anyway, " + suggest.undoUpToNow(note.note().paths());
-      // Once the name is free, later edits of the item can stay.
+      // Suggest an undo of the same period, not up to now. Only the name conflicts, so once it is
+      // free, the item can keep its later edits.
       case NAME_TAKEN ->
           note.other().isFolder()
               ? "To revert it anyway, move or disable %s, and %s"
@@ -161,7 +165,8 @@ final class ReasonTexts {
                   suggest.commands().deleteAlias(note.other()),
                   suggest.undo(items, own -> own),
                   ProblemTexts.ALIAS_WARNING);
-      // A new entity or group can't give way while a later membership or policy has its ID.
+      // A recreated entity or group can't be replaced with the original while a later membership or
+      // policy refers to its new ID, so the user must remove those references first.
       case CREATED_AGAIN, SUCCESSOR_EDITED ->
           (WantedPath.of(note.item().text()).isIdentity()
                   ? "To revert it anyway, remove any references to the new one, and "
@@ -177,7 +182,10 @@ final class ReasonTexts {
     };
   }
 
-  /** The API replaces all members of a group, so the command reads them first. */
+  /**
+   * Returns a shell command that adds a member to an identity group. The command reads the current
+   * members first, because Vault's API replaces the whole member list.
+   */
   private static String addMember(NoteText note) {
     FullPath member = note.note().lastPath();
     return "\n  "

@@ -12,7 +12,7 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
 
 /**
  * A {@link RecoveryRequest} as a saved plan stores it. Its lists have a fixed order, because the
- * MACs cover it.
+ * request is an input to the MACs that detect an outdated saved plan.
  */
 public record RecoverArguments(
     List<WantedPath> paths,

@@ -30,9 +30,11 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 /**
  * Renders what a run has written, what is left, and the next steps.
  *
- * @param listsAll whether the output is for a script, or the user has asked for every item
- * @param hasSentWrites whether the command has sent a write, for this plan or an earlier one
- * @param repeatsFailures whether standard error repeats the failures that the plan has listed
+ * @param listsAll whether to print lists in full, as for a script or with {@code --all}
+ * @param hasSentWrites whether the command has sent any write to Vault, for this plan or an earlier
+ *     one
+ * @param repeatsFailures whether standard error repeats the failures that the plan has already
+ *     listed
  */
 public record ResultRenderer(
     PlanReport report,
@@ -127,7 +129,11 @@ public record ResultRenderer(
     return lines;
   }
 
-  /** Unlike {@code --overwrite}, {@code undo} can tell a bad change from later work. */
+  /**
+   * Returns advice on the items that were skipped because {@code --overwrite} wasn't given. It
+   * suggests {@code undo} where possible, which unlike {@code --overwrite} can revert a bad change
+   * and keep later work.
+   */
   private String overwriteAdvice() {
     return "Skipped %s whose current data differs from the snapshot, and may be newer work. %s"
         .formatted(
@@ -179,8 +185,8 @@ public record ResultRenderer(
   }
 
   /**
-   * Returns the lines for standard error. Absent paths are reported by the search of older
-   * snapshots.
+   * Returns the lines about failures, for standard error. Paths that the snapshot lacks are
+   * omitted, because the search through older snapshots reports them.
    */
   public List<Line> failures() {
     List<Skip> failures =
@@ -224,7 +230,10 @@ public record ResultRenderer(
     return lines;
   }
 
-  /** The error that has stopped the run follows. Items that it never reached are only counted. */
+  /**
+   * Returns the summary of a run that an error stopped. The error itself is printed afterwards.
+   * Items that the run never reached are counted, but not listed.
+   */
   private List<Line> unfinished(List<Skip> failures) {
     List<Skip> reached =
         failures.stream()
@@ -247,7 +256,8 @@ public record ResultRenderer(
   }
 
   /**
-   * The commands for a manual repair are never folded away, because a second run won't repeat them.
+   * Lists the failed items. The list isn't shortened if it contains commands for a manual repair,
+   * because a second run wouldn't print them again.
    */
   private List<Line> failureRows(List<Skip> failures) {
     List<Section> sections = new Sections(report).ofSkips(failures);
@@ -261,8 +271,8 @@ public record ResultRenderer(
   }
 
   /**
-   * Explains failures that may come from this run's changes to the user's own permissions, which a
-   * 403 doesn't reveal.
+   * Returns a hint that writes may have failed because this run changed the permissions of the
+   * user's own token. Vault's 403 response doesn't reveal that cause.
    */
   private List<Line> ownAccessAdvice(List<Skip> failures) {
     boolean mayHaveChanged =
@@ -282,7 +292,10 @@ public record ResultRenderer(
         .toList();
   }
 
-  /** Leaves out the skipped items that the plan has already printed. */
+  /**
+   * Returns the skipped items that the result should list: those that the plan hasn't already
+   * printed, plus all failures if {@code repeatsFailures} is set.
+   */
   private List<Skip> notInSight(List<Skip> skips) {
     Set<Skip> planned = new HashSet<>(report.plan().skipped());
     return skips.stream()
@@ -318,7 +331,10 @@ public record ResultRenderer(
         .collect(Collectors.joining(", "));
   }
 
-  /** Repeats what somebody would miss who reads only the last line. */
+  /**
+   * Returns sentences about what wasn't reverted, such as credentials and old KV versions. They are
+   * appended to the result's last line, because some users read only that line.
+   */
   private String reminders() {
     List<FullPath> credentials =
         remaining(note -> note.keepsCredentials() || note.is(MergeSkipReason.KEPT_SIGNING_KEYS));

@@ -10,10 +10,11 @@ import vaultsnapshot.cli.terminal.Layout.Colour;
 import vaultsnapshot.recovery.plan.FieldDiff;
 
 /**
- * One path in a plan or a result.
+ * One path in a plan or a result, with its details.
  *
- * @param path as the user types it, without quotes
- * @param notes is only called if there is room for them
+ * @param path the item's Vault path, relative to the user's namespace and without shell quoting
+ * @param notes a supplier of the messages about the item, so that they are only built if the row's
+ *     details are rendered
  */
 record Row(
     Marker marker,
@@ -24,7 +25,10 @@ record Row(
     Supplier<List<String>> notes) {
   static final String DETAILS = "      ";
 
-  /** Output that isn't wrapped still gets one detail per line beyond this width. */
+  /**
+   * The longest one-line row in output for scripts, which has no terminal width. A longer row gets
+   * a separate line for each detail.
+   */
   private static final int PLAIN_WIDTH = 100;
 
   enum Marker {
@@ -92,7 +96,10 @@ record Row(
                 .collect(Collectors.joining(", ", "written ", "")));
   }
 
-  /** Describes the changed fields, except for a policy's text. */
+  /**
+   * Returns a description of each changed field. A policy's text is omitted, because it is shown as
+   * a diff instead.
+   */
   Stream<String> edits() {
     return fields.stream().map(Row::describe).filter(text -> !text.isEmpty());
   }

@@ -10,12 +10,15 @@ import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
 import vaultsnapshot.core.text.Amounts;
 
-/** Rows with the same marker that a folded plan shows under their common prefix. */
+/**
+ * Rows with the same marker (such as + for create) that a shortened plan shows together, under
+ * their common path prefix.
+ */
 final class RowGroup {
-  /** A larger group never gets one line for each row, because no screen has room for that. */
+  /** The largest group that can be shown with a line for each row. No screen has room for more. */
   private static final int MAX_ROWS = 40;
 
-  /** A larger group never lists its rows' names. */
+  /** The most item names that a group lists. */
   private static final int MAX_NAMES = 1_000;
 
   enum Detail {
@@ -76,7 +79,10 @@ final class RowGroup {
     return rows;
   }
 
-  /** Returns whether one description fits all its rows. */
+  /**
+   * Returns whether all rows have the same field changes, so that the group needs to describe them
+   * only once.
+   */
   boolean hasOneEdit() {
     return hasOneEdit;
   }
@@ -89,7 +95,10 @@ final class RowGroup {
     return rows.size();
   }
 
-  /** Returns nothing if the group is far too large for this detail. */
+  /**
+   * Renders the group at the given level of detail, or returns nothing if the group has far too
+   * many rows for that level.
+   */
   Optional<List<Line>> show(Detail detail, Layout layout) {
     if (size() > (detail == Detail.NAMES ? MAX_NAMES : MAX_ROWS)) {
       return Optional.empty();
@@ -110,8 +119,8 @@ final class RowGroup {
   }
 
   /**
-   * Shows as many names as fit, or the first details of a single row. It always takes at least one
-   * line.
+   * Renders as much of the group as fits in {@code height} screen rows: the first item names, or
+   * the first details if the group has only one row. Always returns at least one line.
    */
   List<Line> cutTo(int height, Layout layout) {
     if (size() == 1) {
@@ -131,7 +140,8 @@ final class RowGroup {
       return all;
     }
     int count = Math.min(all.size(), height);
-    // A line that announces a command is useless without it.
+    // Drop lines from the end until the rest fits. Also drop a last line that ends with a colon,
+    // because it introduces a command that was cut off.
     while (count > 0
         && (Line.height(all.subList(0, count), layout) >= height
             || all.get(count - 1).text().endsWith(":"))) {

@@ -19,19 +19,26 @@ import java.util.stream.Stream;
 import vaultsnapshot.cli.terminal.Layout;
 
 /**
- * Sorts the rows of a section into groups, so that the unusual ones don't vanish among the many.
+ * Groups the similar rows of a plan's section, so that a shortened plan still shows the few unusual
+ * rows among many similar ones.
  */
 final class RowGrouping {
   /**
-   * Groups of up to this many rows get room for their details before larger groups get room for
-   * their names.
+   * The most rows in a very small group. In a shortened plan, such groups get a line for each row
+   * before larger groups get to list their item names.
    */
   static final int FEW = 3;
 
-  /** A longer gap between two KV writes starts another burst. */
+  /**
+   * The longest gap between two KV writes in the same burst. A burst is a series of writes in quick
+   * succession, whose rows are grouped together.
+   */
   private static final Duration BURST_GAP = Duration.ofMinutes(1);
 
-  /** More bursts or edits than this share one group. */
+  /**
+   * The most bursts of writes, or distinct sets of field changes, that get a group each. The rows
+   * of any further ones share one group.
+   */
   private static final int MAX_PATTERNS = 3;
 
   private static final Pattern KIND =
@@ -45,10 +52,11 @@ final class RowGrouping {
   }
 
   /**
-   * Returns the groups, the small ones first.
+   * Groups the rows, and returns the very small groups first.
    *
-   * @param limit how many there may be. Markers always get their own groups, and so do kinds of
-   *     items and bursts unless the limit is 0
+   * @param limit the maximum number of groups. It can be exceeded: rows with different markers
+   *     (such as + and -) are always separated, and unless the limit is 0, so are different kinds
+   *     of items and different bursts of writes
    */
   static List<RowGroup> of(List<Row> rows, int limit) {
     RowGrouping grouping = new RowGrouping(rows);
@@ -68,7 +76,11 @@ final class RowGrouping {
         .toList();
   }
 
-  /** Small groups are split first, so that a few policies don't vanish among many users. */
+  /**
+   * Splits each group with {@code splitter}, unless that would make more than {@code limit} groups.
+   * Small groups are split first, so that a few policies are still shown separately beside many
+   * users.
+   */
   private void split(Function<RowGroup, Collection<List<Row>>> splitter, int limit) {
     List<RowGroup> result = new ArrayList<>();
     int count = groups.size();
@@ -85,7 +97,11 @@ final class RowGrouping {
     groups = result;
   }
 
-  /** Gives the most common keys a group each. Rare keys share one group, and so does the rest. */
+  /**
+   * Partitions rows by the value of {@code key}. The {@code MAX_PATTERNS} most common values get a
+   * partition each. Values with at most {@code FEW} rows share one partition, and all remaining
+   * values share another.
+   */
   private static Collection<List<Row>> byPattern(List<Row> rows, Function<Row, Object> key) {
     List<List<Row>> parts =
         by(rows, key).stream().sorted(Comparator.comparingInt(part -> -part.size())).toList();
@@ -98,7 +114,10 @@ final class RowGrouping {
     return by(rows, row -> ranks.getOrDefault(row, -1));
   }
 
-  /** Returns a function that gives the starts of the bursts in which a row was written. */
+  /**
+   * Returns a function that maps a row to the start times of the bursts in which its item was
+   * written. A burst is a series of writes that are at most {@code BURST_GAP} apart.
+   */
   private static Function<Row, Object> burstsOf(List<Row> rows) {
     NavigableSet<Instant> starts = new TreeSet<>();
     Instant end = Instant.MIN;

@@ -16,13 +16,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Puts the old and the new form of each policy rule next to each other, so that even the first
+ * Puts the old and the new version of each policy rule next to each other, so that even the first
  * lines of a long diff show what changes.
  */
 final class RulePairs {
   /**
-   * Longer lists are shortened. The limit exceeds the number of capabilities, so those are always
-   * shown in full.
+   * The most unchanged values that a list in a changed rule shows. If there are more, all of them
+   * are replaced with their count. The limit exceeds the number of Vault's capabilities, so a list
+   * of capabilities is always shown in full.
    */
   private static final int MAX_VALUES = 10;
 
@@ -31,15 +32,19 @@ final class RulePairs {
   private static final Pattern VALUE = Pattern.compile(STRING + "|[\\w.+-]++");
 
   /**
-   * Matches a list in a policy, and also strings, so that brackets inside a string aren't read as a
-   * list.
+   * Matches a bracketed list in a policy rule, and captures its contents. It also matches quoted
+   * strings, so that brackets inside a string aren't mistaken for a list.
    */
   private static final Pattern LIST =
       Pattern.compile(STRING + "|\\[((?:" + STRING + "|[\\w.+, -])*+)]");
 
   private RulePairs() {}
 
-  /** Takes lines of {@link PolicyFormatter}, and marks each with {@code "- "} or {@code "+ "}. */
+  /**
+   * Returns diff lines for removed and added rules, as formatted by {@link PolicyFormatter}. Each
+   * removed rule ({@code "- "}) is followed by the added rule ({@code "+ "}) for the same path, if
+   * there is one.
+   */
   static List<String> of(List<String> removed, List<String> added) {
     Map<String, Deque<Integer>> addedByPath = new HashMap<>();
     for (int i = 0; i < added.size(); i++) {
@@ -73,8 +78,8 @@ final class RulePairs {
   }
 
   private static String withoutCommonValues(String rule, String other) {
-    // If the rule's keys have changed, the same values can have a new meaning, such as denied
-    // instead of allowed.
+    // Show the rule in full if more than its lists has changed. The same values can then have a new
+    // meaning, such as denied instead of allowed parameters.
     if (!withEmptyLists(rule).equals(withEmptyLists(other))) {
       return rule;
     }

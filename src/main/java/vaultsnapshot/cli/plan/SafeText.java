@@ -9,18 +9,21 @@ import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Printable;
 
 /**
- * Quotes text from a cluster, so that it can neither control the terminal nor pass for a line of
- * the plan.
+ * Quotes untrusted text from a cluster, so that it can neither send control sequences to the
+ * terminal nor imitate a line of the plan.
  */
 public final class SafeText {
-  /** A longer word can reach the terminal's edge, and its rest would then start a line. */
+  /**
+   * The longest quoted text whose spaces are printed unescaped. A longer text could wrap at the
+   * terminal's edge, and its second part could then imitate a line of the plan.
+   */
   private static final int MAX_WITH_SPACES = 48;
 
   private static final Pattern SPACE = Pattern.compile("[\\p{Zs}\\u2800\\u3164]");
 
   private SafeText() {}
 
-  /** Returns one shell word. */
+  /** Quotes a text as a single shell word, and escapes its spaces if it is long. */
   public static String word(String text) {
     String quoted = Printable.shellWord(text);
     if (quoted.length() <= MAX_WITH_SPACES || !SPACE.matcher(quoted).find()) {

@@ -24,9 +24,10 @@ import vaultsnapshot.recovery.saved.PlanMacs;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * A plan in a file.
+ * A plan that {@code --out} saved to a file, to be reviewed and later applied with {@code --plan}.
  *
- * @param request what the command needs to plan again
+ * @param request the original command's arguments as JSON, from which {@code --plan} recomputes the
+ *     plan
  */
 public record SavedPlan(
     PlanReport.Operation command,
@@ -58,7 +59,10 @@ public record SavedPlan(
     JsonFile.write(file, json);
   }
 
-  /** A slip of the shell's completion must not overwrite a snapshot or a file of keys. */
+  /**
+   * Fails unless a plan can be saved to this file. An existing file must be empty or a saved plan,
+   * so that a wrong tab completion can't overwrite a snapshot or a key file.
+   */
   public static void requireWritable(Path file) throws InvalidInputException {
     if (SecretsInArguments.hasSecret(file.toString())) {
       throw new InvalidInputException(
@@ -137,11 +141,13 @@ public record SavedPlan(
   }
 
   /**
-   * The address can differ, for example through a tunnel. A copy of the cluster can have the same
-   * ID, and then the confirmation is the only guard.
+   * Fails unless the running cluster has the cluster ID and namespace that the plan was saved for.
+   * Its address may differ, for example through a tunnel. A copy of the cluster can have the same
+   * ID, so only the user's confirmation guards against applying the plan to a copy.
    */
   public void requireCluster(PlanReport.Cluster actual) throws InvalidInputException {
-    // A listener can hide the ID.
+    // If the cluster ID is unknown, compare the addresses instead. A Vault listener can be
+    // configured to hide the ID.
     if (!cluster.id().equals(actual.id())
         || (actual.id().isEmpty() && !cluster.address().equals(actual.address()))) {
       throw invalid(

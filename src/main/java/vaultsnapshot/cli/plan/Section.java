@@ -6,10 +6,12 @@ import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
 
 /**
- * A heading with its rows.
+ * One section of a plan or result: a heading with its rows.
  *
- * @param isRisky whether its rows get the room first when a plan is folded
- * @param shared the notes that apply to all of its rows
+ * @param isRisky whether the section's rows have priority for screen space when the plan is
+ *     shortened
+ * @param shared the messages that apply to all of the section's rows, which are printed once below
+ *     them
  */
 record Section(String title, boolean isRisky, List<Row> rows, List<String> shared) {
   Section(String title, boolean isRisky, List<Row> rows) {
@@ -17,8 +19,8 @@ record Section(String title, boolean isRisky, List<Row> rows, List<String> share
   }
 
   /**
-   * Returns the section with only the beginning of its first note, up to the sentence that
-   * announces a command.
+   * Returns a copy of the section whose shared messages are cut down to the reason: the first line
+   * of the first message, without a final sentence that introduces a command.
    */
   Section reasonOnly() {
     String reason =

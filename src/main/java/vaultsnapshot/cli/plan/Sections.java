@@ -22,11 +22,15 @@ import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Sorts changes and skipped items into sections. A change appears once, under its greatest risk.
+ * Sorts a plan's changes and skipped items into sections. Each change appears once, in the section
+ * for its greatest risk.
  */
 record Sections(PlanReport report) {
 
-  /** Each shared reason costs a heading, even in a folded plan. */
+  /**
+   * The most reasons for skipping that get a section of their own, in each category of skipped
+   * items. Every section needs a heading, even in a shortened plan.
+   */
   private static final int MAX_SHARED_REASONS = 3;
 
   private enum Risk {
@@ -79,8 +83,9 @@ record Sections(PlanReport report) {
   }
 
   /**
-   * Only names the paths, because a search of older snapshots may still find them. Unlike the other
-   * rows, they repeat what the user has typed, which can be a misplaced secret.
+   * Returns the section for requested paths that the snapshot lacks. It lists them without
+   * explanations, because a search of older snapshots may still find them. These paths are the
+   * user's own input, so anything that looks like a token or key is masked.
    */
   private Section ofAbsent(List<Skip> skips) {
     return new Section(
@@ -93,11 +98,15 @@ record Sections(PlanReport report) {
             .toList());
   }
 
-  /** Gives the items that share a reason a section of their own, which states it once. */
+  /**
+   * Returns the sections for skipped items of one category. Items that are skipped for the same
+   * reason get a section of their own, which states the reason once.
+   */
   private List<Section> byReason(List<Skip> skips) {
     String title = title(skips.getFirst().category());
     boolean isRisky = skips.getFirst().isFailure();
-    // Without any peers, the texts differ only if more than the paths in their commands do.
+    // Group the items by their messages. The messages are rendered with an empty list of paths, so
+    // that they don't differ merely by the path in their suggested commands.
     Map<List<String>, List<Skip>> alike =
         skips.stream()
             .collect(
@@ -215,14 +224,15 @@ record Sections(PlanReport report) {
   private List<String> notesOf(Skip skip, List<FullPath> peers) {
     List<NoteText> reasons =
         skip.reasons().stream()
-            // The heading says as much.
+            // Omit these two reasons, because the section's heading already states them.
             .filter(note -> !note.is(Omission.ADDED) && !note.is(Omission.DIFFERS))
             .map(note ->
                 new NoteText(report.operation(), report.suggestions(), skip.path(), peers, note))
             .toList();
     List<String> notes = new ArrayList<>(reasons.stream().map(NoteText::inRow).toList());
     notes.addAll(ReasonTexts.remedies(reasons));
-    // A mount is blocked by what the user must move, disable or register first.
+    // The user must first fix what blocks the mount, for example by registering a plugin or moving
+    // another mount. Suggest repeating the command afterwards.
     if (skip.category() == Category.BLOCKER
         && skip.path().isFolder()
         && (skip.has(Problem.ERROR) || skip.has(Problem.PLUGIN_MISSING))) {

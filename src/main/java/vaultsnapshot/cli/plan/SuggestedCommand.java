@@ -13,7 +13,10 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * Where that can't be guaranteed, the methods return nothing.
  */
 public sealed interface SuggestedCommand permits SuggestedRecover, SuggestedUndo {
-  /** The options without a value. {@code undo} has only {@code --exact}. */
+  /**
+   * The options without a value that a suggested {@code recover} can have. A suggested {@code undo}
+   * can have only {@code --exact}.
+   */
   enum Flag {
     WHOLE,
     EXACT,
@@ -25,7 +28,9 @@ public sealed interface SuggestedCommand permits SuggestedRecover, SuggestedUndo
     }
   }
 
-  /** Returns the argument that selects the snapshot with the wanted data. */
+  /**
+   * Returns the argument that selects the snapshot to recover from, which for {@code undo} is FROM.
+   */
   String snapshot();
 
   /** Returns the same command with more options. */
@@ -34,22 +39,33 @@ public sealed interface SuggestedCommand permits SuggestedRecover, SuggestedUndo
   /** Returns the same command with more exclusions. */
   Optional<SuggestedCommand> excluding(List<FullPath> more);
 
-  /** Returns a {@code recover} of only these paths of the snapshot. */
+  /** Returns a {@code recover} command for only these paths, which are paths in the snapshot. */
   Optional<SuggestedCommand> recoverOnly(List<FullPath> paths, Flag... flags);
 
-  /** Like {@link #recoverOnly}, for paths at which the plan lists items. */
+  /**
+   * Returns a {@code recover} command for only these items, given by the paths that the plan lists.
+   * Those can differ from their paths in the snapshot, for example after a mount has moved.
+   */
   default Optional<SuggestedCommand> recoverItems(List<FullPath> items, Flag... flags) {
     return recoverOnly(items, flags);
   }
 
-  /** Returns the command that also recovers missing paths, or only those. */
+  /**
+   * Returns a command that recovers the {@code missing} paths. If possible, this is the same
+   * command with those paths added. Otherwise, it recovers only those paths.
+   */
   default Optional<SuggestedCommand> including(List<FullPath> missing) {
     return recoverOnly(missing);
   }
 
-  /** Returns a {@code recover} of one item under another name. */
+  /**
+   * Returns a {@code recover --to} command that copies one item from the snapshot to another path.
+   */
   Optional<SuggestedCommand> copyTo(FullPath item, FullPath target);
 
-  /** Returns the arguments, or nothing if a path can't be typed in this namespace. */
+  /**
+   * Returns the command's arguments with paths relative to the namespace, or nothing if a path
+   * can't be expressed as an argument there.
+   */
   Optional<List<String>> words(String namespace);
 }

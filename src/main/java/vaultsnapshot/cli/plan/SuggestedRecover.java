@@ -18,8 +18,8 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 /**
  * A {@code recover} command.
  *
- * @param hasPathFile whether some paths came from {@code --paths}, whose lines select differently
- *     than arguments
+ * @param hasPathFile whether some paths came from a {@code --paths} file. Such a command can't be
+ *     repeated with its paths as arguments, because they would then select differently
  */
 public record SuggestedRecover(
     String snapshot,
@@ -31,9 +31,10 @@ public record SuggestedRecover(
     implements SuggestedCommand {
 
   /**
-   * Returns the command of a run.
+   * Returns the command that reproduces a run of {@code recover}.
    *
-   * @param withheld the paths that the prompt or a saved plan has taken out of the run's plan
+   * @param withheld the paths that were excluded from the run's plan at the approval prompt or by a
+   *     saved plan, rather than with {@code --exclude}
    */
   public static SuggestedRecover of(
       RecoverArguments arguments, String snapshot, Set<FullPath> withheld) {
@@ -43,13 +44,14 @@ public record SuggestedRecover(
         case WHOLE -> flags.add(Flag.WHOLE);
         case EXACT -> flags.add(Flag.EXACT);
         case OVERWRITE -> flags.add(Flag.OVERWRITE);
-        case OVERWRITE_NAMED -> {} // A terminal assumes it again.
+        case OVERWRITE_NAMED -> {} // No option: a run on a terminal offers this again.
       }
     }
     if (!arguments.oldCredentials().isEmpty()) {
       flags.add(Flag.OLD_CREDENTIALS);
     }
-    // A search goes on with some of the paths, and with all exclusions.
+    // Keep only the exclusions that affect these paths. A search of older snapshots continues with
+    // only some of the requested paths, but with all of the exclusions.
     List<FullPath> excluded =
         Exclusions.affecting(
             sourcesOf(arguments.paths()),
@@ -82,7 +84,10 @@ public record SuggestedRecover(
     return paths.size() == 1 && paths.getFirst().isCopy();
   }
 
-  /** {@code --to} and {@code --secret-version} take one path, and hardly any other option. */
+  /**
+   * Returns whether the command has {@code --to} or {@code --secret-version}. Those take a single
+   * path and allow few other options, so few commands can be derived from such a command.
+   */
   private boolean isRestricted() {
     return isCopy() || version.isPresent();
   }
@@ -116,7 +121,11 @@ public record SuggestedRecover(
         .map(_ -> with(paths, exclusions.and(more), flags.stream()));
   }
 
-  /** A plan lists copies and the items of a moved mount at paths that the snapshot doesn't have. */
+  /**
+   * Returns whether every item is at or under one of this command's paths. That isn't always so for
+   * a plan's items: a plan lists copies and the items of a moved mount at their target paths, which
+   * the snapshot doesn't have.
+   */
   private boolean selects(List<FullPath> items) {
     return items.stream()
         .allMatch(item -> wanted(item.withFolders()).stream().anyMatch(paths::contains));
@@ -124,7 +133,8 @@ public record SuggestedRecover(
 
   @Override
   public Optional<SuggestedCommand> recoverOnly(List<FullPath> others, Flag... wanted) {
-    // A pause can't mix old and new IDs, so a run with --exact keeps it.
+    // Of the running command's flags, keep only --exact. It recovers items with their original IDs,
+    // whereas Vault's API assigns new ones, and one run must not mix the two.
     Stream<Flag> kept = flags.stream().filter(Flag.EXACT::equals);
     return exclusions
         .narrowedTo(others)
@@ -165,10 +175,15 @@ public record SuggestedRecover(
     return new SuggestedRecover(snapshot, path, Optional.empty(), Set.of(), Exclusions.NONE, false);
   }
 
-  /** Returns the command that lists when items in the folders were overwritten. */
+  /**
+   * Returns an {@code undo} command without times for this command's path prefixes, which lists the
+   * intervals with changes and lets the user pick one to revert. Returns nothing if that command
+   * doesn't apply.
+   */
   Optional<SuggestedCommand> pickOverwritten() {
     List<FullPath> folders = sourcesOf(paths).stream().filter(FullPath::isFolder).toList();
-    // undo refuses an exclusion at which the picked interval has no change.
+    // Don't suggest undo if these paths have exclusions. It would fail if an excluded path has no
+    // change in the interval that the user picks.
     boolean hasNoExclusions = exclusions.narrowedTo(folders).equals(Optional.of(Exclusions.NONE));
     return folders.isEmpty() || isCopy() || flags.contains(Flag.OVERWRITE) || !hasNoExclusions
         ? Optional.empty()

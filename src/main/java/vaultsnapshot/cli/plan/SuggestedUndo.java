@@ -15,8 +15,9 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 /**
  * An {@code undo} command.
  *
- * @param snapshot FROM, as a time if the user has typed one. Empty to pick it from a list
- * @param hasPathFile whether the run also selects the lines of {@code --paths}
+ * @param snapshot the FROM argument, which is a time if the user typed one. If it is empty, the
+ *     command lets the user pick an interval from a list
+ * @param hasPathFile whether the run also selects the paths in a {@code --paths} file
  */
 public record SuggestedUndo(
     String snapshot,
@@ -45,7 +46,7 @@ public record SuggestedUndo(
     return new SuggestedUndo(from, to, Set.copyOf(paths), Set.of(), false, Exclusions.NONE, false);
   }
 
-  /** Returns the same selection for another period. */
+  /** Returns the same command with other FROM and TO arguments. */
   SuggestedUndo between(String start, Optional<String> end) {
     return new SuggestedUndo(start, end, paths, oldCredentials, exact, exclusions, hasPathFile);
   }
@@ -59,16 +60,19 @@ public record SuggestedUndo(
   /**
    * Returns the command that reverts only these items.
    *
-   * @param hasChangesBelow tells where {@code --path} would select more than the item
+   * @param hasChangesBelow tests whether other changed paths lie below an item. {@code --path}
+   *     would select them too, so the command excludes them
    */
   Optional<SuggestedUndo> only(List<FullPath> items, Predicate<FullPath> hasChangesBelow) {
     List<FullPath> below = items.stream().filter(hasChangesBelow).map(FullPath::asFolder).toList();
-    // The old credentials of a folder become those of its remaining items.
+    // Narrow --old-credentials too: replace each of its paths with the selected items at or under
+    // that path.
     Set<FullPath> credentials =
         items.stream()
             .filter(item -> !Collections.disjoint(oldCredentials, UndoSelection.waysToType(item)))
             .collect(Collectors.toSet());
-    // Without any --path, undo would select everything.
+    // Suggest nothing for an empty list of items, because undo without any --path would revert
+    // everything.
     return exclusions
         .narrowedTo(items)
         .filter(_ -> !items.isEmpty())
@@ -96,7 +100,11 @@ public record SuggestedUndo(
     return repeat(exact, exclusions.and(more));
   }
 
-  /** The two commands read {@code --exclude} differently, so no exclusion is carried over. */
+  /**
+   * Returns a {@code recover} command for these paths, or nothing if it would need an exclusion.
+   * {@code undo} and {@code recover} interpret {@code --exclude} differently, so exclusions can't
+   * be carried over.
+   */
   @Override
   public Optional<SuggestedCommand> recoverOnly(List<FullPath> others, Flag... flags) {
     return exclusions

@@ -12,16 +12,18 @@ import vaultsnapshot.cli.plan.SuggestedCommand.Flag;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Writes the end of each sentence of advice in a plan, such as the part after "To replace it, ".
- * The end is a {@link SuggestedCommand} if one is known to work. Otherwise, it only names the
- * options and the snapshot.
+ * Builds the end of each sentence of advice in a plan, such as the part after "To replace it, ".
+ * The sentence ends with a {@link SuggestedCommand} if one is known to work. Otherwise, it only
+ * names the options and the snapshot.
  *
- * @param snapshot the argument that selects the snapshot with the wanted data
- * @param run the command that made the plan. It is unknown when {@code show} prints the record of a
- *     run
- * @param differing the sorted paths that an undo up to now would write, so that the command for one
- *     conflict can exclude the paths below it
- * @param canPick whether {@code undo} without times could list the bucket's snapshots on a terminal
+ * @param snapshot the argument that selects the snapshot to recover from
+ * @param run the command that made the plan. It is empty when {@code show} prints the JSON record
+ *     of a run, which doesn't store the command
+ * @param differing the sorted paths that differ between the FROM snapshot of {@code undo} and the
+ *     running cluster. The suggested command for one conflicting path uses them to avoid reverting
+ *     the paths below it
+ * @param canPick whether {@code undo} without times can be suggested. It lets the user pick an
+ *     interval, which needs a terminal and snapshots in the S3 bucket
  */
 public record Suggestions(
     CommandRenderer commands,
@@ -39,7 +41,7 @@ public record Suggestions(
     return commands.path(path);
   }
 
-  /** Returns the option once for each path. */
+  /** Returns the option repeated for each path, as in "--exclude a --exclude b". */
   String each(String option, Collection<FullPath> paths) {
     return paths.stream().map(path -> option + " " + path(path)).collect(Collectors.joining(" "));
   }
@@ -69,7 +71,11 @@ public record Suggestions(
     return "--snapshot " + SafeText.word(snapshot);
   }
 
-  /** Without the snapshot, a second run of {@code recover} could read another one. */
+  /**
+   * Returns the end of a sentence that advises repeating the command with another option. If no
+   * full command can be suggested, the advice for {@code recover} still names the snapshot, because
+   * a second run could otherwise select a newer one.
+   */
   String adding(Flag flag) {
     return "add "
         + flag.option()
@@ -79,7 +85,11 @@ public record Suggestions(
   }
 
   /**
-   * @param flags the options that the derived command has, for the sentence without it
+   * Returns the end of a sentence that suggests a {@code recover} command, which {@code derive}
+   * builds from the running command.
+   *
+   * @param flags the options that the suggested command needs. If no command can be derived, the
+   *     sentence names them instead
    */
   String recover(Function<SuggestedCommand, Optional<SuggestedCommand>> derive, Flag... flags) {
     if (isCopy() && !Stream.of(flags).allMatch(Flag.OVERWRITE::equals)) {
@@ -97,26 +107,41 @@ public record Suggestions(
     return recover(own -> own.recoverItems(items, flags), flags);
   }
 
-  /** Recovers paths from another snapshot than the plan's. */
+  /**
+   * Returns the end of a sentence that says how to recover the items from the snapshot
+   * {@code other} instead of the plan's snapshot.
+   */
   String recoverFrom(String other, List<FullPath> items) {
     return new Suggestions(
             commands, other, asRecover().map(own -> own.from(other)), differing, canPick)
         .recoverItems(items);
   }
 
-  /** Reverts the passwords and keys at these paths, and nothing else. */
+  /**
+   * Returns the end of a sentence that says how to revert only these paths, including their
+   * passwords and keys.
+   */
   String oldCredentials(List<FullPath> paths) {
     return asUndo().isPresent()
         ? undo(paths, own -> own.withOldCredentials(paths))
         : recoverItems(paths, Flag.OVERWRITE, Flag.OLD_CREDENTIALS);
   }
 
-  /** Unlike {@code recover}, {@code undo} can revert credentials in the same pause as all else. */
+  /**
+   * Returns the running {@code undo} command with {@code --old-credentials} added for these paths,
+   * so that one pause reverts the credentials along with everything else. Returns nothing for
+   * {@code recover}, which needs a separate run for them.
+   */
   Optional<String> undoWithOldCredentials(List<FullPath> paths) {
     return asUndo().flatMap(own -> own.withOldCredentials(paths).again()).flatMap(commands::render);
   }
 
-  /** Reverts only these paths, after a change to the running command such as another period. */
+  /**
+   * Returns the end of a sentence that suggests an {@code undo} of only these paths.
+   *
+   * @param change the adjustment to make to the running command first, such as selecting another
+   *     period
+   */
   String undo(List<FullPath> paths, UnaryOperator<SuggestedUndo> change) {
     Optional<SuggestedUndo> changed = asUndo().map(change);
     return changed
@@ -138,7 +163,10 @@ public record Suggestions(
     return undo(paths, own -> own.between(own.snapshot(), Optional.empty()));
   }
 
-  /** Returns the command that lists the changes in the recovered folders, and reverts one. */
+  /**
+   * Returns an {@code undo} command that lists the intervals with changes under the path prefixes
+   * passed to {@code recover}, and lets the user pick one to revert.
+   */
   Optional<String> pickOverwritten() {
     return asRecover()
         .filter(_ -> canPick)
@@ -146,7 +174,10 @@ public record Suggestions(
         .flatMap(commands::render);
   }
 
-  /** Reverts a change in a folder, whose time only the user knows. */
+  /**
+   * Returns the end of a sentence that says how to undo a change under a path prefix, for which the
+   * user must pick or supply the time.
+   */
   String pickIncident(FullPath folder) {
     return commands
         .render(SuggestedUndo.of("", Optional.empty(), List.of(folder)))
@@ -157,7 +188,8 @@ public record Suggestions(
 
   boolean hasChangesBelow(FullPath path) {
     FullPath folder = path.asFolder();
-    // No path has this character, so the search ends at the first path in the folder.
+    // Find the first differing path below this one. No path contains a NUL character, so the binary
+    // search always misses, and its insertion point is the index to check.
     int next = -Collections.binarySearch(differing, folder.resolve("\0")) - 1;
     return next < differing.size() && folder.contains(differing.get(next));
   }

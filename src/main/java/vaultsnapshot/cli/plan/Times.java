@@ -34,7 +34,7 @@ public final class Times {
         .formatted(full(time), age.toDays() < 2 ? amount : Amounts.count(age.toDays(), "day"));
   }
 
-  /** Returns for example "outside 13:40-13:45". */
+  /** Describes the times outside a window, as in "outside 13:40-13:45" or "before 13:40". */
   static String outside(TimeWindow window) {
     Optional<String> start = window.start().map(time -> asTyped(time, window));
     Optional<String> end = window.end().map(time -> asTyped(time, window));
@@ -51,7 +51,7 @@ public final class Times {
     return brief(time, window.start().orElse(time)).replaceFirst(":00$", "");
   }
 
-  /** A time, and how a plan shows it. */
+  /** The time at which an item was written, and that time formatted for a plan. */
   record Written(Instant time, String text) {}
 
   static List<Written> written(List<Instant> times, PlanReport report) {

@@ -10,10 +10,10 @@ import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * What the user has asked {@code undo} for, as a saved plan stores it. Paths include their
- * namespace.
+ * The arguments of {@code undo}, as a saved plan stores them. Paths include their namespace.
  *
- * @param lines the paths from the file of {@code --paths}
+ * @param paths the paths given with {@code --path}
+ * @param lines the paths listed in the {@code --paths} file
  */
 public record UndoArguments(
     List<String> paths,
@@ -33,7 +33,10 @@ public record UndoArguments(
         window);
   }
 
-  /** Returns the part of the cluster whose changes can be selected. */
+  /**
+   * Returns the part of the cluster to compare: the requested paths, or the whole namespace if
+   * there are none.
+   */
   public Scope scope(String namespace) {
     return new Scope(
         FullPath.prefixOf(namespace),

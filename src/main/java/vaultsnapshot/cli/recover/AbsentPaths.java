@@ -24,7 +24,9 @@ final class AbsentPaths {
   private boolean areExplained;
 
   /**
-   * @param hasNamespaces whether the snapshot has any
+   * Creates the explanations for one plan.
+   *
+   * @param hasNamespaces whether the snapshot contains any namespaces
    */
   AbsentPaths(PlanExecution execution, PlanReport report, boolean hasNamespaces) {
     this.execution = execution;
@@ -33,8 +35,9 @@ final class AbsentPaths {
   }
 
   /**
-   * Names the paths before a search. They were probably deleted, so on a terminal, guesses at a
-   * typo can wait.
+   * Reports the paths that the snapshot lacks, before the user is asked to search older snapshots.
+   * The items were probably deleted, so on a terminal, hints about possible typos are held back for
+   * now.
    */
   void introduce(Collection<WantedPath> paths) {
     if (!execution.interaction().terminal()) {
@@ -45,7 +48,10 @@ final class AbsentPaths {
     areNamed = true;
   }
 
-  /** Prints what hasn't been said yet about these paths. */
+  /**
+   * Explains why the snapshot lacks these paths, with hints about possible typos. Omits anything
+   * that was already printed.
+   */
   void explain(Collection<WantedPath> paths) {
     if (areExplained || paths.isEmpty()) {
       return;

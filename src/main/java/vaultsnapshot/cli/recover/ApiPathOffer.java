@@ -18,15 +18,22 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
 
-/** Offers to read secret/data/app/db, as policies and the HTTP API spell it, as secret/app/db. */
+/**
+ * Offers to correct a KV v2 path that was typed as in policies and the HTTP API, such as
+ * secret/data/app/db, to the form that {@code vault kv} uses, secret/app/db.
+ */
 final class ApiPathOffer {
   private ApiPathOffer() {}
 
-  /** Returns the corrected request, if there is one and the user accepts it. */
+  /**
+   * Offers to remove {@code data/} or {@code metadata/} from the requested KV v2 paths, and returns
+   * the corrected request. Returns nothing if no path needs correcting or the user declines.
+   */
   static Optional<RecoveryRequest> ask(
       CommandContext context, RecoveryRequest request, OpenSnapshot snapshot)
       throws IOException, InterruptedException {
-    // An exclusion with the same mistake would no longer match anything.
+    // Offer no correction if there are exclusions. An exclusion that also contains data/ would no
+    // longer match the corrected paths.
     if (!request.selection().excluded().isEmpty()) {
       return Optional.empty();
     }

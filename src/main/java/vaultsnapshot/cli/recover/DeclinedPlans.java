@@ -22,18 +22,23 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Remembers which items the plans that the user has declined with {@code o} would have recreated.
- * An older snapshot can lack such an item, or have it with a password that was rotated since.
+ * Tracks the items that would have been recreated by plans that the user skipped with the prompt's
+ * {@code [o]lder} choice. The older snapshot can lack such an item, or have it with a password that
+ * was rotated since, so its plan must warn about them.
  */
 final class DeclinedPlans {
   private record Source(String location, Instant takenAt) {}
 
   /**
-   * The newest declined snapshot of each item that a later plan lacks, or has with another value.
+   * Maps each item that a declined plan would have recreated to the newest declined snapshot that
+   * has it. Contains only the items that the following plan lacked, or had with another value.
    */
   private final Map<FullPath, Source> sources = new TreeMap<>();
 
-  /** Compares two plans while both snapshots are open. */
+  /**
+   * Records the items that the declined plan would recreate, unless the next plan recreates them
+   * with the same value. Both plans' snapshots must still be open.
+   */
   void add(SnapshotPlan declined, SnapshotPlan next) throws IOException, InterruptedException {
     Set<FullPath> items = recreatedBy(declined.run().plan());
     if (items.isEmpty()) {
@@ -46,7 +51,10 @@ final class DeclinedPlans {
             item, source, (one, other) -> other.takenAt().isAfter(one.takenAt()) ? other : one));
   }
 
-  /** Leaves out a mount that is only enabled to hold the items. */
+  /**
+   * Returns the paths that a plan recreates. A mount counts only if it is recovered whole, not if
+   * it is merely enabled to hold recovered items.
+   */
   private static Set<FullPath> recreatedBy(Plan plan) {
     return plan.changes().stream()
         .filter(change -> change.action() == PlannedChange.Action.CREATE)
@@ -62,7 +70,8 @@ final class DeclinedPlans {
     Set<FullPath> targets =
         selected.stream().map(path -> new FullPath(path.target())).collect(Collectors.toSet());
     Set<FullPath> same = recreatedBy(next.run().plan());
-    // In a moved mount, a plan's paths can't be matched with those of the snapshots.
+    // Ignore items outside the requested paths. They are in a mount that has moved, so their paths
+    // in the plan can't be compared with paths in the snapshots.
     same.removeIf(item -> Collections.disjoint(targets, item.withFolders()));
     try {
       WantedPath first = selected.getFirst();
@@ -82,7 +91,10 @@ final class DeclinedPlans {
     sources.clear();
   }
 
-  /** Returns the warnings for the plan of one snapshot. */
+  /**
+   * Returns warnings about the items that a declined plan would have recreated, and that
+   * {@code plan} omits or recreates with older values.
+   */
   List<Note> noticesFor(Plan plan, String location, Instant takenAt) {
     Set<FullPath> recreated = recreatedBy(plan);
     Map<Note, List<FullPath>> paths = new LinkedHashMap<>();

@@ -31,11 +31,17 @@ import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.write.api.HeldVersion;
 
-/** Offers a version of one KV v2 secret that Vault still holds, which needs no keys. */
+/**
+ * Offers to roll one KV v2 secret back to a version that the running cluster still has. This needs
+ * no unseal keys, because the snapshot isn't decrypted.
+ */
 record HeldVersionOffer(
     SnapshotRecovery recovery, RecoveryRequest request, TemporarySnapshot file, Instant takenAt) {
 
-  /** Returns the result if the user accepts the version that Vault still holds. */
+  /**
+   * Offers to roll back to the KV version that Vault still has, and does so if the user accepts.
+   * Returns the result, or nothing if no version is offered or the user declines.
+   */
   Optional<RunResult> offer(OlderOption older) throws IOException, InterruptedException {
     if (!recovery.execution().allows(Question.HELD_VERSION) || request.typed().paths().isEmpty()) {
       return Optional.empty();
@@ -76,7 +82,10 @@ record HeldVersionOffer(
     return answer.matches("(?i)y|yes");
   }
 
-  /** Prints the {@code vault kv} commands for that version, if there is one. */
+  /**
+   * Prints the {@code vault kv} commands that bring back the secret's old version, if the running
+   * cluster still has it.
+   */
   void advise() throws IOException, InterruptedException {
     Optional<HeldVersion> held = find();
     if (held.isPresent()) {

@@ -25,7 +25,10 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 record PreparedRecover(Inputs inputs, RecoverRun planned) implements PreparedRun {
 
   /**
-   * @param hasHistory whether the user is on a terminal, and the bucket has other snapshots
+   * What a plan's report and confirmation need besides the plan itself.
+   *
+   * @param hasHistory whether the user is on a terminal and the S3 bucket has other snapshots, so
+   *     that advice can suggest picking an interval with {@code undo}
    */
   record Inputs(
       ClusterAccess access,
@@ -65,7 +68,8 @@ record PreparedRecover(Inputs inputs, RecoverRun planned) implements PreparedRun
 
   @Override
   public Approval approval(PauseOptions options) throws IOException, InterruptedException {
-    // An item needs the same answer whether or not it has moved into the pause.
+    // Items that Vault's API could write need a "yes", even if this plan writes them during the
+    // pause. The questions then don't depend on how an item is written.
     boolean needsYes = planned.details().hasApiItems() || planned.assumesOverwrite();
     if (planned.details().hasRecords()) {
       return new Approval(needsYes, Optional.of(planned.target()));
@@ -73,7 +77,8 @@ record PreparedRecover(Inputs inputs, RecoverRun planned) implements PreparedRun
     if (needsYes) {
       return new Approval(true, Optional.empty());
     }
-    // Only repairs are left. A script that repeats an interrupted pause has only --confirm.
+    // The plan has only follow-up repairs, such as those left by an interrupted pause. Accept
+    // --confirm in place of a "yes", because a script that repeats that run passes only --confirm.
     return options.confirmed().isPresent()
         ? new Approval(false, Optional.of(TargetCluster.read(inputs.access().logIn())))
         : new Approval(true, Optional.empty());

@@ -192,7 +192,7 @@ public final class RecoverCommand implements Callable<Integer> {
     }
   }
 
-  /** Validates the parsed options. */
+  /** Validates the parsed options, and returns them as the arguments of a recovery. */
   public RecoverArguments readArguments() throws InvalidInputException {
     snapshot.warnAboutFiles(context, paths);
     List<WantedPath> typed =
@@ -214,7 +214,7 @@ public final class RecoverCommand implements Callable<Integer> {
         List.copyOf(permissions()));
   }
 
-  /** Puts the namespace of {@code VAULT_NAMESPACE} in front. */
+  /** Prepends the user's namespace ({@code VAULT_NAMESPACE}) to each path. */
   private List<WantedPath> complete(List<WantedPath> typed) {
     String prefix = FullPath.prefixOf(context.namespace());
     return typed.stream().map(path -> path.withPrefix(prefix)).toList();
@@ -249,7 +249,8 @@ public final class RecoverCommand implements Callable<Integer> {
       throw new InvalidInputException(
           "--old-credentials applies only to paths on the command line, not to those in a --paths file. Pass each item whose passwords or keys you want to revert as a PATH argument");
     }
-    // A script has its keys at hand, and gets this refusal with the exit code 3.
+    // On a terminal, refuse this now, before the user enters any unseal keys. A script already has
+    // its keys, so it gets the planner's refusal later, with exit code 3.
     if (context.terminal()
         && all.getFirst().isCopy()
         && all.getFirst().path().startsWith("auth/")) {

@@ -10,9 +10,10 @@ import vaultsnapshot.recovery.recover.RecoverRun;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 
 /**
- * Shows what happens while {@code recover} compares a snapshot with the cluster.
+ * Shows progress and warnings while {@code recover} compares a snapshot with the running cluster.
  *
- * @param counts false in a search, which has a progress line of its own
+ * @param counts whether to show how many items have been compared. It is false during a search of
+ *     older snapshots, which has its own progress line
  */
 record RecoverProgress(CommandContext context, TemporarySnapshot file, boolean counts)
     implements RecoverRun.Listener {

@@ -12,34 +12,45 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
 
 /**
  * Decides when {@code recover} moves on to an older snapshot. Backups continue after an incident,
- * so the chosen snapshot often has the damage too: it lacks a path, matches the cluster, or has
- * another bad value.
+ * so the chosen snapshot often has the damage too: it lacks a path, matches the running cluster, or
+ * has another bad value.
  *
- * <p>This is a pure function. {@link SnapshotWalk} performs its steps, and reports their events.
- * The policy never sees a snapshot, only how many are left to search: a search with 3 candidates
- * reads the bucket's three oldest snapshots.
+ * <p>This is a state machine without side effects. {@link SnapshotWalk} performs each step that it
+ * returns, and passes the outcome back as the next event. This class never sees snapshots, only the
+ * number that are left to search: a search with 3 candidates reads the three oldest snapshots in
+ * the S3 bucket.
  */
 final class SearchPolicy {
   /** Why an older snapshot is needed. */
   enum Reason {
-    /** The snapshot lacks the paths. */
+    /** The snapshot lacks some of the requested paths. */
     ABSENT,
-    /** The cluster matches the snapshot at some of the paths. */
+    /**
+     * At some of the requested paths, the snapshot has nothing to recover, usually because it
+     * matches the running cluster.
+     */
     MATCHING,
-    /** The whole plan is empty. Its result is only printed if the search finds nothing. */
+    /**
+     * The plan has nothing to write. Its result ("Nothing was changed") is only printed if the
+     * search is declined or finds nothing.
+     */
     EMPTY_PLAN,
-    /** The user has typed {@code o}. */
+    /** The user chose {@code [o]lder} at the approval prompt. */
     DECLINED
   }
 
   record Search(Reason reason, List<WantedPath> paths, int candidates) {}
 
   /**
-   * @param queue the searches that are left. {@link Step#ASK} and {@link Step#SEARCH} mean the
-   *     first
-   * @param matched where the cluster has matched a snapshot. If an older one lacks such a path,
-   *     nothing is lost
-   * @param searchesAbsent whether the user has agreed to that. A script answers only once
+   * The state that is carried from one event to the next.
+   *
+   * @param queue the pending searches. {@link Step#ASK} and {@link Step#SEARCH} apply to the first
+   *     of them
+   * @param matched the paths at which an examined snapshot had nothing to recover. It isn't a
+   *     failure if an older snapshot lacks such a path
+   * @param searchesAbsent whether the user has agreed to search older snapshots for missing paths.
+   *     The question isn't repeated, because a script answers it only once
+   * @param isComplete whether everything has been recovered so far
    */
   record State(
       List<Search> queue, Set<WantedPath> matched, boolean searchesAbsent, boolean isComplete) {
@@ -48,17 +59,22 @@ final class SearchPolicy {
 
   sealed interface Event {}
 
-  /** The first snapshot has a plan, or a search has found one. */
+  /**
+   * The event that a plan is ready for review, either from the initially selected snapshot or from
+   * one that a search found.
+   */
   record Planned(boolean isEmpty, List<WantedPath> paths, List<WantedPath> matching, int older)
       implements Event {}
 
-  /** The user has typed {@code o} instead of an answer. */
+  /** The event that the user chose {@code [o]lder} instead of approving the plan. */
   record Declined(List<WantedPath> paths, int candidates) implements Event {}
 
   /**
-   * A plan has its result.
+   * The event that a plan was shown and then applied, declined or found to be empty.
    *
-   * @param overwritten the folders whose only differences need {@code --overwrite}
+   * @param overwritten the requested path prefixes under which items differ, but none can be
+   *     recovered without {@code --overwrite}
+   * @param older the number of older snapshots that are left to search
    */
   record Reviewed(
       Result result,
@@ -70,27 +86,33 @@ final class SearchPolicy {
 
   record Answered(boolean isYes) implements Event {}
 
-  /** A search has found nothing. */
+  /** The event that a search found no suitable snapshot. */
   record Exhausted() implements Event {}
 
-  /** What became of the paths that a snapshot has. */
+  /** The outcome of a plan. Requested paths that the snapshot lacks don't count against it. */
   enum Result {
-    /** The user has declined the plan, or it is blocked. */
+    /** The user declined the plan, or a problem must be fixed before anything can be written. */
     STOPPED,
     PARTIAL,
     COMPLETE,
-    /** The plan has found no damage at all. */
+    /** The plan found nothing to recover. */
     NOTHING_TO_DO,
-    /** Missing items of folders were recreated, from a snapshot that was selected by its time. */
+    /**
+     * Missing items under the requested path prefixes were recreated, from a snapshot that was
+     * selected by time. Older snapshots may have more items that were deleted earlier.
+     */
     FOLDERS_REFILLED
   }
 
   enum Step {
-    /** Show the plan, ask, and write. */
+    /** Show the plan, ask for approval, and apply it. */
     REVIEW,
     ASK,
     SEARCH,
-    /** Plan again from the snapshot that the user has declined. */
+    /**
+     * Plan again from the snapshot whose plan the user skipped, because no older snapshot gave a
+     * different plan.
+     */
     REPEAT,
     FINISH
   }
@@ -146,7 +168,7 @@ final class SearchPolicy {
   }
 
   private Step after(Planned plan) {
-    queue.poll(); // The search that has found the plan, if any.
+    queue.poll(); // Remove the search that found this plan, if there was one.
     matched.addAll(plan.isEmpty() ? plan.paths() : plan.matching());
     if (plan.isEmpty() && offersOther(plan.older())) {
       queue.push(new Search(Reason.EMPTY_PLAN, plan.paths(), plan.older()));
@@ -189,7 +211,8 @@ final class SearchPolicy {
     if (plan.result() == Result.NOTHING_TO_DO && !mode.saved()) {
       remark(Hint.DAMAGE_MAY_BE_OLDER, List.of());
     }
-    // "Recovered" mustn't be read as "this folder is whole again".
+    // Point out that older snapshots may have more deleted items. The user could otherwise take
+    // "Recovered" to mean that everything under the path is back.
     if (plan.result() == Result.FOLDERS_REFILLED) {
       if (!mode.allows(Question.SEARCH_OTHER)) {
         remark(Hint.CHOOSE_SNAPSHOT_FOR_DELETIONS, List.of());
@@ -233,7 +256,10 @@ final class SearchPolicy {
     return giveUp();
   }
 
-  /** Only a path that stays absent makes the command fail. */
+  /**
+   * Abandons the first pending search, and returns the next step. This makes the command fail only
+   * if the search was for paths that the snapshot lacks.
+   */
   private Step giveUp() {
     Search search = queue.pop();
     if (search.reason() == Reason.ABSENT) {

@@ -24,8 +24,10 @@ record SearchTexts(CommandContext context, RecoveryRequest request, boolean list
       "Older snapshots may have more items that were deleted earlier. ";
 
   /**
-   * @param keepsCredentials whether an empty plan has found other credentials, and suggests a
-   *     command for them
+   * Returns the question that offers to search older snapshots.
+   *
+   * @param keepsCredentials whether the plan writes nothing, but has found passwords or keys that
+   *     differ from the snapshot, and has printed a command that reverts them
    */
   String question(Search search, OlderSnapshots candidates, boolean keepsCredentials) {
     if (search.reason() == Reason.ABSENT) {
@@ -48,7 +50,10 @@ record SearchTexts(CommandContext context, RecoveryRequest request, boolean list
   }
 
   /**
-   * @param extent how many snapshots the search has compared
+   * Tells the user that a search found no suitable snapshot.
+   *
+   * @param extent a phrase that says how many snapshots were compared, such as "3 of 5 older
+   *     snapshots"
    */
   void notFound(Search search, String extent) {
     switch (search.reason()) {
@@ -92,7 +97,10 @@ record SearchTexts(CommandContext context, RecoveryRequest request, boolean list
   }
 
   /**
-   * @param history the command that shows when the data changed, if the snapshot is from a bucket
+   * Tells the user that the damage may predate the selected snapshot.
+   *
+   * @param history a {@code diff} command that shows when the data changed, or empty if the
+   *     snapshot isn't one of the backups in the S3 bucket
    */
   void damageMayBeOlder(Optional<String> history) {
     context.note(

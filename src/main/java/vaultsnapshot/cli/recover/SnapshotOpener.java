@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
-/** Decrypts the snapshots of one {@code recover}. */
+/** Decrypts the snapshots that one run of {@code recover} reads. */
 final class SnapshotOpener implements AutoCloseable {
   private final PlanExecution execution;
   private final boolean usesCurrentKeys;
@@ -21,8 +21,11 @@ final class SnapshotOpener implements AutoCloseable {
   private Optional<OpenSnapshot> currentKeys = Optional.empty();
 
   /**
-   * @param usesCurrentKeys true to decrypt every snapshot with the running cluster's keys instead
-   *     of its own, as {@code --whole} does. That also works after a rekey
+   * Creates an opener for one run.
+   *
+   * @param usesCurrentKeys whether to decrypt every snapshot with the running cluster's keyring
+   *     instead of the snapshot's own unseal keys, as {@code --whole} does. This works even if the
+   *     cluster was rekeyed after the snapshot
    */
   SnapshotOpener(PlanExecution execution, boolean usesCurrentKeys) {
     this.execution = execution;

@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.undo.SecretFields;
 
-/** An open snapshot with its plan for {@code recover}. */
+/** A decrypted snapshot, and the plan for recovering from it. */
 record SnapshotPlan(OpenedSnapshot opened, Origin origin, RecoverRun run) implements AutoCloseable {
 
   SnapshotPlan with(RecoverRun other) {
@@ -33,8 +33,8 @@ record SnapshotPlan(OpenedSnapshot opened, Origin origin, RecoverRun run) implem
   }
 
   /**
-   * Returns whether the plan has nothing to write, no failure, and no mount that {@code
-   * --overwrite} would move back.
+   * Returns whether the plan has nothing to do: no changes, no failures, and no moved mount that
+   * {@code --overwrite} would move back.
    */
   boolean isEmpty() {
     return run.plan().changes().isEmpty()
@@ -43,8 +43,9 @@ record SnapshotPlan(OpenedSnapshot opened, Origin origin, RecoverRun run) implem
   }
 
   /**
-   * Returns whether this plan has something to repair, and would do that differently than a newer
-   * one. Plans contain no secret values, so it compares their snapshots.
+   * Returns whether this plan has something to recover, and would recover other paths or values
+   * than the plan from a newer snapshot. Plans contain no secret values, so the values are compared
+   * in the two snapshots.
    */
   boolean differsFrom(SnapshotPlan newer) throws IOException, InterruptedException {
     Set<FullPath> damaged = run.damaged();
@@ -70,8 +71,9 @@ record SnapshotPlan(OpenedSnapshot opened, Origin origin, RecoverRun run) implem
             .collect(Collectors.toSet());
     for (Change change : changesUntil(newer)) {
       FullPath path = new FullPath(change.path());
-      // The plans list the same paths, so an added or deleted item matters only inside a whole
-      // mount.
+      // Check whether this difference between the snapshots affects what is written. Both plans
+      // list the same paths, so an added or deleted item matters only inside a mount that is
+      // recovered whole.
       boolean isWritten =
           change.kind() == Change.Kind.CHANGED
               ? !leftAlone.contains(path)
@@ -83,7 +85,10 @@ record SnapshotPlan(OpenedSnapshot opened, Origin origin, RecoverRun run) implem
     return false;
   }
 
-  /** Returns how the selected paths differ between this snapshot and that of another plan. */
+  /**
+   * Returns the changes at the requested paths from this plan's snapshot to the other plan's
+   * snapshot. KV secrets that were only rewritten with the same value are ignored.
+   */
   List<Change> changesUntil(RecoverRun other) throws IOException, InterruptedException {
     Scope scope = new Scope("", run.details().selected().stream().map(WantedPath::path).toList());
     SnapshotDiff diff = SnapshotDiff.between(run.source(), other.source(), scope);

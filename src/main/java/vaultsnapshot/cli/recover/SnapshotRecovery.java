@@ -32,22 +32,29 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /**
- * Plans and recovers from one snapshot at a time. On a terminal, it first offers {@code
- * --overwrite} and {@code --exact} where the plan needs them.
+ * Plans and recovers from one snapshot at a time. On a terminal, it first offers
+ * {@code --overwrite} and {@code --exact} where the plan needs them.
  *
- * @param cluster keeps its fresh snapshot from one plan to the next
+ * @param cluster the reader of the running cluster, which can reuse one snapshot of that cluster
+ *     for several plans
  */
 record SnapshotRecovery(
     PlanExecution execution, PlanReport.Cluster target, CurrentClusterReader cluster) {
-  /** What became of a plan that the user has seen, after any changes at the prompt. */
+  /** A plan as it stood after any exclusions at the approval prompt, and its result. */
   record Outcome(RecoverRun run, PlanReport report, RunResult result) {
-    /** Returns whether the user has declined, or the plan is blocked. No search is offered then. */
+    /**
+     * Returns whether the user declined the plan, or a problem must be fixed before anything can be
+     * written. No search of older snapshots is offered then.
+     */
     boolean isStopped() {
       return result.status() == Status.CANCELLED
           || result.remaining().stream().anyMatch(skip -> skip.category() == Skip.Category.BLOCKER);
     }
 
-    /** Returns whether all paths that the snapshot has were recovered. */
+    /**
+     * Returns whether all requested paths were recovered, not counting those that the snapshot
+     * lacks.
+     */
     boolean isComplete() {
       List<Skip> inSnapshot =
           result.remaining().stream()
@@ -57,7 +64,9 @@ record SnapshotRecovery(
           && RunResult.of(List.of(), inSnapshot, result.notices()).status() == Status.COMPLETE;
     }
 
-    /** Returns the paths that the snapshot doesn't have, unless the user has excluded them. */
+    /**
+     * Returns the requested paths that the snapshot lacks, except those that the user has excluded.
+     */
     List<WantedPath> absent() {
       Set<FullPath> stillWanted =
           result.remaining().stream().map(Skip::path).collect(Collectors.toSet());
@@ -91,7 +100,7 @@ record SnapshotRecovery(
     return new SnapshotPlan(opened, origin, run);
   }
 
-  /** Shows a plan, asks, and writes. */
+  /** Shows a plan, asks for approval, and applies it. */
   Outcome recover(SnapshotPlan planned, OlderOption older, DeclinedPlans declined)
       throws IOException, InterruptedException {
     PreparedRecover prepared =
@@ -110,7 +119,10 @@ record SnapshotRecovery(
     return new Outcome(prepared.planned(), prepared.report(Optional.empty()), result);
   }
 
-  /** Shows an empty plan without its result, which a search may still change. */
+  /**
+   * Shows a plan that has nothing to write. Its result isn't printed yet, because a search of older
+   * snapshots may still find something to recover.
+   */
   Outcome show(SnapshotPlan empty) throws IOException, InterruptedException {
     return new Outcome(
         empty.run(),
@@ -147,8 +159,9 @@ record SnapshotRecovery(
   }
 
   /**
-   * A snapshot of another cluster is expected after a rebuild, but a mistake if the variables of
-   * two clusters are mixed up.
+   * Returns a warning if the snapshot has another cluster ID than the running cluster. That is
+   * expected after a rebuild, but can also mean that the user has mixed up the settings of two
+   * clusters.
    */
   private List<Note> otherCluster(OpenSnapshot snapshot) throws IOException {
     return snapshot.cluster().stream()

@@ -22,8 +22,8 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
 
 /**
- * Reads older snapshots, the newest first, until one has an absent path, has something to repair,
- * or gives a different plan.
+ * Reads older snapshots, newest first, until it finds one that has a missing path, has something to
+ * recover, or yields a different plan.
  */
 final class SnapshotSearch {
   private final SnapshotRecovery recovery;
@@ -32,7 +32,7 @@ final class SnapshotSearch {
   private Optional<SnapshotPlan> found = Optional.empty();
   private int compared;
 
-  /** What each snapshot is planned with. */
+  /** The request and exclusions from which the search makes a plan for each snapshot. */
   private record Query(
       RecoveryRequest request, PathsLeftOut withheld, Set<String> knownExclusions) {}
 
@@ -47,7 +47,10 @@ final class SnapshotSearch {
     this.older = older;
   }
 
-  /** Finds a snapshot that has any of the request's paths. The caller closes it. */
+  /**
+   * Finds the newest snapshot that has any of the request's paths, and returns its plan. The caller
+   * closes the result.
+   */
   Optional<SnapshotPlan> findPresent(RecoveryRequest request)
       throws IOException, InterruptedException {
     return find(
@@ -55,7 +58,10 @@ final class SnapshotSearch {
         plan -> !plan.run().details().absent().containsAll(request.selection().paths()));
   }
 
-  /** Finds a snapshot with something to repair at paths where a newer one matched the cluster. */
+  /**
+   * Finds the newest snapshot that has something to recover at the request's paths, and returns its
+   * plan. This is for paths at which a newer snapshot matched the running cluster.
+   */
   Optional<SnapshotPlan> findDamage(RecoveryRequest request)
       throws IOException, InterruptedException {
     return find(
@@ -63,7 +69,7 @@ final class SnapshotSearch {
         plan -> !plan.run().damaged().isEmpty());
   }
 
-  /** Finds a snapshot whose plan differs from one that the user has seen. */
+  /** Finds the newest snapshot whose plan differs from the plan that the user has seen. */
   Optional<SnapshotPlan> findOther(RecoveryRequest request, SnapshotPlan seen)
       throws IOException, InterruptedException {
     return find(
@@ -71,7 +77,10 @@ final class SnapshotSearch {
         plan -> plan.differsFrom(seen));
   }
 
-  /** Says how many snapshots were compared, which leaves out those that couldn't be read. */
+  /**
+   * Returns a phrase such as "3 of 5 older snapshots" that says how many were compared. Unreadable
+   * snapshots don't count as compared.
+   */
   String extent() {
     return (compared == older.newestFirst().size() ? "" : compared + " of ")
         + Amounts.count(older.newestFirst().size(), "older snapshot");
@@ -84,8 +93,8 @@ final class SnapshotSearch {
   }
 
   /**
-   * Detects cheaply that a snapshot lacks all wanted KV secrets. Planning would decrypt all names
-   * twice.
+   * Returns true if the requested paths are all KV paths that the snapshot certainly lacks. This is
+   * much cheaper than making a plan, which would decrypt all secret names twice.
    */
   private static boolean lacksAll(OpenSnapshot snapshot, List<WantedPath> paths)
       throws IOException {
@@ -127,7 +136,10 @@ final class SnapshotSearch {
     return found;
   }
 
-  /** Names the snapshot and returns nothing if it can't be read. */
+  /**
+   * Downloads and decrypts the snapshot with this S3 key. If that fails, prints a note and returns
+   * nothing.
+   */
   private Optional<OpenedSnapshot> open(SnapshotDownloads downloads, String key)
       throws IOException, InterruptedException {
     try {
@@ -138,7 +150,10 @@ final class SnapshotSearch {
     }
   }
 
-  /** Keeps the snapshot open only if it meets the goal. */
+  /**
+   * Makes a plan from a snapshot, and returns whether the plan meets the search's goal. If so, the
+   * plan is stored in {@code found}. Otherwise, the snapshot is closed.
+   */
   private boolean examine(
       OpenedSnapshot opened, Query query, Goal goal, SnapshotDownloads downloads)
       throws IOException, InterruptedException {
@@ -155,8 +170,8 @@ final class SnapshotSearch {
       downloads.cancel();
       opened.file().hash(recovery.context());
       if (isClusterOutdated) {
-        // One snapshot of the cluster serves the search, but the plan that gets written must be
-        // current.
+        // The search compares all candidates with one snapshot of the running cluster, which may be
+        // outdated by now. Plan again with a fresh one, because this plan may be applied.
         recovery.cluster().forget();
         plan = plan(query, opened);
         if (!goal.isMetBy(plan)) {

@@ -44,8 +44,9 @@ import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
 
 /**
- * Takes {@code recover} from the chosen snapshot to older ones. {@link SearchPolicy} decides each
- * step, and this class performs it. One snapshot is open at a time, and a second during a search.
+ * Runs {@code recover} on the chosen snapshot, and then on older snapshots as needed.
+ * {@link SearchPolicy} decides each step, and this class performs it. One snapshot is open at a
+ * time, plus a second during a search.
  */
 final class SnapshotWalk implements AutoCloseable {
   private final SnapshotRecovery recovery;
@@ -57,7 +58,7 @@ final class SnapshotWalk implements AutoCloseable {
   private final Task<OlderSnapshots> history = Task.once(this::listHistory);
   private final DeclinedPlans declined = new DeclinedPlans();
 
-  /** The typed request, with the exclusions from all prompts. */
+  /** The user's request, plus the exclusions that the user has added at approval prompts so far. */
   private RecoveryRequest request;
 
   private Optional<SnapshotPlan> plan = Optional.empty();
@@ -66,11 +67,17 @@ final class SnapshotWalk implements AutoCloseable {
   private OlderOption option;
   private boolean hasNamespaces;
 
-  /** Whether {@code o} has searched all snapshots before the plan's in vain. */
+  /**
+   * Whether the prompt's {@code [o]lder} choice has already searched all snapshots older than the
+   * current plan's, without finding a different plan.
+   */
   private boolean isExhausted;
 
   /**
-   * @param argument selects the first snapshot
+   * Prepares one run of the command.
+   *
+   * @param argument the command-line value that selects the first snapshot, such as "newest", a
+   *     time or a file
    */
   SnapshotWalk(
       SnapshotRecovery recovery, SnapshotOpener opener, RecoveryRequest request, String argument) {
@@ -85,7 +92,10 @@ final class SnapshotWalk implements AutoCloseable {
     this.option = OlderOption.none(context);
   }
 
-  /** Returns whether everything was recovered. */
+  /**
+   * Runs the recovery, including any searches of older snapshots, and returns whether everything
+   * was recovered.
+   */
   boolean recover() throws IOException, InterruptedException {
     try (TemporarySnapshot file = fetch()) {
       SealedSnapshot sealed = file.read();
@@ -100,7 +110,8 @@ final class SnapshotWalk implements AutoCloseable {
         if (mode.allows(Question.FIX_PATH)) {
           request = ApiPathOffer.ask(context, request, snapshot).orElse(request);
         }
-        // A plan that was saved during a search has exclusions that only a newer snapshot shows.
+        // Accept a saved plan's exclusions even if they match nothing in this snapshot. If the plan
+        // was saved during a search of older snapshots, they may match only in a newer one.
         Origin origin = new Origin(true, mode.saved() ? request.selection().excluded() : Set.of());
         plan =
             Optional.of(
@@ -177,7 +188,8 @@ final class SnapshotWalk implements AutoCloseable {
       absentPaths =
           Optional.of(new AbsentPaths(recovery.execution(), result.report(), hasNamespaces));
     }
-    // The result of a plan without changes and failures already says that everything matches.
+    // If the plan has no changes or failures, its result already says that everything matches.
+    // Don't report the matching paths again.
     boolean isSaid = result.run().plan().paths().findAny().isEmpty();
     RecoveryPlan details = result.run().details();
     return new Reviewed(
@@ -217,7 +229,8 @@ final class SnapshotWalk implements AutoCloseable {
   private Event search(Search search) throws IOException, InterruptedException {
     SnapshotPlan seen = plan();
     if (search.reason() != Reason.DECLINED && seen.run().damaged().isEmpty()) {
-      // An empty plan has no values to compare with, so its disk space is free for the search.
+      // A plan with nothing to recover has no values to compare with older snapshots, so close its
+      // snapshot now to free disk space for the search.
       seen.close();
     }
     SnapshotSearch pass = new SnapshotSearch(recovery, opener, oldest(search.candidates()));
@@ -296,8 +309,8 @@ final class SnapshotWalk implements AutoCloseable {
   }
 
   /**
-   * Older snapshots are only searched if the user has selected the first one by a time, not as a
-   * file, key or label.
+   * Returns whether the user selected the first snapshot by a time or as "newest", rather than by
+   * file, S3 key or label. Older snapshots are only searched in that case.
    */
   private boolean isSelectedByTime() {
     return SnapshotFile.find(argument).isEmpty() && SnapshotSelector.until(argument).isPresent();
@@ -310,7 +323,9 @@ final class SnapshotWalk implements AutoCloseable {
   }
 
   /**
-   * @param isNeeded false saves a script the listing of the bucket
+   * Returns how many snapshots older than the current plan's are left to search.
+   *
+   * @param isNeeded whether the count matters. If not, this returns 0 without listing the S3 bucket
    */
   private int countOlder(boolean isNeeded) throws IOException, InterruptedException {
     return isNeeded && !isExhausted

@@ -13,7 +13,10 @@ final class ClientTexts {
 
   private ClientTexts() {}
 
-  /** Returns the steps for the clients, in order. A step that doesn't apply is empty. */
+  /**
+   * Returns the steps that Vault's clients need after a restore, in order. A step that doesn't
+   * apply is an empty string.
+   */
   static List<String> steps(Optional<Consequences> known, Folding folding) {
     if (known.isEmpty()) {
       return List.of(

@@ -25,7 +25,10 @@ import vaultsnapshot.recovery.snapshot.Lease;
  */
 record ConsequenceTexts(Consequences consequences, boolean listAll, Folding folding) {
 
-  /** Returns how many items the restore reverts. */
+  /**
+   * Returns the text that says how many items have changed since the snapshot, and so are reverted
+   * by the restore.
+   */
   static String lost(ItemChanges items) {
     long all = items.added() + items.changed() + items.deleted();
     String count =
@@ -48,8 +51,10 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
   }
 
   /**
-   * @param hasBackup whether the current data is backed up first
-   * @param keepsRootTokens whether the restore carries the cluster's root tokens over
+   * Returns the plan's rows about lost keys, reverted passwords, and affected tokens and leases.
+   *
+   * @param hasBackup whether the cluster's current data is backed up before the restore
+   * @param keepsRootTokens whether the cluster's current root tokens stay valid after the restore
    */
   String rows(boolean hasBackup, boolean keepsRootTokens) {
     Rotations rotations = consequences.rotations();
@@ -91,7 +96,10 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
         + row("", hint());
   }
 
-  /** Returns the Access row, which the plan shows before all other changes. */
+  /**
+   * Returns the plan's "Access" row, which lists the access changes that the restore makes. The
+   * plan shows it before all other changes.
+   */
   String access() {
     // Sort rare kinds of item first, so that a few groups aren't hidden among many users.
     Map<String, Long> siblings =
@@ -182,8 +190,8 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
   }
 
   /**
-   * Returns a heading followed by one indented line per member, or an empty string if there are
-   * none.
+   * Returns the heading {@code meaning} followed by one indented line per member, or an empty
+   * string if there are no members.
    */
   String list(String meaning, List<String> members) {
     return members.isEmpty()
@@ -195,7 +203,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
             + "\n";
   }
 
-  /** Keeps the indentation. */
+  /** Escapes a line for the terminal, and keeps its two-space indentation if it has one. */
   private static String printable(String line) {
     return (line.startsWith("  ") ? "  " : "") + Printable.line(line.strip());
   }

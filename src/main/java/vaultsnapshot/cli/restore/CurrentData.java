@@ -38,15 +38,19 @@ import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
 /**
- * Backs up the data that a restore replaces.
+ * Takes snapshots of the running cluster: the backup of the data that a restore replaces, and
+ * temporary snapshots that other commands read.
  *
- * @param folder the cluster's own S3 prefix; empty for a local file
+ * @param folder the S3 bucket and prefix for the backup, or empty to store it in a local file
  */
 public record CurrentData(CommandContext context, Optional<StorageSettings> folder) {
   private static final int MAX_DOWNLOAD_ATTEMPTS = 3;
   private static final Duration STANDBY_DELAY = Duration.ofMillis(500);
 
-  /** Prepares the backup at the {@link BackupPlace}. Returns nothing if there is to be none. */
+  /**
+   * Chooses where to store the pre-restore backup (see {@link BackupPlace}). Returns nothing if no
+   * backup will be taken.
+   */
   static Optional<CurrentData> of(
       CommandContext context, ClusterComparison comparison, boolean wanted)
       throws IOException, InterruptedException {
@@ -78,7 +82,7 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
     }
   }
 
-  /** Returns where the backup will be. */
+  /** Describes where the backup will be stored, for the restore's plan. */
   String location() {
     return folder
         .map(storage -> storage.location(storage.keyPrefix()))
@@ -86,8 +90,8 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
   }
 
   /**
-   * Takes the backup, and returns its S3 URI or file path. Unlike an S3 key, both work with any
-   * {@code CLUSTER_NAME}.
+   * Takes the backup, and returns its S3 URI or file path. Unlike a bare S3 key, either can be
+   * passed to {@code restore} whatever {@code CLUSTER_NAME} is set to.
    */
   String backUp(VaultSession cluster) throws IOException, InterruptedException {
     if (folder.isPresent()) {
@@ -129,7 +133,7 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
             file,
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
       } catch (FileAlreadyExistsException taken) {
-        // Another command has begun a backup in the same second.
+        // Another command started a backup in the same second, so try the next number.
       } catch (IOException refused) {
         throw new ExplainedException(
             ("The backup of the current data can't be written to %s. Run the command in a"
@@ -151,7 +155,11 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
     return unseal(file::open, unsealer);
   }
 
-  /** Like {@link #open}, for several passes. The file is larger, but each pass is much faster. */
+  /**
+   * Takes a snapshot of the cluster, unpacks it into {@code file}, and decrypts it with the
+   * cluster's seal. The file is larger than with {@link #open}, but much faster to read, which
+   * suits callers that read it several times.
+   */
   static OpenSnapshot openUnpacked(
       CommandContext context, VaultSession cluster, StagedFile file, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
@@ -159,7 +167,10 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
     return unseal(() -> content.open(_ -> {}, () -> {}), unsealer);
   }
 
-  /** Decrypts a fresh snapshot with the cluster's seal. The caller closes the result. */
+  /**
+   * Decrypts a snapshot that was just taken of the running cluster, with that cluster's seal. The
+   * caller closes the result.
+   */
   public static OpenSnapshot unseal(SealedSnapshot.Archive archive, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
     try {
@@ -169,7 +180,10 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
     }
   }
 
-  /** Like {@link #open}, but a spare key is enough, because the caller only reads the data. */
+  /**
+   * Takes a snapshot of the cluster into {@code file} and decrypts it, for a caller that only reads
+   * the data. Unlike {@link #open}, this can use a spare key instead of the cluster's seal.
+   */
   public static OpenSnapshot read(
       CommandContext context, VaultSession cluster, StagedFile file, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
@@ -222,8 +236,9 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
   }
 
   /**
-   * Retries the download if the snapshot is stale. A load balancer can choose an OpenBao standby,
-   * which lags slightly while clients write.
+   * Downloads a snapshot of the cluster, and retries if its Raft index is behind the active node's.
+   * A load balancer can route the download to an OpenBao standby, which lags slightly while clients
+   * write.
    */
   private static <T> T untilFresh(
       CommandContext context,
@@ -253,7 +268,8 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
     try {
       return cluster.vault().refreshRaftIndex(cluster.node());
     } catch (VaultException noLongerActive) {
-      // A Vault standby redirects the download, and the Raft index from the login is still valid.
+      // The node may have become a standby, so keep the Raft index that was read at login. It is
+      // still a valid lower bound, and a Vault standby redirects the download to the active node.
       return cluster.node();
     }
   }

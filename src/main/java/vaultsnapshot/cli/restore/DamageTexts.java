@@ -9,7 +9,7 @@ import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
 
-/** What {@code restore} says about damaged records that don't stop it. */
+/** The messages of {@code restore} about damaged storage records that don't prevent the restore. */
 record DamageTexts(RestoreDamage damage) {
   String condition() {
     if (!damage.inSnapshot().isEmpty()) {

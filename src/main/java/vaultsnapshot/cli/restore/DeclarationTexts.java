@@ -5,13 +5,19 @@ import java.util.stream.Collectors;
 import vaultsnapshot.recovery.restore.RestoreImpact;
 import vaultsnapshot.recovery.snapshot.edit.Declarations;
 
-/** The texts about the audit devices and plugins in the configuration file of OpenBao. */
+/**
+ * The messages of {@code restore} about audit devices and plugins that are declared in OpenBao's
+ * configuration file, and can conflict with those in a snapshot.
+ */
 final class DeclarationTexts {
   private static final String PAGE = "docs/outage/no-active-node.md";
 
   private DeclarationTexts() {}
 
-  /** Warns if the snapshot wasn't compared with the file. */
+  /**
+   * Returns a warning if the snapshot's audit devices or plugins may conflict with OpenBao's
+   * configuration file, or else an empty string.
+   */
   static String inPlan(RestoreImpact impact) {
     if (!impact.mayContradictDeclarations()) {
       return "";
@@ -21,7 +27,10 @@ final class DeclarationTexts {
         + remedy(impact.declared());
   }
 
-  /** Returns what to try if the cluster doesn't answer after it has got the snapshot. */
+  /**
+   * Returns advice for a restore that failed after the snapshot was sent, in case a conflict with
+   * OpenBao's configuration file keeps every node from becoming active.
+   */
   static Optional<String> afterFailure(RestoreImpact impact) {
     if (impact.declared().filter(Declarations::isEmpty).isPresent()) {
       return Optional.empty();

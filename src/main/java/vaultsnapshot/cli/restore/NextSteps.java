@@ -35,17 +35,18 @@ final class NextSteps {
 
   private NextSteps() {}
 
-  /** Returns how to undo the restore. */
+  /** Returns the message that says where the pre-restore backup is, and how to roll back to it. */
   static String undo(ClusterComparison comparison, String backup, String awsOptions) {
     if (comparison.target().contents().isEmpty()) {
       return "Backed up this new cluster's current data (only the default mounts and policies) to %s"
           .formatted(backup);
     }
-    // Once the target has another cluster's data, the CLI can't tell that the backup came from the
-    // target, so the rollback needs --move.
+    // The rollback command needs --move after restoring another cluster's snapshot, because the CLI
+    // then can't tell that the backup was taken from this cluster.
     String move = comparison.source() == ClusterComparison.Source.OTHER_CLUSTER ? " --move" : "";
-    // A rewritten restore keeps all root tokens of its target, which will include the imported
-    // ones.
+    // Warn that the snapshot's root tokens can survive a rollback. The rollback re-encrypts the
+    // backup for this cluster, and such a restore keeps all root tokens that the cluster has at
+    // that time.
     String rootTokens =
         comparison.source() == ClusterComparison.Source.TARGET
             ? ""
@@ -62,9 +63,14 @@ final class NextSteps {
             rootTokens);
   }
 
-  /** Returns how to find the snapshots from before a restore that began at this time. */
+  /**
+   * Returns advice on choosing another snapshot, in case the user restored the wrong one.
+   *
+   * @param begin the time at which this restore began
+   */
   static String otherSnapshot(ClusterComparison comparison, Instant begin) {
-    // A scheduled backup may already have stored the new cluster's empty data.
+    // If the target cluster was empty, recommend a snapshot from before the old cluster was lost. A
+    // scheduled backup may since have stored the new cluster's empty data.
     String limit =
         comparison.target().contents().isEmpty()
             ? "the old cluster was lost"
@@ -74,9 +80,10 @@ final class NextSteps {
   }
 
   /**
-   * Returns the result, followed by a numbered list of next steps.
+   * Returns the result of a restore, followed by a numbered list of next steps.
    *
-   * @param repairs the steps that recover newer keys and passwords, which clients depend on
+   * @param repairs the steps that recover newer keys and passwords from the pre-restore backup.
+   *     They come before the steps for clients, which depend on them
    */
   static String after(
       RestorePlan plan,
@@ -101,7 +108,7 @@ final class NextSteps {
         steps.add(RestoreTexts.silentNodes(plan));
         steps.add(restarts(comparison, result.nodesToRestart()));
       } else if (result.mounts().silent().isEmpty()) {
-        // Repairing a mount that doesn't respond can take a restart.
+        // Say this only if all mounts respond, because repairing a mount can require a restart.
         outcome += "No node needs a restart.\n";
       }
       steps.add(checkCluster(plan));
@@ -127,7 +134,10 @@ final class NextSteps {
     return outcome + numbered(steps);
   }
 
-  /** Skips empty steps, and aligns the remaining lines of each step with its first. */
+  /**
+   * Formats the steps as a numbered list under "Next steps:", skipping empty ones. Continuation
+   * lines are indented to align with their step's text.
+   */
   static String numbered(List<String> steps) {
     StringBuilder text = new StringBuilder("Next steps:");
     int number = 1;
@@ -150,8 +160,9 @@ final class NextSteps {
   }
 
   /**
-   * Returns the commands that revoke carried-over root tokens. Only the user knows whether such a
-   * token came from an earlier restore, or belongs to this cluster.
+   * Returns the commands that revoke the root tokens that the restore kept from the cluster's
+   * previous data. They aren't revoked automatically, because only the user knows whether such a
+   * token belongs to this cluster or came from an earlier restore of another cluster's snapshot.
    */
   private static String revokeRootTokens(RestorePlan plan, Access access) {
     List<RootTokens.Token> tokens = access.carriedOver();
@@ -160,8 +171,8 @@ final class NextSteps {
     if (tokens.isEmpty() || isOnlyInitialToken) {
       return "";
     }
-    // Each command has the address, because the accessor is valid in the token's source cluster
-    // too.
+    // Each command sets VAULT_ADDR. The accessor is also valid in the cluster that the token came
+    // from, so the command could otherwise revoke the token there.
     return "These root tokens aren't in the snapshot, but were carried over and can read the restored data. After an attack, revoke all but your own. If you restored another cluster's snapshot here earlier, some belong to that cluster. Identify those by their creation times, and revoke them. This also revokes their child tokens."
         + tokens.stream()
             .map(token ->

@@ -28,8 +28,9 @@ import vaultsnapshot.recovery.snapshot.unseal.UnsealDialog;
 import vaultsnapshot.recovery.snapshot.unseal.UnsealNotice;
 
 /**
- * Decrypts the snapshot and the current data for the plan of a plain restore, if the keys are
- * available. Closing it erases the keys and deletes the temporary files.
+ * Decrypts the snapshot and the cluster's current data if the unseal keys are available, so that
+ * the plan can show the effects of a plain restore (one that sends the snapshot unchanged). Closing
+ * this object erases the keys and deletes the temporary files.
  */
 final class OptionalDecryption implements AutoCloseable {
   private final CommandContext context;
@@ -37,15 +38,21 @@ final class OptionalDecryption implements AutoCloseable {
   private final SnapshotUnsealer unsealer;
   private final SkippedChecks checks = new SkippedChecks();
 
-  /** Closes what is open, the newest first. */
+  /** The open snapshots and temporary files, which are closed in reverse order of opening. */
   private final Deque<Closeable> closers = new ArrayDeque<>();
 
-  /** Whether the command prompts for unseal keys. An auto-unseal key is used in any case. */
+  /**
+   * Whether the command prompts for unseal keys. A snapshot with auto-unseal needs no prompt, so it
+   * is decrypted in every mode if its seal key is accessible.
+   */
   enum Asking {
     NEVER,
     /** The user can skip the prompt by pressing Enter. */
     OPTIONAL,
-    /** The user has asked for the checks, so wrong keys end the command. */
+    /**
+     * The user passed an option that needs decryption, such as {@code --decrypt}, so missing or
+     * wrong unseal keys make the command fail.
+     */
     REQUIRED
   }
 
@@ -53,7 +60,8 @@ final class OptionalDecryption implements AutoCloseable {
     this.context = context;
     this.asking = asking;
     KeyDialog dialog = new KeyDialog(context);
-    // A cluster whose KMS key is lost can't take a plain restore, so a spare key is of no use.
+    // Don't look for spare keys. They only help if the KMS key is lost, and the snapshot then can't
+    // be restored unchanged anyway.
     this.unsealer =
         new SnapshotUnsealer(
             asking == Asking.REQUIRED ? dialog : new SkippableDialog(dialog),
@@ -73,7 +81,8 @@ final class OptionalDecryption implements AutoCloseable {
 
   private Optional<OpenSnapshot> openSnapshot(SelectedSnapshot selected, Seal seal)
       throws IOException, InterruptedException {
-    // Copying a large snapshot is slow, so check for the key first.
+    // Copying a large snapshot is slow, so first check that its seal key or unseal keys can be
+    // obtained.
     Optional<String> missing = whyNoKey(seal);
     if (missing.isPresent()) {
       checks.add(missing.get());

@@ -72,7 +72,8 @@ public record RaftCommand(CommandContext context) {
     try (VaultClient vault = ClusterLogin.connectWithRetries(context)) {
       VaultSession cluster = ClusterLogin.logIn(context, vault);
       URI node = cluster.node().address();
-      // Vault accepts unknown names and answers with success.
+      // Check that the node is a peer first, because Vault reports success even for an unknown node
+      // ID.
       List<String> members = cluster.raft().peers().stream().map(RaftPeer::nodeId).toList();
       if (!members.contains(nodeId)) {
         throw new ExplainedException(
@@ -121,7 +122,8 @@ public record RaftCommand(CommandContext context) {
     if (!status.type().equals("shamir")) {
       return node + " will auto-unseal and complete the join.";
     }
-    // Vault reports success if the node is a member. A new node with Raft storage is still sealed.
+    // Vault also reports success if the node already belongs to a cluster. Detect that by its seal
+    // status: a new node with Raft storage is still sealed at this point.
     return !status.sealed() && status.storageType().equals(Optional.of("raft"))
         ? node
             + " already belongs to a cluster, so nothing was changed. Set VAULT_ADDR to the new node that you want to add."

@@ -14,16 +14,21 @@ import vaultsnapshot.recovery.restore.Rotations.LostKey;
 import vaultsnapshot.recovery.restore.Rotations.Repair;
 
 /**
- * The commands that copy the newer keys and passwords from the backup that a restore has taken.
+ * The commands that a user can run after a restore to recover newer keys and passwords from the
+ * pre-restore backup.
  *
- * @param backup the address or file of the data from before the restore
- * @param inNamespace whether the user has set {@code VAULT_NAMESPACE}
+ * @param backup the S3 URI or file path of the pre-restore backup
+ * @param inNamespace whether the user has set {@code VAULT_NAMESPACE}, which the commands must then
+ *     clear
  */
 record RepairTexts(
     Rotations rotations, URI cluster, String backup, boolean inNamespace, String awsOptions) {
   private static final String REPLACE = " --overwrite --old-credentials";
 
-  /** Returns the steps in order, each as whole lines. A step that doesn't apply is empty. */
+  /**
+   * Returns the repair steps in order, each ending with a line break. A step that doesn't apply is
+   * an empty string.
+   */
   List<String> steps() {
     return List.of(safeRepair(), newNamespaces(), replacedVersions());
   }

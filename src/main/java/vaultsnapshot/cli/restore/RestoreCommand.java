@@ -180,7 +180,8 @@ public final class RestoreCommand implements Callable<Integer> {
               target, snapshot.clusterId(), snapshot.reportedVersion(), meta, origin, newCluster);
       comparison.requirePossible();
       if (confirmed.isPresent() && context.terminal() && !dryRun) {
-        // Reject a wrong host name before the key holders are asked for their keys.
+        // Reject a wrong --confirm host name before the key holders are asked for their unseal
+        // keys.
         confirm(comparison);
       }
       OldCluster oldCluster = typedDecision();
@@ -191,7 +192,9 @@ public final class RestoreCommand implements Callable<Integer> {
       if (method == RestoreMethod.PLAIN) {
         return restorePlain(unsealer, cluster, snapshot, comparison, oldCluster);
       }
-      // The rewrite would fail on this too, but only after prompting for two sets of keys.
+      // Fail early if the snapshot has content that the CLI doesn't recognize. Re-encrypting the
+      // snapshot would fail on it too, but only after prompting for the unseal keys of both the
+      // snapshot and the cluster.
       UnknownContent.requireNone(UnknownContent.OF_SNAPSHOT, verified.unknownContent());
       UnknownContent.requireNone(
           UnknownContent.OF_CLUSTER,
@@ -218,8 +221,9 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   /**
-   * Restores a snapshot with its own seal. Prompts for keys before other questions, as {@link
-   * #restoreRewritten} does.
+   * Restores a snapshot without re-encrypting it, so that the cluster gets the snapshot's seal and
+   * keys. Like {@link #restoreRewritten}, it prompts for unseal keys before asking whether the
+   * source cluster still runs.
    */
   private int restorePlain(
       SnapshotUnsealer unsealer,
@@ -307,8 +311,9 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   /**
-   * Restores a snapshot that is rewritten for the target. Prompts for all keys before the questions
-   * whose answers are echoed on the screen.
+   * Restores a snapshot after re-encrypting it for the target cluster's seal. It prompts for all
+   * unseal keys before asking whether the source cluster still runs and for the host name, because
+   * those answers are echoed on the screen.
    */
   private int restoreRewritten(
       SnapshotUnsealer unsealer,
@@ -330,7 +335,8 @@ public final class RestoreCommand implements Callable<Integer> {
       try (OpenSnapshot target = CurrentData.openUnpacked(context, cluster, current, unsealer)) {
         OldCluster oldCluster = askIfUnknown(snapshot, comparison, known);
         Decrypted whole = Decrypted.both(source, target);
-        // A copy gets no leases anyway, and the source cluster still revokes their credentials.
+        // Ignore --skip-damaged-leases when restoring as a copy. A copy gets no leases anyway, and
+        // the source cluster still revokes their credentials.
         RestoreDamage damage =
             RestoreDamage.find(whole, skipDamagedLeases && oldCluster != OldCluster.RUNS);
         Decrypted data = damage.readable(whole);
@@ -370,7 +376,10 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  /** Asks whether the snapshot's cluster still runs, if that matters and a user can answer. */
+  /**
+   * Asks whether the snapshot's source cluster is still running, if that matters, neither
+   * {@code --copy} nor {@code --move} was given, and there is a terminal.
+   */
   private OldCluster askIfUnknown(
       SelectedSnapshot snapshot, ClusterComparison comparison, OldCluster known)
       throws IOException, InterruptedException {
@@ -384,7 +393,10 @@ public final class RestoreCommand implements Callable<Integer> {
     return known;
   }
 
-  /** Shows the plan, asks, backs up the current data, replaces it, and prints the next steps. */
+  /**
+   * Shows the plan, asks for confirmation, backs up the current data, restores the snapshot, and
+   * prints the next steps.
+   */
   private int askAndRestore(
       VaultSession cluster,
       SelectedSnapshot snapshot,
@@ -421,8 +433,8 @@ public final class RestoreCommand implements Callable<Integer> {
     Optional<String> stored = Optional.empty();
     RestoreResult result;
     try {
-      // Observe autopilot before the backup, because writes between the backup and the restore are
-      // lost for good.
+      // Observe the timing of autopilot's checks before the backup, not after it. That takes time,
+      // and any write between the backup and the restore is lost for good.
       TickGuard guard =
           TickGuard.observe(
               cluster,
@@ -443,8 +455,8 @@ public final class RestoreCommand implements Callable<Integer> {
       }
       throw failure;
     }
-    // Fit the lists without the repair commands, which can't be shortened and would crowd the lists
-    // out.
+    // Leave out the repair commands when calculating how much to shorten the result's lists. The
+    // commands can't be shortened, and would leave no room for the lists.
     Folding folding =
         folding(
             Folding.RESULT_LINES,

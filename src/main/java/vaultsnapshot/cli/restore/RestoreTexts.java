@@ -30,12 +30,17 @@ import vaultsnapshot.recovery.restore.TargetWarning;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
-/** Texts that {@code restore} prints before it changes a cluster. */
+/**
+ * The plan and questions that {@code restore} prints before it changes a cluster, and the rows of
+ * warnings and failed checks in its result.
+ */
 public final class RestoreTexts {
 
   private RestoreTexts() {}
 
-  /** Returns what the restore will replace, for the user to confirm. */
+  /**
+   * Returns the restore's plan, which shows what will be replaced or lost, for the user to confirm.
+   */
   static String plan(
       SelectedSnapshot snapshot,
       Optional<Instant> takenAt,
@@ -209,8 +214,9 @@ public final class RestoreTexts {
   }
 
   /**
-   * Warns if neither the CLI nor the server checks for tampering. A forced restore skips the
-   * server's check, and a rewritten snapshot has new checksums.
+   * Returns a warning if neither the CLI nor the server checks the snapshot for tampering. The
+   * server skips its check with {@code --new-cluster}, which forces the restore, and can't detect
+   * tampering in a re-encrypted snapshot, which has new checksums.
    */
   private static String tampering(RestorePlan plan) {
     return !plan.impact().isAuthentic() && (plan.comparison().newCluster() || plan.isRewritten())
@@ -265,7 +271,10 @@ public final class RestoreTexts {
         + Printable.line(String.join(", ", logins));
   }
 
-  /** Warns that the restarts after a restore can cost the quorum. */
+  /**
+   * Returns a warning about nodes that are down, sealed or unreachable, because restarting other
+   * nodes after the restore could then cost the cluster its quorum.
+   */
   static String silentNodes(RestorePlan plan) {
     return plan.silentNodes().isEmpty()
         ? ""
@@ -300,7 +309,11 @@ public final class RestoreTexts {
     return plan.sealable().stream().map(StageTexts::sealable).collect(Collectors.joining("\n"));
   }
 
-  /** Warns of a wrong VAULT_ADDR. A new cluster has nothing to lose. */
+  /**
+   * Returns a warning if the snapshot wasn't taken on the target cluster's nodes, because
+   * {@code VAULT_ADDR} may be wrong. An empty cluster gets no warning, because it has nothing to
+   * lose.
+   */
   private static String otherCluster(
       SelectedSnapshot snapshot, ClusterComparison comparison, Optional<String> clusterName) {
     if (comparison.source() == ClusterComparison.Source.TARGET
@@ -331,8 +344,9 @@ public final class RestoreTexts {
       if (comparison.changesProduct()) {
         return "--new-cluster doesn't convert Vault's data for OpenBao, so some engines, keys and policies may not work. Use --move instead.";
       }
-      // The snapshot records the source cluster's active node. Standbys would contact it, and be
-      // told that they aren't members of that cluster.
+      // Warn that the source cluster must be stopped. The snapshot records that cluster's active
+      // node, so the target's standbys would contact it, be told that they aren't members, and
+      // leave the target cluster.
       return comparison.source() != ClusterComparison.Source.TARGET
               && !comparison.target().openBao()
               && comparison.target().addresses().size() > 1
@@ -346,9 +360,13 @@ public final class RestoreTexts {
             + PluginCatalog.POLICY;
   }
 
-  /** Asks whether the snapshot's cluster still runs, and says what each answer does. */
+  /**
+   * Returns the question whether the snapshot's source cluster is still running, with the effect of
+   * each answer.
+   */
   static String question(SelectedSnapshot snapshot, ClusterComparison comparison) {
-    // A rebuilt cluster has the addresses of the old one, so they would name both.
+    // Don't identify the source cluster by name or node addresses if the target shares those
+    // addresses, as after a rebuild. The user couldn't tell which cluster is meant.
     String origin =
         Collections.disjoint(comparison.meta().nodes(), comparison.target().raftAddresses())
             ? origin(snapshot, comparison)
@@ -382,8 +400,8 @@ public final class RestoreTexts {
   }
 
   /**
-   * Repeats the plan's lasting warnings in the result, because nobody reviews the plan in a
-   * scripted run.
+   * Repeats those of the plan's warnings that still apply after the restore. They appear in the
+   * result too, because nobody reviews the plan in a scripted run.
    */
   static String reminders(RestorePlan plan) {
     return row(
@@ -394,7 +412,10 @@ public final class RestoreTexts {
             .toArray(String[]::new));
   }
 
-  /** Returns how to change the nodes' seal, if they need another one. */
+  /**
+   * Returns instructions for changing the nodes' seal configuration, or an empty string if the
+   * restore needs no such change.
+   */
   static String newSeal(ClusterComparison comparison) {
     Seal current = comparison.target().seal();
     Seal seal = comparison.origin().seal();
@@ -417,7 +438,10 @@ public final class RestoreTexts {
             .formatted(seal.type(), seal.keyName());
   }
 
-  /** Returns why the command asks for unseal keys. */
+  /**
+   * Returns the message that explains why the snapshot must be re-encrypted, and why that requires
+   * unseal keys.
+   */
   static String whyRewritten(ClusterComparison comparison, boolean copy) {
     String why =
         switch (comparison.source()) {

@@ -5,7 +5,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.terminal.Folding;
 
-/** The layout of a restore's plan and result. */
+/** Formats the labeled rows of a restore's plan and result. */
 final class Rows {
   private Rows() {}
 
@@ -18,7 +18,10 @@ final class Rows {
     return lines.isEmpty() ? "" : "%-10s%s\n".formatted(label, lines);
   }
 
-  /** Returns a row with as many of these texts as the screen allows. */
+  /**
+   * Returns a labeled row that lists as many of the texts as {@code folding} allows, and counts the
+   * rest.
+   */
   static String row(String label, List<String> texts, Folding folding) {
     return row(label, folding.first(texts).stream().map(folding::cut).toArray(String[]::new));
   }

@@ -8,7 +8,10 @@ import vaultsnapshot.recovery.cluster.SealableNamespace;
 import vaultsnapshot.recovery.restore.Effect;
 import vaultsnapshot.recovery.restore.Stage;
 
-/** The texts for the steps of a restore. The pause of {@code recover} contains a restore too. */
+/**
+ * The progress and status messages of a restore. A pause of {@code recover} or {@code undo} uses
+ * them too, because it also restores a snapshot.
+ */
 public final class StageTexts {
   public static final String UNGUARDED =
       "Warning: The CLI couldn't observe autopilot, so it can't time the restore to avoid a rare deadlock in Vault. The restore continues, so don't interrupt it. For the causes, and if Vault hangs, see docs/outage/restore-hangs.md";
@@ -17,7 +20,7 @@ public final class StageTexts {
 
   private StageTexts() {}
 
-  /** Returns the line for a step. */
+  /** Returns the progress message for a stage of a restore or pause. */
   public static String stage(Stage stage) {
     return switch (stage) {
       case PAUSING ->
@@ -41,7 +44,7 @@ public final class StageTexts {
     };
   }
 
-  /** Says after a failure what has happened to the cluster's data. */
+  /** Returns a message that says whether a failed restore has changed the cluster's data. */
   public static String effect(Effect effect) {
     return switch (effect) {
       case UNCHANGED -> "The cluster was not changed.";
@@ -53,7 +56,10 @@ public final class StageTexts {
     };
   }
 
-  /** Says whether the clients are paused, and how to end that. */
+  /**
+   * Returns a message that says whether a pause is still blocking clients, and if so, how to
+   * unblock them.
+   */
   public static String state(PauseState state, String program) {
     if (!state.stuckLimits().isEmpty()) {
       return "Clients are still blocked. The CLI blocks them by adding rate limit quotas and lowering your existing ones, and it couldn't undo that. To unblock clients, delete the quotas with the commands below. Then reapply your own quota configuration, including rate_limit_exempt_paths in sys/quotas/config."

@@ -18,7 +18,10 @@ public final class WarningTexts {
     return risk(warning) + "\n" + advice(warning);
   }
 
-  /** Returns one line, which the result can repeat. */
+  /**
+   * Returns a one-line description of the risk, without advice. The plan prints it, and the result
+   * may repeat it.
+   */
   static String risk(TargetWarning warning) {
     return switch (warning) {
       case TargetWarning.NewerSnapshot(ServerVersion snapshot, ServerVersion server) ->

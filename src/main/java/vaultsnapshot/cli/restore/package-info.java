@@ -1,6 +1,6 @@
 /**
- * The commands that replace all data of a cluster, and {@code raft}. Start reading at {@code
- * RestoreCommand}.
+ * The commands {@code restore}, which replaces all data of a cluster, and {@code raft}. Start
+ * reading at {@code RestoreCommand}.
  */
 @NullMarked
 package vaultsnapshot.cli.restore;
