@@ -27,8 +27,8 @@ import vaultsnapshot.lambda.audit.SnapshotAge;
 
 /**
  * The Lambda function that checks stored snapshots. It returns the audit's report, or for the
- * action {@code age} the age of the newest snapshot. It succeeds even if the report contains
- * problems.
+ * action {@code age} the age of the newest scheduled snapshot. It succeeds even if the report
+ * contains problems.
  */
 public final class AuditHandler implements RequestStreamHandler {
   private final Problems settingsProblems = new Problems();
@@ -36,7 +36,7 @@ public final class AuditHandler implements RequestStreamHandler {
   private final StorageSettings settings = StorageSettings.read(environment);
   private final S3Client s3;
 
-  /** Lambda calls this once per process. */
+  /** Creates the handler. Lambda calls this once per process. */
   public AuditHandler() {
     NativeCrypto.install();
     RetentionDays.require(environment);

@@ -7,7 +7,7 @@ import vaultsnapshot.core.config.AwsHttpClients;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.s3.S3Clients;
 
-/** Builds the S3 client of both functions. */
+/** Builds the S3 client for the backup function and the audit function. */
 final class FunctionS3 {
   private FunctionS3() {}
 

@@ -15,9 +15,11 @@ record InvocationDeadlines(Instant work, Instant cleanUp) {
   private static final Duration MAX_RESERVE = Duration.ofSeconds(30);
 
   /**
-   * Reserves a quarter of the time, at most 30 s. A quarter of the reserve is for the report. The
-   * other three are enough to stop the transfer (5 s), abort the upload (5 s) and revoke the token
-   * (10 s).
+   * Returns the deadlines for an invocation that has {@code remaining} left until Lambda's timeout.
+   *
+   * <p>The last quarter of that time, at most 30 s, is reserved. Three quarters of a full reserve
+   * are enough to stop the transfer (5 s), abort the upload (5 s) and revoke the token (10 s). The
+   * rest is for reporting the failure.
    */
   static InvocationDeadlines of(Instant now, Duration remaining) {
     Duration quarter = remaining.dividedBy(4);

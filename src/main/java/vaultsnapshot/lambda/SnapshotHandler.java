@@ -60,7 +60,7 @@ public final class SnapshotHandler implements RequestStreamHandler {
       s3.thenApply(
           _ -> new SecretStore(SecretStore.client(secretId, endpoints.secretsManager()), secretId));
 
-  /** Lambda calls this once per process. */
+  /** Creates the handler. Lambda calls this once per process. */
   public SnapshotHandler() {
     NativeCrypto.install();
     SamLocal.addAdvice(environment);
@@ -119,8 +119,8 @@ public final class SnapshotHandler implements RequestStreamHandler {
       throws InvalidInputException, BackupException, InterruptedException {
     InvocationDeadlines deadlines = invocation.deadlines();
     Receipt receipt = new Backup(dependencies).run(request, deadlines.work(), deadlines.cleanUp());
-    // A retried event publishes the metrics again, because the first run may have failed before it
-    // did.
+    // Publish the metrics even if an earlier attempt at this event had already stored the snapshot.
+    // That attempt may have failed before it published them.
     invocation
         .metrics()
         .writeStored(

@@ -30,14 +30,21 @@ import vaultsnapshot.lambda.check.BucketCheck;
 import vaultsnapshot.lambda.check.SetupReport;
 
 /**
- * Checks that no snapshot is missing or damaged, and that the bucket's settings protect the
- * snapshots. It changes nothing, but stores a record for the next audit.
+ * The backup audit, which checks that no snapshot is missing or damaged, and that the bucket's
+ * settings protect the snapshots. Its only write is a record of its findings, which it stores in S3
+ * for the next audit.
  */
 public final class Audit {
-  /** S3 can take two extra days to apply a lifecycle rule of one day. */
+  /**
+   * The age at which an incomplete multipart upload is reported. The lifecycle rule aborts such
+   * uploads after one day, but S3 can take two extra days to apply it.
+   */
   private static final Duration MAX_UPLOAD_AGE = Duration.ofDays(3);
 
-  /** The time to store the record after the last snapshot was read. */
+  /**
+   * How long before the deadline the audit stops reading snapshots, so that it has time to store
+   * its record.
+   */
   private static final Duration RESERVE = Duration.ofSeconds(10);
 
   private static final String COPY = "replica";
@@ -55,7 +62,8 @@ public final class Audit {
   /**
    * Creates an audit, to be run once. It ends by the catalog's deadline.
    *
-   * @param replica the ARN of the bucket to which S3 should copy the snapshots
+   * @param replica the ARN of the bucket to which S3 should replicate the snapshots; empty without
+   *     replication
    */
   public Audit(SnapshotCatalog catalog, Optional<String> replica, Log log, InstantSource clock) {
     this.replica = replica;
@@ -67,7 +75,8 @@ public final class Audit {
   }
 
   /**
-   * Returns the age of the newest scheduled snapshot. Manual ones don't show that backups run.
+   * Returns the age of the newest scheduled snapshot. Manual snapshots are ignored, because they
+   * don't show that the schedule works.
    *
    * @throws IOException if the bucket couldn't be listed
    */
@@ -92,8 +101,8 @@ public final class Audit {
   }
 
   /**
-   * Like {@link #run()}, but stores nothing. A local test run's record would mark problems as
-   * known, so the next real audit would send no alert.
+   * Runs all checks, but stores no record for the next audit. This is for local test runs, whose
+   * record would mark problems as known, so that the next real audit would send no alert.
    */
   public AuditReport runWithoutRecord() throws IOException, InterruptedException {
     return run(false);
@@ -234,7 +243,8 @@ public final class Audit {
             .filter(known -> known.replica().equals(replica.get()))
             .map(ReplicaCopy::expectedSince)
             .orElse(now());
-    // Record this time first, so that the next audit gets it even if the S3 request fails.
+    // Set the replication status before asking S3, so that the audit's record keeps the start time
+    // even if the request fails.
     copy = Optional.of(new ReplicaCopy(replica.get(), since, ReplicaCopy.State.WAITING));
     copy = Optional.of(ReplicaCopy.check(catalog, folder, replica.get(), since, now()));
     copy.get().problem().ifPresent(problem -> problems.add(COPY, problem));
@@ -254,7 +264,10 @@ public final class Audit {
         .toList();
   }
 
-  /** A defect stays reported until the snapshot is gone, or a later verification passes. */
+  /**
+   * Reports the defect that the snapshot's last verification found, if any. Every audit reports it
+   * again, until the snapshot is gone or a later verification passes.
+   */
   private void reportDefect(AuditedSnapshot snapshot) {
     if (snapshot.defect().orElse("").startsWith(ReadBack.TOO_LARGE)) {
       problems.add(catalog.keyPrefix(), ReadBack.TOO_SLOW);
@@ -264,7 +277,8 @@ public final class Audit {
   }
 
   /**
-   * Reports unrecognized content under the cluster's prefix. Under the snapshot's key, it would
+   * Reports content of the newest snapshot that this version doesn't recognize. The problem's
+   * subject is the cluster's S3 prefix, because with the snapshot's S3 key as its subject, it would
    * count as a new problem every day.
    */
   private void reportUnknown(List<String> content) {

@@ -16,16 +16,18 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 
 /**
- * The state that one backup audit saves for the next. It is stored as JSON, because a listing shows
- * what exists, but not what should exist. Commands read a part of it as {@link LastAudit}.
+ * The state that one backup audit stores in S3, as JSON, for the next. The next audit needs it
+ * because a bucket listing shows what exists, but not what should exist. The CLI reads a part of it
+ * as {@link LastAudit}.
  *
- * @param snapshots all snapshots that existed
- * @param losses deletions that can still be undone
- * @param problems the reported problems
+ * @param snapshots all snapshots that were in the bucket
+ * @param losses the premature deletions of snapshots that are recent enough to be undone in S3
+ * @param problems the identifiers of the reported problems, by which the next audit tells which
+ *     problems are new
  * @param spareKeys all spare keys that existed or are reported missing
- * @param seal the seal entries of the newest snapshot that an audit could read
- * @param unknownContent the unrecognized content of that snapshot
- * @param copy the replication status; absent if the stack has no replica
+ * @param seal the seal's KMS key and key hashes, from the newest snapshot that an audit could read
+ * @param unknownContent the content of that snapshot that the function didn't recognize
+ * @param copy the status of S3 replication; absent if the stack has no replica bucket
  * @param toolVersion the function's version; absent in records that the earliest version wrote
  */
 record AuditRecord(
@@ -42,11 +44,11 @@ record AuditRecord(
   /**
    * A snapshot that an audit has seen.
    *
-   * @param storedAt changes if something replaces the object
+   * @param storedAt when S3 stored the object. A different time shows that the object was replaced
    * @param verifiedAt when an audit last read the snapshot; absent if none has
-   * @param tag the snapshot's retention tag, or the one that it was about to get; absent if its
-   *     retention period hadn't expired
-   * @param defect what the last verification found; absent if the snapshot was good
+   * @param tag the snapshot's retention tag, the tag that it was about to get, or "kept" if it was
+   *     to stay longer; absent if its retention period hadn't expired
+   * @param defect the problem that the last verification found; absent if the snapshot was good
    */
   record AuditedSnapshot(
       String key,
@@ -56,10 +58,11 @@ record AuditRecord(
       Optional<String> defect) {
 
     /**
-     * Returns what is known about a snapshot.
+     * Returns the audit record's entry for a snapshot in the bucket.
      *
-     * @param before what the last audit knew. If something replaced the object since, it must be
-     *     read soon, so it counts as never verified
+     * @param before the snapshot's entry in the previous audit's record. If the S3 object was
+     *     replaced since, the new entry counts as last verified in 1970, so that the snapshot is
+     *     read soon
      */
     static AuditedSnapshot of(ListedSnapshot listed, Optional<AuditedSnapshot> before) {
       return before
@@ -73,7 +76,10 @@ record AuditRecord(
                   Optional.empty()));
     }
 
-    /** Returns the entry for a missing snapshot whose receipt still exists. */
+    /**
+     * Returns the audit record's entry for a snapshot that is missing from the bucket, but whose
+     * receipt still exists.
+     */
     static AuditedSnapshot ofReceipt(SnapshotName name) {
       return new AuditedSnapshot(
           name.key(), name.scheduledAt(), Optional.empty(), Optional.empty(), Optional.empty());
@@ -91,10 +97,10 @@ record AuditRecord(
   }
 
   /**
-   * Snapshots that were deleted too early.
+   * Snapshots that were deleted before their retention period expired.
    *
-   * @param keys empty if the audit's records were deleted too, so that it is unknown what is
-   *     missing
+   * @param keys the snapshots' S3 keys; empty if the audit's records were deleted too, so that it
+   *     is unknown which snapshots are missing
    */
   record Loss(Instant noticedAt, List<String> keys) {}
 
@@ -108,7 +114,7 @@ record AuditRecord(
 
   String toJson() {
     JsonObject json = RecordJson.tree(this);
-    // Earlier versions can't read a record without this field.
+    // Write this unused field, because earlier versions can't read an audit record without it.
     json.add("retentionDays", new JsonObject());
     return json.toString();
   }

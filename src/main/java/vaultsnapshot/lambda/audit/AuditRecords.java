@@ -11,26 +11,30 @@ import vaultsnapshot.core.catalog.SnapshotListing;
 import vaultsnapshot.core.errors.ExplainedException;
 
 /**
- * Reads and stores the records of audits. Each has its own key, because the bucket policy denies
- * overwriting. Backups tag older records, so that they expire.
+ * Reads and stores the JSON records that backup audits leave in S3 for the next audit. Each record
+ * has its own S3 key, because the bucket policy denies overwriting. Backups tag older records, so
+ * that they expire.
  */
 record AuditRecords(SnapshotCatalog catalog, SnapshotListing folder) {
   /**
-   * How long to keep retrying an unreadable record before starting a new history. By then, S3 may
-   * have permanently erased the deleted snapshots that the record could reveal.
+   * How long audits keep trying to read an unreadable previous record before they start a new
+   * history without it. By then, S3 may have permanently erased the deleted snapshots that the
+   * record could reveal.
    */
   private static final Duration MAX_WAIT = Duration.ofDays(7);
 
   /**
    * The state that earlier audits saved.
    *
-   * @param previous the newest record; empty if there is none, or if it can't be read
-   * @param deleted whether something deleted all records, together with the whole prefix
-   * @param mayContinue whether this audit may store a record, which replaces the history
+   * @param previous the newest audit record; empty if there is none, or if it can't be read
+   * @param deleted whether all audit records were deleted, together with the cluster's whole S3
+   *     prefix
+   * @param mayContinue whether this audit may store its own record. False while the previous record
+   *     is unreadable and worth retrying, because audits read only the newest record
    */
   record History(Optional<AuditRecord> previous, boolean deleted, boolean mayContinue) {}
 
-  /** Reads the history, and reports a problem if that fails. */
+  /** Reads the state that earlier audits saved in S3, and reports a problem if that fails. */
   History read(Instant now, ProblemList problems) throws InterruptedException {
     try {
       return new History(readNewest(), wereDeleted(), true);
@@ -59,16 +63,18 @@ record AuditRecords(SnapshotCatalog catalog, SnapshotListing folder) {
   }
 
   /**
-   * Returns whether the whole prefix was deleted. The records are then gone too, but S3 still has a
-   * delete marker for the marker object.
+   * Returns whether all audit records were deleted, as happens when the cluster's whole S3 prefix
+   * is deleted. S3 then still has a delete marker for the object at {@code mark()}, which tells
+   * this apart from a first audit.
    */
   private boolean wereDeleted() throws IOException, InterruptedException {
     return keys().isEmpty() && catalog.bucket().isDeleted(mark());
   }
 
   /**
-   * Returns whether the newest record is older than the limit. If all records were deleted, it was
-   * older than every snapshot that exists now.
+   * Returns whether the newest audit record was stored before {@code limit}. If no record exists,
+   * the oldest snapshot's time is used: records that were deleted with the cluster's whole S3
+   * prefix were older than every snapshot that exists now.
    */
   private boolean isOlderThan(Instant limit) {
     return keys().isEmpty()
@@ -87,14 +93,14 @@ record AuditRecords(SnapshotCatalog catalog, SnapshotListing folder) {
     return catalog.keyPrefix() + "audit/";
   }
 
-  /** Returns the keys of all records, oldest first. */
+  /** Returns the S3 keys of all audit records, oldest first. */
   private List<String> keys() {
     return folder.auditRecords();
   }
 
   /**
-   * Returns the key of a marker object that never expires, so its deletion reveals that the records
-   * were deleted.
+   * Returns the S3 key of a marker object that is stored among the audit records and never expires.
+   * If it has been deleted, someone has deleted the records.
    */
   private String mark() {
     return catalog.auditRecordKey(Instant.EPOCH);

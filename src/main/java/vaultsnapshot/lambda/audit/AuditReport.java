@@ -23,17 +23,15 @@ public record AuditReport(
   /**
    * A problem to fix.
    *
-   * @param subject the key or the setting that has the problem
+   * @param subject the S3 key, S3 prefix or bucket setting that has the problem
    * @param message what is wrong and how to fix it
    */
   public record Problem(String subject, String message) {}
 
-  /** Returns whether the audit found no problem. */
   public boolean passed() {
     return problems.isEmpty();
   }
 
-  /** Returns the report as indented JSON. */
   public String toJson() {
     return RecordJson.printResult("audited", passed(), this);
   }

@@ -24,7 +24,10 @@ final class ProblemList {
     this.log = log;
   }
 
-  /** Marks the {@link #ids} that the last audit reported as not new. */
+  /**
+   * Takes the {@link #ids} of the problems that the last audit reported, so that those problems
+   * don't count as new.
+   */
   void markAsKnown(List<String> ids) {
     known.addAll(ids);
   }
@@ -32,7 +35,8 @@ final class ProblemList {
   /**
    * Adds a problem.
    *
-   * @param message must stay the same as long as the problem does
+   * @param message the problem's description. It must be the same in every audit, or the problem
+   *     counts as new each time
    */
   void add(String subject, String message) {
     // Ignore the request ID in S3's messages, which would make the problem new every time.
@@ -65,7 +69,7 @@ final class ProblemList {
     return List.copyOf(problems.values());
   }
 
-  /** Returns a stable identifier for each problem. */
+  /** Returns an identifier for each problem, which stays the same from one audit to the next. */
   List<String> ids() {
     return List.copyOf(problems.keySet());
   }

@@ -26,13 +26,13 @@ import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
 
 /**
- * Reads stored snapshots and verifies them, least recently verified first. So if an audit runs out
- * of time, the next one continues.
+ * Downloads stored snapshots and verifies them, least recently verified first. If an audit runs out
+ * of time, the next audit therefore continues with the rest.
  */
 final class ReadBack {
   /**
-   * The prefix of the defect message for a snapshot that is too large to read within one audit.
-   * Older records use the same prefix.
+   * The start of the defect message for a snapshot that is too large to read within one audit. The
+   * defect is recognized by this text, also in the audit records of earlier versions.
    */
   static final String TOO_LARGE = "The backup audit can't verify snapshots of this size";
 
@@ -43,8 +43,9 @@ final class ReadBack {
   private static final Duration INTERVAL = Duration.ofDays(30);
 
   /**
-   * The maximum number of due snapshots that one audit reads. With the default settings, daily
-   * audits get through all snapshots older than the interval within a week.
+   * The maximum number of due snapshots that one audit verifies. A snapshot is due if it has a
+   * defect, or hasn't been read for 30 days. With the default settings, daily audits get through
+   * all snapshots older than 30 days within a week.
    */
   private static final int MAX_COUNT = 3;
 
@@ -70,7 +71,9 @@ final class ReadBack {
   }
 
   /**
-   * @param catalog the catalog, whose deadline says when to stop reading
+   * Creates the verifier for one audit.
+   *
+   * @param catalog the cluster's snapshots in S3. Reading stops at this catalog's deadline
    */
   ReadBack(SnapshotCatalog catalog, Log log, InstantSource clock) {
     this.log = log;
@@ -79,17 +82,23 @@ final class ReadBack {
     this.reader = new StoredSnapshotCheck(catalog, Cores.ONE, bytes -> {});
   }
 
-  /** Returns the keys of the snapshots that were read. */
+  /** Returns the S3 keys of the snapshots that were read. */
   List<String> keys() {
     return keys;
   }
 
-  /** Returns a snapshot's seal entries, if it was read and is intact. */
+  /**
+   * Returns the KMS key and the key hashes of a snapshot's seal, if this audit has read the
+   * snapshot and found it intact.
+   */
   Optional<SealEntries> seal(SnapshotName name) {
     return Optional.ofNullable(seals.get(name));
   }
 
-  /** Returns a snapshot's unrecognized content, if it was read and is intact. */
+  /**
+   * Returns the content of a snapshot that this version doesn't recognize, if this audit has read
+   * the snapshot and found it intact.
+   */
   Optional<List<String>> unknownContent(SnapshotName name) {
     return Optional.ofNullable(unknownContent.get(name));
   }
@@ -100,10 +109,10 @@ final class ReadBack {
   }
 
   /**
-   * Reads the snapshots that are due, and the newest one.
+   * Verifies a few snapshots that are due for it, and then the newest snapshot.
    *
    * @param snapshots all snapshots, newest first
-   * @return what is known about each snapshot now
+   * @return an entry for the audit's record for each snapshot, whether it was read or not
    */
   List<AuditedSnapshot> run(List<Candidate> snapshots) throws InterruptedException {
     Instant now = clock.instant();
@@ -129,7 +138,11 @@ final class ReadBack {
     return clock.instant().plusMillis(expectedMillis).isBefore(catalog.bucket().deadline());
   }
 
-  /** Verifies one snapshot. Returns empty if time ran out, but the next audit may have enough. */
+  /**
+   * Verifies one snapshot. Returns empty if time ran out after other snapshots had used some of it,
+   * so that the next audit tries again. If time runs out for the first snapshot, it is reported as
+   * too large.
+   */
   private Optional<AuditedSnapshot> read(Candidate candidate) throws InterruptedException {
     Instant start = clock.instant();
     Optional<String> defect;
@@ -138,7 +151,8 @@ final class ReadBack {
     } catch (IOException | RuntimeException failure) {
       if (clock.instant().isBefore(catalog.bucket().deadline())) {
         log.ifBug("Reading a snapshot failed unexpectedly", failure);
-        // A failed read doesn't disprove damage that an earlier audit found.
+        // Keep reporting damage that an earlier audit found, because a failed read doesn't disprove
+        // it.
         defect =
             candidate
                 .audited()
@@ -166,8 +180,8 @@ final class ReadBack {
     SnapshotName name = candidate.listed().name();
     Optional<BucketObject> version = catalog.find(name);
     if (version.isEmpty()) {
-      // The snapshot expired during the audit, or the 404 came from a gateway. Keep any damage that
-      // was found earlier.
+      // Report no new defect: the snapshot expired during the audit, or the 404 came from a
+      // gateway. Keep any damage that was found earlier.
       return candidate.audited().defect().filter(known -> known.startsWith(LastAudit.DAMAGED));
     }
     SealEntries.Collector seal = new SealEntries.Collector();

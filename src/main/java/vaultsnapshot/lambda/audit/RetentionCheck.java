@@ -28,8 +28,9 @@ import vaultsnapshot.lambda.audit.AuditRecord.Loss;
 /**
  * Checks that each snapshot is retained as long as it should, and no longer.
  *
+ * @param folder the listing of the cluster's S3 prefix
  * @param days the current retention settings. Backups keep snapshots at least this long
- * @param previous what the last audit found
+ * @param previous the record that the last audit stored, if it could be read
  */
 record RetentionCheck(
     SnapshotCatalog catalog,
@@ -44,7 +45,10 @@ record RetentionCheck(
    */
   private static final Duration REPORTED = Duration.ofDays(7);
 
-  /** Checking one expiring snapshot costs up to five S3 requests. */
+  /**
+   * The maximum number of expiring snapshots whose tags one audit checks. Each check costs up to
+   * five S3 requests.
+   */
   private static final int MAX_DUE = 100;
 
   private static final int MAX_NAMED = 5;
@@ -53,9 +57,9 @@ record RetentionCheck(
       " If this was a mistake, undelete the snapshots now (docs/operate/retention.md): S3 may erase them permanently seven days after the deletion. If it was intended, ignore this warning, which stops after seven days.";
 
   /**
-   * Reports deleted snapshots.
+   * Reports snapshots that were deleted before their retention period expired.
    *
-   * @param recordsDeleted whether the records of earlier audits are missing too
+   * @param recordsDeleted whether the records of earlier audits were deleted too
    * @return the deletions that the next audit must report too
    */
   List<Loss> checkLosses(boolean recordsDeleted) {
@@ -94,11 +98,15 @@ record RetentionCheck(
             BRING_BACK);
   }
 
-  /** Finds missing snapshots whose retention period hasn't expired. */
+  /**
+   * Returns the S3 keys of the snapshots that are missing although their retention period hasn't
+   * expired.
+   */
   private List<String> findDeleted(Set<String> existing) {
     Map<SnapshotName, AuditedSnapshot> missing = new HashMap<>();
     for (SnapshotName name : folder.withoutSnapshot()) {
-      // Older snapshots are already covered by the last audit's record.
+      // Count a receipt without a snapshot only if the snapshot may have been stored after the last
+      // audit. That audit's record covers the older snapshots.
       if (previous.isEmpty()
           || name.scheduledAt().plus(EventReader.MAX_DELAY).isAfter(previous.get().finishedAt())) {
         missing.put(name, AuditedSnapshot.ofReceipt(name));
@@ -127,14 +135,18 @@ record RetentionCheck(
     return stay.expiresWith(tag) || !end.isAfter(nextAudit());
   }
 
-  /** Reports tags that let one of the newest snapshots expire. */
+  /**
+   * Reports a problem if one of the newest snapshots, which must never expire, has a tag that lets
+   * S3 delete it.
+   */
   void checkNewest() throws InterruptedException {
     for (SnapshotName name : newest(folder)) {
       problems.check(
           name.key(),
           () -> {
             Optional<String> tag = catalog.retention(name).filter(Tier::isTag);
-            // Lists again, because a backup may have superseded the snapshot during the audit.
+            // List the bucket again before reporting. A backup during the audit may have stored a
+            // newer snapshot, and then tagged this one correctly.
             if (tag.isPresent() && newest(catalog.listFolder()).contains(name)) {
               problems.add(
                   name.key(),
@@ -154,10 +166,10 @@ record RetentionCheck(
   }
 
   /**
-   * Finds out which snapshots may expire before the next audit. Reports those that should have
-   * expired, but never will.
+   * Finds the snapshots whose retention period expires before the next audit. Reports those that
+   * are overdue, but lack the tag that lets S3 delete them.
    *
-   * @return their tags by key
+   * @return the retention tag to record for each snapshot found, by its S3 key
    */
   Map<String, String> checkDue() throws InterruptedException {
     DueSnapshots due = new DueSnapshots(catalog, folder, days);
@@ -166,8 +178,8 @@ record RetentionCheck(
       String key = each.name().key();
       tags.put(key, each.expiryTag());
       if (tags.size() <= MAX_DUE) {
-        // If the tag can't be read, keep the previously recorded one, so that a kept snapshot isn't
-        // recorded as expiring.
+        // Start with the tag from the last audit's record. It stays if S3's tag can't be read now,
+        // so that a snapshot that is being kept isn't recorded as expiring.
         knownTag(key).ifPresent(tag -> tags.put(key, tag));
         problems.check(key, () -> tags.put(key, checkTag(due, each)));
       }
@@ -183,7 +195,11 @@ record RetentionCheck(
         .flatMap(AuditedSnapshot::tag);
   }
 
-  /** Returns the tag that a snapshot can have at the next audit. */
+  /**
+   * Returns the retention tag to record for a snapshot whose period is about to expire or has
+   * expired: the tag that lets S3 delete it, or "kept" if it must outlast the next audit. Reports
+   * the snapshot if its tag is overdue.
+   */
   private String checkTag(DueSnapshots due, Stay stay) throws IOException, InterruptedException {
     Optional<String> tag = catalog.retention(stay.name());
     if (stay.expiresWith(tag)) {
@@ -191,12 +207,13 @@ record RetentionCheck(
     }
     Optional<Instant> known = due.knownEnd(stay, tag);
     if (known.isEmpty()) {
-      // S3 may have just expired the snapshot or a neighbor, so don't record this snapshot as kept.
+      // The snapshot or an adjacent one can't be read, perhaps because S3 has just expired it. That
+      // is no reason to record this snapshot as kept, so use its current or last known tag.
       return tag.or(() -> knownTag(stay.name().key())).orElse(stay.expiryTag());
     }
     Instant end = known.get();
-    // Allow backups a few days to catch up on tagging after an outage or a change of the retention
-    // settings.
+    // Report a missing tag only if backups have had a few days to add it. They need that time to
+    // catch up after an outage or a change of the retention settings.
     Instant limit = folder.newestTimeUpTo(folder.newestTime().minus(DueSnapshots.MAX_DELAY));
     if (end.isBefore(limit)
         && DueSnapshots.days(catalog, folder, limit).orElse(days).equals(days)) {

@@ -8,10 +8,10 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 
 /**
- * The age of the newest snapshot.
+ * The age of the newest scheduled snapshot.
  *
  * @param cluster the name from {@code CLUSTER_NAME}
- * @param newest the newest snapshot; empty if the bucket contains none
+ * @param newest the newest scheduled snapshot; empty if the bucket contains none
  * @param now when the bucket was listed
  */
 public record SnapshotAge(String cluster, Optional<Newest> newest, Instant now) {
@@ -30,7 +30,6 @@ public record SnapshotAge(String cluster, Optional<Newest> newest, Instant now) 
         .orElse(WITHOUT_SNAPSHOT.toSeconds());
   }
 
-  /** Returns the age as indented JSON. */
   public String toJson() {
     JsonObject json = Json.of("status", "measured", "cluster", cluster);
     newest.ifPresent(snapshot -> json.addProperty("newestKey", snapshot.key()));

@@ -23,11 +23,11 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditedSpareKey;
 
 /**
- * Checks that the spare keys are unmodified, and that one of them matches the newest snapshot. It
- * compares hashes, and decrypts nothing.
+ * Checks that the spare keys in S3 are unmodified, and that one of them matches the newest
+ * snapshot. It compares hashes, and decrypts nothing.
  *
- * <p>The audit can't authenticate a spare key, so it remembers each one's hash. Neither function
- * can write or tag objects under that prefix.
+ * <p>The audit can't authenticate a spare key, so it remembers each one's hash. Neither Lambda
+ * function can write or tag objects under the spare keys' S3 prefix.
  */
 final class SpareKeyCheck {
   /**
@@ -57,7 +57,10 @@ final class SpareKeyCheck {
     return List.copyOf(known.values());
   }
 
-  /** Reads each spare key that exists or existed. */
+  /**
+   * Checks each spare key that is in the bucket or in the last audit's record, and reports those
+   * that are missing, modified or about to expire.
+   */
   void checkObjects(Instant now) throws InterruptedException {
     Set<String> keys = new TreeSet<>(known.keySet());
     problems.check(folder.prefix(), () -> keys.addAll(folder.list()));
@@ -131,7 +134,8 @@ final class SpareKeyCheck {
    * keys.
    */
   void checkFit(SealEntries newest) {
-    // A cluster that no longer uses the AWS KMS seal needs no spare key.
+    // Skip the check if there is no intact spare key to compare, or if the cluster no longer uses
+    // the AWS KMS seal and so needs none.
     if (intact.isEmpty() || newest.kmsKeyArn().isEmpty()) {
       return;
     }

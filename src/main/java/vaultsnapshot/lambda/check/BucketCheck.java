@@ -19,7 +19,7 @@ import vaultsnapshot.core.s3.LifecycleRule;
 import vaultsnapshot.core.tasks.Task;
 
 /**
- * Compares the bucket's settings with those of the template.
+ * Compares the bucket's settings with those that the CloudFormation template creates.
  *
  * <p>A setting that lets the newest snapshot expire, or archives it, is {@code FAILED}. Other
  * differences are {@code WARNING}.
@@ -28,7 +28,7 @@ public record BucketCheck(Bucket bucket) {
   private static final String APPLY =
       " If the stack created the bucket, deploy the current template, and revert any changes made outside the stack. CloudFormation's drift detection lists them. If you use your own bucket, configure it as docs/setup/existing-bucket.md describes.";
 
-  /** The condition key of statements that exempt administrators. */
+  /** The IAM condition key by which the bucket policy's Deny statements exempt administrators. */
   private static final String ADMINISTRATORS = "aws:PrincipalArn";
 
   /** The minimum number of days in which a deleted or expired snapshot can be undeleted. */
@@ -76,8 +76,8 @@ public record BucketCheck(Bucket bucket) {
         all.stream()
             .filter(rule -> rule.enabled() && rule.appliesTo(bucket.settings().keyPrefix()))
             .toList();
-    // A DELETE without a version id makes the newest snapshot a noncurrent version. It must not
-    // expire either, so that you can restore it.
+    // A rule that deletes only noncurrent versions is dangerous too. A DELETE without a version ID
+    // makes the newest snapshot a noncurrent version, which must stay so that you can undelete it.
     List<String> dangerous =
         rules.stream()
             .filter(rule -> rule.removesVersions() || rule.archives())
@@ -110,8 +110,8 @@ public record BucketCheck(Bucket bucket) {
       Optional<Integer> found = shortest(own, LifecycleRule::expirationDays);
       Optional<Integer> expected = days.map(tier::days).or(() -> found);
       if (found.isEmpty()) {
-        // Only these two rules are required, because only earlier versions set the other tiers'
-        // tags.
+        // Require a rule only for the hourly and manual tags. Only earlier versions of the function
+        // set the other tiers' tags.
         if (tier == Tier.HOURLY || tier == Tier.MANUAL) {
           differences.add("no rule expires " + tier.tagValue() + " snapshots");
         }
@@ -153,7 +153,10 @@ public record BucketCheck(Bucket bucket) {
     return rules.stream().flatMap(rule -> days.apply(rule).stream()).min(Integer::compareTo);
   }
 
-  /** Returns whether a rule has this action for the cluster's whole prefix. */
+  /**
+   * Returns whether one of the lifecycle rules covers the cluster's whole S3 prefix, and has the
+   * action whose number of days {@code days} reads.
+   */
   private boolean coverAll(
       List<LifecycleRule> rules, Function<LifecycleRule, Optional<Integer>> days) {
     return rules.stream()

@@ -44,13 +44,18 @@ final class BucketPolicy {
             String.valueOf(statement.get("Condition")).contains("\"" + conditionKey + "\""));
   }
 
-  /** A policy can contain one value instead of a list. */
+  /**
+   * Returns the values of a field in an IAM policy, which can hold either a list or a single value.
+   */
   private static Stream<JsonElement> list(JsonObject object, String name) {
     JsonElement value = object.get(name);
     return value instanceof JsonArray array ? array.asList().stream() : Stream.ofNullable(value);
   }
 
-  /** In a pattern, {@code *} stands for any text and {@code ?} for one character. */
+  /**
+   * Returns whether the text matches an action or resource pattern of an IAM policy, in which
+   * {@code *} stands for any text and {@code ?} for one character.
+   */
   private static boolean matches(JsonElement pattern, String text) {
     String expression =
         Stream.of(

@@ -39,7 +39,10 @@ import vaultsnapshot.core.vault.login.VaultToken;
 
 /** Checks everything that a backup needs, and says what to change. Leaves nothing in the bucket. */
 public final class SetupCheck {
-  /** Short, because a user is waiting for the result. */
+  /**
+   * The time limit for the Vault checks, and again for the bucket checks. It is short, because a
+   * user is waiting for the result.
+   */
   private static final Duration TIME_LIMIT = Duration.ofSeconds(45);
 
   private static final String SNAPSHOT_PATH = "sys/storage/raft/snapshot";
@@ -53,22 +56,24 @@ public final class SetupCheck {
   private final RunDependencies dependencies;
   private final List<SetupReport.Check> checks = new ArrayList<>();
 
-  /** Creates a check that can run once. */
+  /** Creates a setup check, which must be run only once. */
   public SetupCheck(RunDependencies dependencies) {
     this.dependencies = dependencies;
   }
 
-  /** Checks the secret, Vault, the bucket and the temporary directory. */
+  /** Checks the Secrets Manager secret, Vault, the bucket and the temporary directory. */
   public SetupReport run(BackupRequest request, Instant deadline, Instant cleanUpDeadline)
       throws InterruptedException {
     add("settings", PASSED, "The event and the environment variables are valid.");
     checkCluster(startRun(request, deadline, cleanUpDeadline));
-    // The bucket has its own time limit, so that a cluster that doesn't respond can't use it up.
+    // Start a new time limit for the bucket checks, because a cluster that doesn't respond may have
+    // used up the first one.
     Run run = startRun(request, deadline, cleanUpDeadline);
     Optional<List<ListedSnapshot>> listing =
         check("bucket: list", run.catalog()::list, _ -> "s3:ListBucket is granted.");
     Optional<ListedSnapshot> newest = listing.flatMap(snapshots -> snapshots.stream().findFirst());
-    // HeadObject returns 404 if the object or the bucket is missing. Listing shows which.
+    // Run the other bucket checks only if listing worked. HeadObject returns 404 both for a missing
+    // object and for a missing bucket, so only the listing proves that the bucket exists.
     if (listing.isPresent()) {
       checkBucket(run.catalog(), newest);
     }
@@ -106,7 +111,8 @@ public final class SetupCheck {
   private void checkVault(Run run, VaultClient vault, ClusterSecret secret)
       throws InterruptedException {
     Optional<ActiveNode> node = check("active node", vault::findActiveNode, SetupCheck::describe);
-    // Warn even if the active node has an IPv4 address, because leadership can change.
+    // Warn about an IPv6 node address even if the active node has an IPv4 address, because another
+    // node can become active.
     if (vault.addresses().stream().anyMatch(SetupCheck::isIpv6)
         && node.map(ActiveNode::address).filter(SetupCheck::isIpv6).isEmpty()) {
       add("IPv6", WARNING, "The function only supports IPv4. Use IPv4 addresses in VaultAddr.");
@@ -141,7 +147,10 @@ public final class SetupCheck {
     return VaultAddressParser.host(address).startsWith("[");
   }
 
-  /** Warns if a token from the secret will stop working. Returns whether its uses are limited. */
+  /**
+   * Returns whether the token comes from the Secrets Manager secret and has a use limit. Also adds
+   * a warning if a token from that secret will stop working for any reason.
+   */
   private boolean isLimited(VaultSession session) throws InterruptedException {
     if (session.token().kind() != VaultToken.Kind.STORED) {
       return false;
@@ -151,7 +160,8 @@ public final class SetupCheck {
       status.problem().ifPresent(problem -> add("token", WARNING, problem));
       return status.isLimited();
     } catch (VaultException refused) {
-      // The next check shows whether the token is invalid, or only lacks this permission.
+      // Report nothing here. The snapshot capability check, which comes next, shows whether the
+      // token is invalid or only may not look itself up.
       return false;
     }
   }
@@ -195,8 +205,8 @@ public final class SetupCheck {
   }
 
   /**
-   * Tests that the bucket rejects overwrites by uploading the newest receipt again, unchanged. The
-   * function couldn't delete a separate test object.
+   * Tests that the bucket rejects overwrites, by uploading the newest receipt again, unchanged. A
+   * separate test object would stay in the bucket, because the function may not delete anything.
    */
   private void checkOverwriting(Bucket bucket, Optional<ListedSnapshot> newest)
       throws InterruptedException {

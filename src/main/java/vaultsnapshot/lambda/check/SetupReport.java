@@ -23,20 +23,24 @@ public record SetupReport(String cluster, String toolVersion, List<Check> checks
     /** Backups work, but you should change the setting. */
     WARNING,
     FAILED,
-    /** This check depends on one that failed or on a backup, or would use up the token. */
+    /**
+     * The check was skipped: an earlier check failed, no backup exists yet, or the check would
+     * exhaust the token's use limit.
+     */
     NOT_TRIED
   }
 
   /**
    * The result of one check.
    *
-   * @param finding the facts found, or what to change
+   * @param finding the message for the user, which says what the check found or what to change
    */
   public record Check(@SerializedName("check") String name, Result result, String finding) {}
 
   /**
    * Returns whether a backup would probably succeed: no check has failed, and the token is known to
-   * be allowed to read snapshots. With a token of limited uses, that stays untried.
+   * be allowed to read snapshots. That permission isn't checked for a token with a use limit, so
+   * the result is then false.
    */
   public boolean passed() {
     return checks.stream().noneMatch(check -> check.result() == Result.FAILED)
@@ -45,7 +49,6 @@ public record SetupReport(String cluster, String toolVersion, List<Check> checks
                 check.name().equals(SNAPSHOT_CAPABILITY) && check.result() == Result.PASSED);
   }
 
-  /** Returns the result as indented JSON. */
   public String toJson() {
     return RecordJson.printResult("checked", passed(), this);
   }

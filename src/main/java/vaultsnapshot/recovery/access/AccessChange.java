@@ -5,29 +5,32 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Who is affected by an access change, as far as that is known.
+ * The details that a plan shows for a change that concerns access: who is affected, as far as that
+ * is known.
  *
- * @param attachments present for a policy
- * @param secretIds the secret IDs that become valid again
+ * @param attachments what the changed policy is attached to; empty if the item isn't a policy
+ * @param secretIds the AppRole secret IDs that become valid again
  */
 public record AccessChange(Optional<Attachments> attachments, List<SecretId> secretIds) {
   public static final AccessChange PLAIN = new AccessChange(Optional.empty(), List.of());
 
   /**
-   * What a policy is attached to now.
+   * What a policy is attached to in the running cluster.
    *
-   * @param counts by kind, such as {@code role}
-   * @param gap why the counts are incomplete
+   * @param counts the number of users, roles, entities and so on that have the policy, by kind,
+   *     such as {@code role}
+   * @param gap the reason why the counts are incomplete; empty if they are complete
    */
   public record Attachments(Map<String, Integer> counts, Optional<Gap> gap) {}
 
   public enum Gap {
-    /** Vault attaches the policy {@code default} to tokens by itself. */
+    /** The policy is {@code default}, which Vault attaches to tokens automatically. */
     DEFAULT_POLICY,
     PERMISSION_DENIED,
     /**
-     * The policy's holders can only be counted in a snapshot: there are too many to read through
-     * the API, or an auth method has an unknown API.
+     * The users, roles, entities and groups that have the policy can only be counted in a snapshot:
+     * there are too many to read through the API, one of them can't be read, or an auth method has
+     * an unknown API.
      */
     NEEDS_SNAPSHOT
   }

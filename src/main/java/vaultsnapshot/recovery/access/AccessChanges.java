@@ -15,7 +15,7 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 public final class AccessChanges {
   private AccessChanges() {}
 
-  /** Finds out who has which policy now. */
+  /** Looks up which users, roles, entities and groups have each policy in the running cluster. */
   @FunctionalInterface
   public interface Holders {
     PolicyHolders in(String namespace) throws IOException, InterruptedException;
@@ -24,10 +24,11 @@ public final class AccessChanges {
   /**
    * Returns the changes that concern access, in the order of {@code paths}.
    *
+   * @param paths the Vault paths of all changed items
    * @param snapshots the snapshots from which the paths come, the oldest first
-   * @param holders is only asked if a policy changes
-   * @param returning the secret IDs that become valid again. Each goes to its role or to its auth
-   *     method
+   * @param holders the lookup of who has each policy, which is only called if a policy changes
+   * @param returning the AppRole secret IDs that become valid again. Each is listed with the change
+   *     of its role, or else with that of its auth method
    */
   public static Map<FullPath, AccessChange> of(
       Collection<FullPath> paths,

@@ -6,16 +6,18 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /**
- * Decides which changes concern access. It looks only at what is touched, and never at the
- * direction: a policy that is restored can deny, and removing a setting can grant access.
+ * Decides which changes concern access, so that a plan can point them out. It looks only at which
+ * path changes, and never at whether access grows or shrinks: a policy that is restored can deny,
+ * and removing a setting can grant access.
  *
  * <p>Judging each setting would require Vault's whole policy engine, and a wrong guess would hide
- * the line that matters.
+ * the change that the user most needs to review.
  */
 final class AccessRule {
   /**
-   * Matches the mounts in which everything concerns access unless it is known to be harmless,
-   * including unknown records.
+   * Matches the paths under {@code auth/}, {@code identity/} and {@code sys/}, and the empty path
+   * of a namespace itself. Every change there concerns access, even to an unrecognized storage
+   * record, unless it matches {@code HARMLESS}.
    */
   private static final Pattern GUARDED = Pattern.compile("(?s)((auth|identity|sys)/.*)?");
 
@@ -40,8 +42,10 @@ final class AccessRule {
   private AccessRule() {}
 
   /**
-   * Returns whether a change at a complete path concerns access, as far as this snapshot knows the
-   * path.
+   * Returns whether a change at a Vault path concerns access. Returns false for a path in a secrets
+   * engine that this snapshot doesn't have.
+   *
+   * @param path the item's Vault path, including its namespace
    */
   static boolean concerns(SnapshotMounts snapshot, String path) {
     String name = nameInNamespace(snapshot, path);

@@ -13,11 +13,13 @@ import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.http.VaultException;
 
 /**
- * Asks the API who has which policy, so that recovering a policy needs no snapshot of the cluster.
+ * Counts the users, roles, entities and groups that have each policy by reading them through
+ * Vault's API, so that recovering a policy needs no snapshot of the running cluster.
  */
 public final class LiveHolders {
   /**
-   * Reading each user, role, entity or group costs one request while the user waits for the plan.
+   * The maximum number of users, roles, entities and groups to read through the API. Each costs one
+   * request while the user waits for the plan.
    */
   private static final int MAX_HOLDERS = 1_000;
 
@@ -33,14 +35,17 @@ public final class LiveHolders {
   private final DataApi api;
   private final PolicyHolders holders = new PolicyHolders();
 
-  /** Maps each policy holder's full API path to its path relative to its mount. */
+  /** Maps the API path of each user, role, entity and group to its path relative to its mount. */
   private final Map<String, String> names = new TreeMap<>();
 
   private LiveHolders(DataApi api) {
     this.api = api;
   }
 
-  /** Reads who holds each policy in the API's namespace. A denied read is no error. */
+  /**
+   * Counts who has each policy in the namespace of {@code api}. If the token may not read
+   * something, the counts are marked as incomplete instead of failing.
+   */
   public static PolicyHolders read(DataApi api) throws IOException, InterruptedException {
     LiveHolders live = new LiveHolders(api);
     live.listAll();
@@ -87,7 +92,8 @@ public final class LiveHolders {
       if (api.answerTo(path).status() != 500) {
         throw failure;
       }
-      // A role with a damaged record must not stop the recovery of a policy.
+      // Vault responds with 500 for a role whose storage record is damaged. That must not stop the
+      // recovery of a policy, so only mark the counts as incomplete.
       holders.miss(AccessChange.Gap.NEEDS_SNAPSHOT);
       return Json.of();
     }

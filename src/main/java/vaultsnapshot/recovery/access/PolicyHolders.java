@@ -29,15 +29,15 @@ public final class PolicyHolders {
   private static final List<String> FIELDS =
       List.of("token_policies", "policies", "Policies", "allowed_policies", "value");
 
-  /** For each policy, how many holders of each kind it has. */
+  /** For each policy, how many users, roles, entities and so on have it, by kind. */
   private final Map<String, Map<String, Integer>> counts = new HashMap<>();
 
-  /** Why some holders weren't counted. */
+  /** The reason why the counts are incomplete; empty if they are complete. */
   private Optional<AccessChange.Gap> gap = Optional.empty();
 
   PolicyHolders() {}
 
-  /** Reads who holds each policy in a namespace from a fresh snapshot. */
+  /** Counts who has each policy of a namespace, using a fresh snapshot of the running cluster. */
   public static PolicyHolders in(SnapshotMounts current, String namespace) throws IOException {
     PolicyHolders holders = new PolicyHolders();
     if (current.namespace(namespace).isEmpty()) {
@@ -71,9 +71,9 @@ public final class PolicyHolders {
   }
 
   /**
-   * Counts one holder.
+   * Adds a user, role, entity or group to the counts of the policies that it has.
    *
-   * @param name the holder's path below its auth method, or below {@code identity/}
+   * @param name its path below its auth method, or below {@code identity/}
    */
   synchronized void add(String name, JsonObject fields) {
     FIELDS.stream()

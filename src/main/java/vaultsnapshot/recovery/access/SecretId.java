@@ -23,15 +23,15 @@ import vaultsnapshot.recovery.snapshot.items.RecordType;
 /**
  * The details of an AppRole secret ID that are safe to print, because they can't be used to log in.
  *
- * @param role the path of its role
- * @param metadata such as {@code host=web1}; empty without any
+ * @param role the Vault path of the secret ID's role
+ * @param metadata the secret ID's metadata, such as {@code host=web1}; empty if it has none
  */
 public record SecretId(String role, String accessor, String metadata, String createdAt) {
   /**
-   * Reads the secret IDs that haven't expired, the oldest first.
+   * Reads a snapshot's AppRole secret IDs that haven't expired, the oldest first.
    *
-   * @param folders the storage prefixes of the AppRole methods to search
-   * @param isWanted selects secret IDs by their storage keys
+   * @param folders the storage prefixes of the AppRole auth methods to search
+   * @param isWanted the filter that selects secret IDs by their storage keys
    */
   public static List<SecretId> in(
       OpenSnapshot snapshot, List<String> folders, Predicate<String> isWanted, Instant now)
@@ -76,7 +76,10 @@ public record SecretId(String role, String accessor, String metadata, String cre
             .orElse("an unknown time"));
   }
 
-  /** Go's zero time, in the year 1, stands for "never". */
+  /**
+   * Returns whether a secret ID has expired by {@code now}. For a secret ID that never expires,
+   * Vault stores Go's zero time, which is in the year 1.
+   */
   public static boolean hasExpired(ItemPart secretId, Instant now) {
     return Json.text(secretId.fields(), "expiration_time")
         .map(Instant::parse)

@@ -1,6 +1,6 @@
 /**
- * Says which changes of {@code recover}, {@code undo} and {@code restore} concern access, and whom.
- * Start reading at {@link vaultsnapshot.recovery.access.AccessRule}.
+ * Finds the changes of {@code recover}, {@code undo} and {@code restore} that concern access, and
+ * who is affected by them. Start reading at {@link vaultsnapshot.recovery.access.AccessRule}.
  */
 @NullMarked
 package vaultsnapshot.recovery.access;

@@ -7,16 +7,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The ways in which a write can extend access.
+ * The ways in which a write can give someone more access. {@code WriteOrder} uses them to find the
+ * grants that must wait for a removal of access.
  *
- * @param attached the policies and group IDs that can get more holders
- * @param widened the policies and group IDs whose holders can get more rights
+ * @param attached the policies that the write can attach to someone, and the IDs of the groups to
+ *     which it can add members
+ * @param widened the policies, and the IDs of the entities and groups, that can grant more rights
+ *     after the write
  */
 public record AccessGain(Set<String> attached, Set<String> widened) {
   private static final String ANY = "*";
   public static final AccessGain NONE = new AccessGain(Set.of(), Set.of());
 
-  /** For a write that enables a login whose policies aren't known. */
+  /**
+   * The gain of a write that could attach any policy, such as one that enables an entity or adds an
+   * alias.
+   */
   public static final AccessGain ANY_POLICY = attaching(Set.of(ANY));
 
   public static AccessGain attaching(Set<String> policies) {

@@ -3,7 +3,8 @@ package vaultsnapshot.recovery.apply;
 import vaultsnapshot.core.errors.ExplainedException;
 
 /**
- * An item was written, but a further request failed. The message has the command that repairs it.
+ * Thrown if an item was written, but a further request that it needs has failed. The message
+ * contains the command that repairs the item.
  */
 public final class FollowUpFailed extends ExplainedException {
   public FollowUpFailed(String message) {

@@ -3,9 +3,15 @@ package vaultsnapshot.recovery.apply;
 import java.io.IOException;
 import java.util.List;
 
-/** What the command's own token may do before the first write. */
+/**
+ * Looks up the permissions that the operator's token, which runs the command, has before the plan's
+ * first write.
+ */
 public interface OperatorRights {
-  /** Returns the steps with {@link WriteStep#isDenied} set. A partly denied one can be split. */
+  /**
+   * Returns all steps, with {@link WriteStep#isDenied} set on those for which the token lacks a
+   * permission. A step that is only partly denied may be split in two.
+   */
   List<WriteStep> markDenied(List<WriteStep> steps) throws IOException, InterruptedException;
 
   PolicySources sources() throws IOException, InterruptedException;

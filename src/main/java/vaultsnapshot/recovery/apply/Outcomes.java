@@ -16,11 +16,17 @@ import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
-/** What is known about each path of a running plan. Several threads of a step report to it. */
+/**
+ * Tracks the result for each item path while a plan is applied. It is thread-safe, because a step
+ * can write its items in parallel.
+ */
 final class Outcomes {
   private final IntConsumer progress;
 
-  /** For each path that isn't written yet, how many successes it still needs. */
+  /**
+   * For each item path that isn't completely written yet, the number of its steps that still have
+   * to succeed.
+   */
   private final Map<FullPath, Integer> open = new HashMap<>();
 
   private final List<FullPath> written = new ArrayList<>();
@@ -72,7 +78,10 @@ final class Outcomes {
     counts.remove(path, 0);
   }
 
-  /** Keeps only a path's first failure, because later ones are its consequences. */
+  /**
+   * Records why the paths have failed. Only a path's first reason is kept, because later failures
+   * are its consequences.
+   */
   synchronized void fail(Collection<FullPath> paths, Note reason) {
     paths.forEach(path -> failures.putIfAbsent(path, reason));
   }

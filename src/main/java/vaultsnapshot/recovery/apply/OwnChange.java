@@ -1,10 +1,12 @@
 package vaultsnapshot.recovery.apply;
 
 /**
- * What a step does to the entity of the command's own token, or to one of its groups.
+ * A policy or group membership that a step adds to or removes from the entity of the operator's
+ * token, or one of that entity's groups.
  *
- * @param holder the ID of that entity or group
- * @param target the name of a policy, or the ID of a group
+ * @param holder the ID of the entity or group that changes
+ * @param target the name of the policy that it gains or loses, or the ID of the group that it joins
+ *     or leaves
  */
 public record OwnChange(String holder, Kind kind, String target) {
   public enum Kind {

@@ -1,42 +1,72 @@
 package vaultsnapshot.recovery.apply;
 
 /**
- * The order of writes. Access is taken away first and granted last, so an interrupted run never
- * gives anyone access beyond what they had before it or would have after it. No order can guarantee
- * that for every deny rule or overlapping glob.
+ * The phases in which a plan's steps are applied, in order. Access is taken away first and granted
+ * last, so an interrupted run never gives anyone access beyond what they had before it or would
+ * have after it. No order can guarantee that for every deny rule or overlapping glob.
  */
 public enum Phase {
-  /** The pause changes all its records atomically, so they need no order. */
+  /**
+   * Writes storage records while clients are paused. They all change atomically, so they need no
+   * order among themselves.
+   */
   PAUSE,
-  /** Only reads: checks that the targets of the access phases are still as planned. */
+  /**
+   * Writes nothing, but checks that the items whose access will change are still as they were when
+   * the plan was made.
+   */
   CHECK,
-  /** Disables entities, removes members and aliases, and detaches policies whose text changes. */
+  /**
+   * Takes access away: disables entities, removes group members and aliases, and detaches policies
+   * whose text will change.
+   */
   REVOKE,
-  /** Roles that change only their policies, and gain none whose text changes. */
+  /**
+   * Writes the auth method roles of which only the list of policies changes, unless they gain a
+   * policy whose text the plan changes too.
+   */
   ROLE_POLICIES,
-  /** Mounts, settings, secrets, keys, CAs and repairs, at the paths that their mounts have now. */
+  /**
+   * Writes mounts, settings, secrets, keys and CAs, and sends repair requests. A mount that the
+   * plan moves is still at its current path in this phase.
+   */
   DATA,
   /**
-   * Policies refer to mounts by path, so mounts must be moved back before access is granted again.
+   * Moves mounts back to their old paths. Policies refer to mounts by path, so this must happen
+   * before access is granted again.
    */
   MOVES,
-  /** Quotas, which need their mounts at the old paths, and the rest of {@code sys/}. */
+  /**
+   * Writes quotas and other settings in {@code sys/}. This follows the mount moves, because a quota
+   * refers to its mount by the path that it is moved back to.
+   */
   SYSTEM,
   POLICIES,
   /**
-   * Gives the operator's entity and groups the policies that they gain, usually as a final list.
+   * Attaches the policies that the operator's own entity and groups gain, so that the operator has
+   * them for the later phases. Usually the same request also detaches the policies that they lose.
    */
   OWN_GROUPS,
-  /** The policies that {@link #OWN_GROUPS} detaches. */
+  /**
+   * Writes the text of the policies that {@link #OWN_GROUPS} has detached from the operator's
+   * entity and groups.
+   */
   DETACHED_POLICIES,
-  /** Checks and data with access changes, if they need rights that the operator regains. */
+  /**
+   * Runs the checks and data writes that had to wait until the operator's token regained a
+   * permission. This phase is used if at least one of them concerns access. Otherwise the writes
+   * wait for {@code DEFERRED_DATA}.
+   */
   DEFERRED_ACCESS,
   /**
-   * Policy writes that need rights that the operator regains, or must follow {@link
-   * #DEFERRED_ACCESS}.
+   * Writes the policies that had to wait until the operator's token regained a permission, and the
+   * policies that must follow the access changes in {@link #DEFERRED_ACCESS}.
    */
   DEFERRED_POLICIES,
-  /** Adds the operator to groups that the next phase neither creates nor narrows. */
+  /**
+   * Adds the operator to groups early, unless {@code IDENTITIES} has yet to create one of those
+   * groups or to remove a policy from it.
+   */
   OWN_MEMBERS,
   /** Creates entities and groups, and writes their names, metadata and final policies. */
   IDENTITIES,
@@ -44,12 +74,21 @@ public enum Phase {
   ROLES,
   /** Adds or moves aliases, and enables entities. */
   LOGINS,
-  /** Other data that needs rights that the operator regains. */
+  /**
+   * Runs the data writes that had to wait until the operator's token regained a permission, if none
+   * of them concerns access.
+   */
   DEFERRED_DATA,
-  /** Writes that could lock out the command itself. See {@link WriteOrder}. */
+  /**
+   * Runs the writes that could take permissions from the operator's own token, and on which no
+   * other write depends. See {@link WriteOrder}.
+   */
   OWN_ACCESS;
 
-  /** Returns whether this phase is only safe after all earlier access changes have succeeded. */
+  /**
+   * Returns whether this phase's steps are skipped after an access change or mount move has failed
+   * in their namespace. Such steps are only safe if all earlier access changes have succeeded.
+   */
   boolean canBeBlocked() {
     return switch (this) {
       case PAUSE, CHECK, DATA, MOVES, SYSTEM, DEFERRED_ACCESS, DEFERRED_DATA -> false;

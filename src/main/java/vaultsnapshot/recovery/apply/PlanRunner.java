@@ -21,22 +21,28 @@ import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Runs the steps of an approved plan, phase by phase. A failed access change or mount move blocks
- * the later access phases of its namespace, but never data. A failed pause ends the run.
+ * Runs the steps of an approved plan, phase by phase. After an access change or a mount move has
+ * failed, the later access changes in its namespace are skipped, but data is still written. A
+ * failed pause ends the run.
  */
 public final class PlanRunner {
   private final WritePlan plan;
   private final Polling polling;
   private final Outcomes outcomes;
 
-  /** By namespace: the failed paths that block its later access phases. */
+  /**
+   * For each namespace, the paths of the failed access changes and mount moves, because of which
+   * its later access changes are skipped.
+   */
   private final Map<String, NavigableSet<FullPath>> blockers = new HashMap<>();
 
   private final Set<String> namespacesWithBlockedSteps = new TreeSet<>();
   private RunResult ofPause = RunResult.of(RunResult.Status.COMPLETE);
 
   /**
-   * @param progress receives the number of written paths
+   * Creates a runner for one plan.
+   *
+   * @param progress the callback that receives the number of items written so far
    */
   public PlanRunner(WritePlan plan, Polling polling, IntConsumer progress) {
     this.plan = plan;
@@ -45,7 +51,8 @@ public final class PlanRunner {
   }
 
   /**
-   * Returns what became of the plan's changes. If it throws, {@link #result} tells how far it got.
+   * Applies the plan, and returns which changes were written and which failed. If this throws,
+   * {@link #result} tells how far it got.
    */
   public RunResult run(PauseWriter pause) throws IOException, InterruptedException {
     for (WriteStep step : stepsIn(Phase.PAUSE)) {
@@ -88,7 +95,10 @@ public final class PlanRunner {
     return blockers.computeIfAbsent(namespace, _ -> new TreeSet<>());
   }
 
-  /** The steps of one phase are safe in any combination, so they don't block each other. */
+  /**
+   * Runs the steps of one phase. They are safe in any combination, so a failure among them blocks
+   * only later phases.
+   */
   private void run(Phase phase) throws IOException, InterruptedException {
     List<WriteStep> attempted = new ArrayList<>();
     for (WriteStep step : stepsIn(phase)) {
@@ -121,7 +131,8 @@ public final class PlanRunner {
     StepWriter writer = new StepWriter(step, outcomes, plan.ping(), polling);
     try {
       step.body().accept(writer);
-      // A step that streams its items never reports one that has disappeared since planning.
+      // Fail the paths for which the step reported no result. A step that streams its items never
+      // reaches one that has disappeared since planning.
       writer.failRest(Problem.ERROR.note(ChangedSincePlan.MESSAGE));
     } catch (ExplainedException failure) {
       writer.failRest(Problem.ERROR.note(failure.getMessage()));

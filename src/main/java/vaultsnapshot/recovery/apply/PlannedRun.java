@@ -8,8 +8,8 @@ import vaultsnapshot.recovery.saved.Replannable;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /**
- * A plan of {@code recover} or {@code undo}. To apply it, give its writes to a {@link PlanRunner},
- * and that result to {@link #conclude}.
+ * A planned {@code recover} or {@code undo}. To apply it, run {@code writes()} with a {@link
+ * PlanRunner}, and pass the runner's result to {@link #conclude}.
  */
 public interface PlannedRun<R> extends Replannable<R> {
   WritePlan writes();
@@ -20,12 +20,20 @@ public interface PlannedRun<R> extends Replannable<R> {
    */
   Optional<PausePlan> pause() throws IOException, InterruptedException;
 
-  /** Returns the snapshot that the data comes from. */
+  /** Returns the older snapshot, from which the data is recovered. */
   OpenSnapshot source();
 
-  /** Frees the disk for the snapshots of a pause. The run can't be planned again afterwards. */
+  /**
+   * Deletes the local copy of the running cluster's snapshot, to free disk space for the snapshots
+   * that a pause takes. The run can't be planned again afterwards.
+   */
   void deleteClusterSnapshot() throws IOException;
 
-  /** Completes the runner's result with what the plan has skipped, or with a fresh comparison. */
+  /**
+   * Returns the command's final result. {@code recover} adds the items that the plan has skipped,
+   * and {@code undo} verifies the writes against a fresh snapshot.
+   *
+   * @param ofWrites the result of the {@code PlanRunner}
+   */
   RunResult conclude(RunResult ofWrites) throws IOException, InterruptedException;
 }

@@ -10,12 +10,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The names of the operator's policies, and the token, entity or group that each comes from. Policy
- * documents aren't evaluated, so a lockout is only certain once nothing but {@code default} is
- * left.
+ * The names of the operator's policies, and the token, entity or group that each comes from. This
+ * is used to predict whether a plan locks the operator out. Policy texts aren't evaluated, so a
+ * lockout is only certain once no policy but {@code default} is left.
  *
- * @param policies the policies of each entity and group that could be read, by its ID
- * @param parents the groups of which each entity and group is a direct member
+ * @param policies the policy names of the operator's entity and groups, by entity or group ID. An
+ *     entity or group that couldn't be read is missing
+ * @param parents the IDs of the groups of which each entity and group is a direct member, by entity
+ *     or group ID
  */
 public record PolicySources(
     List<String> tokenPolicies,
@@ -24,10 +26,14 @@ public record PolicySources(
     Map<String, Set<String>> parents) {
   public static final PolicySources UNKNOWN = new PolicySources(List.of(), "", Map.of(), Map.of());
 
-  /** Returns the step that detaches the token's last policy, unless it is the final step. */
+  /**
+   * Returns the step after which the operator's token has no policy left but {@code default}.
+   * Returns empty if there is none, or if it is the final step and so harmless.
+   */
   Optional<WriteStep> findLockout(List<WriteStep> ordered) {
     if (!mayHaveRights()) {
-      // The token's rights come from the default policy, which stays attached.
+      // The token has only the default policy to begin with. That policy stays attached, so no step
+      // can lock the token out.
       return Optional.empty();
     }
     PolicySources current = this;

@@ -6,8 +6,9 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.IoRunnable;
 
 /**
- * Reads the target of a write. The same read decides whether to write, and afterwards what the
- * write has done: Vault can apply a request and still return an error, or no response at all.
+ * Reads the item that a write changes, and says whether it is still as planned, already as wanted,
+ * or neither. It is called before the write to decide whether to write, and afterwards to learn the
+ * result, because Vault can apply a request and still return an error, or no response at all.
  */
 @FunctionalInterface
 public interface Probe {
@@ -18,25 +19,28 @@ public interface Probe {
 
   sealed interface Reading {}
 
-  /** The item has the wanted state. */
+  /** The item already has the state that the plan wants it to have. */
   record Done() implements Reading {}
 
   /**
-   * The item is as the plan saw it.
+   * The item is still as it was when the plan was made, so it needs to be written.
    *
-   * @param write uses this read for check-and-set, where Vault has that
+   * @param write the action that writes the item. Where Vault supports check-and-set, it uses the
+   *     version from this read
    */
   record Pending(IoRunnable write) implements Reading {}
 
   /**
    * The item matches neither the state that the plan saw nor the wanted state.
    *
-   * @param explanation sentences on how it differs from the wanted one, or empty
+   * @param explanation sentences for the user on how the item differs from the wanted state; may be
+   *     empty
    */
   record Changed(String explanation) implements Reading {}
 
   /**
-   * Returns a probe that takes a successful response as proof, and reads back only after an error.
+   * Wraps a probe, which reads an item before and after its write, so that a successful write isn't
+   * read back. The item is read again only if the write returned an error.
    */
   static Probe trusting(Probe probe) {
     AtomicBoolean isAccepted = new AtomicBoolean();
@@ -52,7 +56,10 @@ public interface Probe {
     };
   }
 
-  /** Returns a probe for a request whose effect the API doesn't show. */
+  /**
+   * Returns a probe for a request whose effect can't be read through Vault's API. The request is
+   * always sent, and counts as done if Vault accepts it. After an error, its effect is unknown.
+   */
   static Probe blind(IoRunnable request) {
     AtomicBoolean isSent = new AtomicBoolean();
     return trusting(() -> {

@@ -18,13 +18,21 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Makes the writes of one step, and records what each has done. It accepts only that step's paths.
+ * Performs the writes of one plan step, and records the result of each. It rejects any item path
+ * that the step doesn't list.
  */
 public final class StepWriter {
-  /** An OpenBao standby serves reads itself, and shows a write a moment later. */
+  /**
+   * How long to wait for a write to become visible. An OpenBao standby serves reads itself, and
+   * shows a write only a moment later.
+   */
   public static final Duration STANDBY_DELAY = Duration.ofSeconds(2);
 
-  /** If thousands of writes are rejected, waiting for each to show up anyway would take hours. */
+  /**
+   * The number of failed items after which the runner no longer waits to see whether a write that
+   * returned an error took effect anyway. If thousands of writes are rejected, waiting for each
+   * would take hours.
+   */
   private static final int PATIENT_FAILURES = 20;
 
   private final List<FullPath> paths;
@@ -42,15 +50,20 @@ public final class StepWriter {
     this.polling = polling;
   }
 
-  /** Makes one write for all changes of the step. Returns whether it has succeeded. */
+  /**
+   * Performs a single write that covers all of the step's changes. Returns whether it has
+   * succeeded.
+   */
   public boolean attempt(Probe probe) throws IOException, InterruptedException {
     return attempt(paths, probe);
   }
 
   /**
-   * Writes one item if it is still as planned. Returns whether it has the wanted state afterwards.
+   * Writes one item, unless it has changed since the plan was made. Returns whether it has the
+   * wanted state afterwards.
    *
-   * @throws IOException in an outage, so that thousands of writes don't each have to time out
+   * @throws IOException if Vault no longer responds. This ends the run, so that thousands of writes
+   *     don't each have to time out
    */
   public boolean attempt(FullPath path, Probe probe) throws IOException, InterruptedException {
     return attempt(List.of(listed(path)), probe);
@@ -91,7 +104,8 @@ public final class StepWriter {
     boolean wasAccepted = error.isEmpty() || accepted.any();
     Probe.Reading after = readBack(probe, error, wasAccepted);
     boolean showsEffect = !(after instanceof Probe.Pending);
-    // After an accepted request, the old state proves nothing, because a standby can be lagging.
+    // If Vault accepted a request but the item still has its old state, leave the write's effect
+    // unknown, because the read may have come from a lagging standby.
     if (showsEffect || !wasAccepted) {
       outcomes.readBack(items, showsEffect);
     }
@@ -112,7 +126,8 @@ public final class StepWriter {
       } else if (wasAccepted && isPatient) {
         polling.until(STANDBY_DELAY, () -> !(probe.read() instanceof Probe.Pending));
       }
-      // The last read also reports the errors that polling ignores.
+      // Read once more outside the polling, which ignores errors, so that a failing read is
+      // reported.
       return probe.read();
     } catch (ExplainedException unreadable) {
       throw error.orElseGet(() ->
@@ -131,12 +146,18 @@ public final class StepWriter {
             : "Vault accepted the write, but the item still differs from the snapshot. A standby may be lagging, or another client may have changed the item back. Run the command again.");
   }
 
-  /** Returns whether the path belongs to this step, which can be one part of a split step. */
+  /**
+   * Returns whether this step should write the item at the path. A step that was split has only
+   * some of its original paths.
+   */
   public boolean includes(FullPath path) {
     return allowed.contains(path);
   }
 
-  /** Returns whether a write at that path has failed, and if so, gives up the rest of this step. */
+  /**
+   * Returns whether the write of {@code prerequisite} has failed. If so, this step's remaining
+   * items are marked as failed too.
+   */
   public boolean isBlockedBy(FullPath prerequisite) {
     boolean hasFailed = outcomes.hasFailed(prerequisite);
     if (hasFailed) {
@@ -145,12 +166,19 @@ public final class StepWriter {
     return hasFailed;
   }
 
-  /** Sets the advice to show if the item fails and running the command again won't repair it. */
+  /**
+   * Sets the advice to show if the item's write doesn't finish, for cases that running the command
+   * again wouldn't repair.
+   */
   public void ifUnfinished(FullPath path, Note remedy) {
     outcomes.remedy(listed(path), new Outcomes.Remedy(remedy, true));
   }
 
-  /** Like {@link #ifUnfinished}, unless the item turns out to be untouched. */
+  /**
+   * Sets the advice to show if the item's write doesn't finish, and may have partly changed the
+   * item. Unlike with {@link #ifUnfinished}, it isn't shown for an item that is known to be
+   * untouched.
+   */
   public void ifPartlyWritten(FullPath path, Note remedy) {
     outcomes.remedy(listed(path), new Outcomes.Remedy(remedy, false));
   }
@@ -159,13 +187,19 @@ public final class StepWriter {
     outcomes.withdrawRemedy(listed(path));
   }
 
-  /** Reports that a written item doesn't work yet. Later steps still run. */
+  /**
+   * Reports that an item was written, but needs a manual repair before it works. Later steps still
+   * run.
+   */
   public void needsRepair(FullPath path, String message) {
     outcomes.remark(
         new Skip(listed(path), Skip.Category.NEEDS_REPAIR, Problem.ERROR.note(message)));
   }
 
-  /** Reports omissions that only reading the item back has shown. */
+  /**
+   * Reports parts of a written item that weren't recovered, which only became known when the item
+   * was read back.
+   */
   public void omitted(FullPath path, List<Note> notes) {
     if (!notes.isEmpty()) {
       outcomes.remark(new Skip(listed(path), Skip.Category.OMITTED, notes));

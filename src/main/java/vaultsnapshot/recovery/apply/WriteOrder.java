@@ -8,15 +8,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Sorts steps by phase, and keeps the planner's order within each. It departs from the phases so
- * that no write costs the operator a right that a remaining write needs:
+ * Sorts a plan's steps by phase, and keeps the planner's order within each phase. Two kinds of step
+ * move to a later phase, so that the operator's token keeps the permissions that the remaining
+ * writes need.
  *
- * <ul>
- *   <li>A step that could take rights away is delayed until just before the first grant that
- *       depends on it.
- *   <li>A step that the token may not write yet follows those that could return its rights.
- *       Removals, role detachments and mount moves never wait, because every grant depends on them.
- * </ul>
+ * <p>A step that could take permissions from that token is delayed to the end, or until just before
+ * the first step whose grant of access is only safe after it.
+ *
+ * <p>A step that the token isn't allowed to write yet follows the steps that could return its
+ * permissions. Removals of access, changes to only a role's policies, and mount moves never wait
+ * for this reason, because every grant depends on them.
  */
 final class WriteOrder {
   private static final Comparator<WriteStep> ORDER =
@@ -37,18 +38,21 @@ final class WriteOrder {
   static List<WriteStep> of(List<WriteStep> steps, PolicySources sources) {
     WriteOrder order = new WriteOrder(steps);
     List<WriteStep> sorted = new ArrayList<>(steps);
-    // Steps that are deferred to one phase keep the order of their original phases.
+    // Sort once before steps are moved to later phases, so that steps that end up in the same phase
+    // keep the order of their original phases.
     sorted.sort(ORDER);
     sorted.replaceAll(step -> step.in(order.earliestPhase(step)));
     sorted.sort(ORDER);
-    // Backwards, because a dependent grant can itself be delayed.
+    // Delay the steps that could lock the operator out, starting with the last. Each moves to just
+    // before the first grant that depends on it, and that grant may itself have been delayed.
     for (int i = sorted.size() - 1; i >= 0; i--) {
       if (sorted.get(i).lockout().isPresent()) {
         sorted.set(i, delay(sorted.get(i), sorted));
       }
     }
     sorted.sort(ORDER);
-    // Nothing depends on the steps of the last phase, so any of them can be the last write.
+    // If a step takes the token's last policy away, make it the very last write. That is only safe
+    // for a step in the last phase, because nothing depends on those.
     Optional<WriteStep> lockout = sources.findLockout(sorted);
     if (lockout.isPresent() && lockout.get().phase() == Phase.OWN_ACCESS) {
       sorted.remove(lockout.get());

@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 
 /** Everything that a run will write. The plan that the user reviews is derived from its steps. */
 public final class WritePlan {
-  /** The path under which a plan lists the problems of the command's own token. */
+  /** The pseudo item path under which a plan lists problems with the operator's own token. */
   public static final FullPath OWN_TOKEN = new FullPath("auth/token/lookup-self");
 
   private final List<WriteStep> unordered;
@@ -29,8 +29,11 @@ public final class WritePlan {
   private final Plan plan;
 
   /**
-   * @param pause the records of the step in {@link Phase#PAUSE}
-   * @param ping fails if the node that gets the writes doesn't respond at all
+   * Creates a plan, and sorts its steps by phase.
+   *
+   * @param pause the storage records that the step in {@link Phase#PAUSE} writes
+   * @param unchanged the number of compared items that need no write
+   * @param ping a request that fails if the Vault node that gets the writes doesn't respond at all
    */
   public WritePlan(
       List<WriteStep> steps,
@@ -61,8 +64,9 @@ public final class WritePlan {
   }
 
   /**
-   * Returns the plan in an order that the operator's token can finish, or with a blocker if a
-   * lockout is certain. It asks the cluster only if a step concerns that token.
+   * Returns this plan with its steps in an order that the operator's token can finish. If the token
+   * is certain to be locked out in any case, the returned plan has a blocker that prevents applying
+   * it. The cluster is only queried if a step changes that token's permissions.
    */
   public WritePlan fittedTo(OperatorRights rights) throws IOException, InterruptedException {
     boolean mayGain = unordered.stream().anyMatch(WriteStep::mayReturnOwnRights);
@@ -95,7 +99,7 @@ public final class WritePlan {
         unordered);
   }
 
-  /** Steps that share a change show it once. */
+  /** Returns the changes of all steps. A change that several steps share is listed once. */
   private static List<PlannedChange> changesOf(List<WriteStep> steps) {
     Set<PlannedChange> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     return steps.stream().flatMap(step -> step.changes().stream()).filter(seen::add).toList();

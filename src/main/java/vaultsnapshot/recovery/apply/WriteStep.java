@@ -9,15 +9,19 @@ import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Requests, together with the changes that show them in the plan. A change can take several steps,
- * and is written once all of them have succeeded.
+ * One step of a plan: requests to Vault, together with the changes that describe them to the user.
+ * A change can take several steps, and counts as written once all of them have succeeded.
  *
- * @param body reports each of the changes to the writer
- * @param lockout present if the step could take access away from the command's own token. It holds
- *     the grants that are only safe after this step
- * @param isDenied whether the token lacks a right for it before the run
- * @param separable the paths that no other write in their mount depends on, so that they can be
- *     written in a step of their own. The body skips those that its writer doesn't include
+ * @param body the code that sends the requests. It reports the result of each change to the {@code
+ *     StepWriter} that it receives
+ * @param grants the access that this step can give to someone
+ * @param lockout the grants of access that are only safe after this step; present only if the step
+ *     could take access away from the operator's own token
+ * @param isDenied whether the operator's token lacks a permission for this step at the start of the
+ *     run
+ * @param separable the item paths that no other write in their mount depends on, so that they can
+ *     be split off into a step of their own. The body must skip those that its writer doesn't
+ *     include
  */
 public record WriteStep(
     Phase phase,
@@ -50,13 +54,16 @@ public record WriteStep(
         Set.of());
   }
 
-  /** Returns a step with a single write. */
+  /** Returns a step that performs a single write for all of its changes. */
   public static WriteStep of(
       Phase phase, String namespace, List<PlannedChange> changes, Probe probe) {
     return new WriteStep(phase, namespace, changes, writer -> writer.attempt(probe));
   }
 
-  /** Returns a step that fails if someone else has changed the item. */
+  /**
+   * Returns a step that writes nothing, but fails if someone has changed the item since the plan
+   * was made.
+   */
   public static WriteStep check(String namespace, List<PlannedChange> changes, Probe probe) {
     return of(
         Phase.CHECK,
@@ -78,7 +85,13 @@ public record WriteStep(
         phase, namespace, changes, body, others, lockout, ownChanges, isDenied, separable);
   }
 
-  /** Sets {@link #lockout} if the step concerns the command's own token. */
+  /**
+   * Returns this step, marked in {@link #lockout} as one that could take access from the operator's
+   * own token.
+   *
+   * @param isOwn whether the step affects that token. If not, the step is returned unchanged
+   * @param mustWait the grants of access that are only safe after this step
+   */
   public WriteStep lockingOutIf(boolean isOwn, AccessGain mustWait) {
     return isOwn
         ? new WriteStep(
@@ -109,15 +122,18 @@ public record WriteStep(
         phase, namespace, changes, body, grants, lockout, ownChanges, isDenied, paths);
   }
 
-  /** Returns a step for some of the changes. Either these or all others must be separable. */
+  /**
+   * Returns a copy of this step that writes only the given changes. Either those changes or all
+   * remaining ones must be in {@code separable}, which means that no other write depends on them.
+   */
   public WriteStep only(List<PlannedChange> some) {
     return new WriteStep(
         phase, namespace, some, body, grants, lockout, ownChanges, isDenied, separable);
   }
 
   /**
-   * Returns whether this step rewrites a policy of the command's own token, or gives that token
-   * another policy.
+   * Returns whether this step could give permissions back to the operator's own token: it rewrites
+   * one of the token's policies, or gives the token another policy or group.
    */
   public boolean mayReturnOwnRights() {
     return ownChanges.stream().anyMatch(OwnChange::isGain)
@@ -125,16 +141,17 @@ public record WriteStep(
   }
 
   /**
-   * Returns whether this step grants something that is only safe after {@code own}, a step that
-   * affects the operator.
+   * Returns whether this step grants access that is only safe after {@code own}, a step that could
+   * take access from the operator's token.
    */
   boolean dependsOn(WriteStep own) {
     return namespace.equals(own.namespace) && own.lockout.filter(grants::includeAnyOf).isPresent();
   }
 
   /**
-   * A step that affects the operator's token is still an access change when it is delayed into a
-   * data phase.
+   * Returns whether this step is skipped after an access change or mount move has failed in its
+   * namespace. A step that affects the operator's token is always skipped then, because it is still
+   * an access change when it was delayed into a data phase.
    */
   boolean canBeBlocked() {
     return phase.canBeBlocked() || lockout.isPresent();

@@ -1,7 +1,7 @@
 /**
- * Applies an approved plan, for both {@code recover} and {@code undo}. It knows the order of writes
- * and what a failure means, but no kind of item. Start reading at {@link
- * vaultsnapshot.recovery.apply.PlanRunner}.
+ * Applies an approved plan, for both {@code recover} and {@code undo}. This package decides the
+ * order of writes and how to continue after a failure, and has no code for specific kinds of item.
+ * Start reading at {@link vaultsnapshot.recovery.apply.PlanRunner}.
  */
 @NullMarked
 package vaultsnapshot.recovery.apply;

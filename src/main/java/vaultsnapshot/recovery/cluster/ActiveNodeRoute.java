@@ -10,9 +10,10 @@ public final class ActiveNodeRoute {
   private ActiveNodeRoute() {}
 
   /**
-   * Returns a session that only the active node responds to.
+   * Returns a session whose requests reach only the active node.
    *
-   * @throws ExplainedException if a load balancer routes each request anew
+   * @throws ExplainedException if a load balancer sends requests on one connection to different
+   *     nodes
    */
   public static VaultSession forPause(VaultSession cluster, TargetCluster target)
       throws IOException, InterruptedException {
@@ -26,8 +27,9 @@ public final class ActiveNodeRoute {
   }
 
   /**
-   * Like {@link #forPause}, but accepts any route to HashiCorp Vault, whose standbys redirect a
-   * snapshot upload.
+   * Returns a session whose requests reach only the active node, as {@link #forPause} does. If a
+   * load balancer makes that impossible, this fails only for OpenBao. HashiCorp Vault keeps the
+   * given session, because its standbys redirect a snapshot upload.
    */
   public static VaultSession forRestore(VaultSession cluster, TargetCluster target)
       throws IOException, InterruptedException {
@@ -54,7 +56,8 @@ public final class ActiveNodeRoute {
 
   private static ExplainedException refusal(
       String problem, VaultSession cluster, TargetCluster target) {
-    // A node can advertise the balancer's address as its own.
+    // Suggest the active node's advertised address only if it differs from the one in use, because
+    // a node can advertise the load balancer's address as its own.
     boolean hasOwnAddress = !target.address().equals(cluster.node().address());
     return new ExplainedException(
         "%s The cluster was not changed. Set VAULT_ADDR to the active node's own address%s, or to a tunnel or TCP load balancer that reaches it. Or let this load balancer route only to the active node: use /v1/sys/health without standbyok as its health check."

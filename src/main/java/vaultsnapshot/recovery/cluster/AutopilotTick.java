@@ -13,11 +13,14 @@ import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 
 /**
- * Finds the timing of autopilot's periodic check by polling its state, which changes only on a
- * tick.
+ * Finds out when Raft autopilot runs its periodic health check, called a tick here. It polls
+ * autopilot's state, which changes only on a tick.
  */
 public final class AutopilotTick {
-  /** Autopilot also reconciles every 10 s, but that coincides with every fifth tick. */
+  /**
+   * The default time between two autopilot health checks (ticks). Autopilot also reconciles every
+   * 10 s, but that coincides with every fifth tick.
+   */
   public static final Duration PERIOD = Duration.ofSeconds(2);
 
   private static final String STATE = "sys/storage/raft/autopilot/state";
@@ -31,16 +34,18 @@ public final class AutopilotTick {
   private final Polling time;
 
   public AutopilotTick(VaultSession cluster, Polling time) {
-    // A response that has waited for a quota says nothing about the time of a tick.
+    // Don't wait and retry when a rate limit quota rejects a poll, because a delayed response says
+    // nothing about the time of a tick.
     this.api = cluster.with(RateLimitWait.none()).data("").within(ANSWER_LIMIT);
     this.patientApi = cluster.data("");
     this.time = time;
   }
 
   /**
-   * Watches two ticks, which takes 2 to 4 s.
+   * Watches two consecutive autopilot ticks, which takes 2 to 4 s.
    *
-   * @return a time up to 0.1 s after a tick; empty if a request fails, or the period isn't 2 s
+   * @return a time up to 0.1 s after a tick; empty if a request fails, or if the ticks aren't 2 s
+   *     apart
    */
   public Optional<Instant> observe() throws InterruptedException {
     try {
@@ -49,7 +54,8 @@ public final class AutopilotTick {
         return first;
       }
       Instant expected = first.get().plus(PERIOD);
-      // An observation can only be late, so the earlier one is closer.
+      // Polling can only notice a tick late, so use the earlier of the two estimates for the second
+      // tick: the time it was seen, or one period after the first.
       return awaitTick()
           .filter(seen -> Duration.between(expected, seen).abs().compareTo(TOLERANCE) < 0)
           .map(seen -> seen.isBefore(expected) ? seen : expected);
@@ -60,13 +66,14 @@ public final class AutopilotTick {
   }
 
   /**
-   * Polling can trigger a quota's block_interval, which must not fail the caller's next request.
+   * Waits until no rate limit quota blocks this client. The fast polling can trigger a quota's
+   * {@code block_interval}, which would otherwise fail the caller's next request.
    */
   private void awaitQuota() throws InterruptedException {
     try {
       patientApi.answerTo(STATE);
     } catch (VaultException _) {
-      // The caller's own requests report an outage.
+      // Ignore the failure. If Vault is down, the caller's next request reports that.
     }
   }
 
@@ -85,7 +92,8 @@ public final class AutopilotTick {
   private Optional<Instant> awaitTick() throws IOException, InterruptedException {
     JsonObject before = readServers();
     if (before.size() == 1) {
-      // A single node's state changes only with its Raft index. This write leaves no data behind.
+      // On a single node, autopilot's state changes only when the Raft index does. So advance the
+      // index with a delete, which leaves no data behind.
       api.delete("cubbyhole/vault-snapshot-tick");
     }
     Instant limit = time.clock().instant().plus(CHANGE_LIMIT);

@@ -24,20 +24,21 @@ import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
 /**
- * Blocks client requests with rate limit quotas.
+ * A pause, which blocks client requests with rate limit quotas.
  *
- * <p>Vault applies only the most specific quota to a request, and allows only one for each path. So
- * the pause lowers all existing quotas, and adds a global one if there is none. Even the lowest
- * rate lets one request from each address pass. See {@link PauseLimits}.
+ * <p>Vault applies only the most specific quota to a request, and allows only one quota for each
+ * path. So the pause lowers all existing quotas, and adds a global one if there is none. Even the
+ * lowest rate lets one request from each client address pass. See {@link PauseLimits}.
  *
- * <p>The pause's state is stored as an extra entry in {@code rate_limit_exempt_paths}, which
- * matches no request. Its first write therefore saves the quotas that it must restore. Any
- * administrator can read that entry, and every snapshot taken during the pause contains it.
+ * <p>The pause stores its state, including the original quotas, as an extra entry in {@code
+ * rate_limit_exempt_paths} that matches no request. The original quotas are therefore saved by the
+ * pause's first write, before any of them changes. Any administrator can read that entry, and every
+ * snapshot taken during the pause contains it.
  *
- * @param by who began it
- * @param since when it began
- * @param own the original quotas. They are lost if somebody clears the exempt paths, and the pauses
- *     of version 0.1 didn't store them
+ * @param by the user and token that began the pause
+ * @param since the time when the pause began
+ * @param own the cluster's quotas from before the pause; empty if somebody has cleared the exempt
+ *     paths, or if the pause is from version 0.1, which didn't store them
  */
 public record ClientPause(String by, String since, Optional<RateLimits> own) {
   /** The global quota that a pause adds if the cluster has none. */
@@ -57,8 +58,8 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
   private static final Duration MIN_TOKEN_LIFE = Duration.ofMinutes(15);
 
   /**
-   * The paths that stay exempt for the restore, for ending the pause, and for load balancer health
-   * checks.
+   * The paths that are exempt from rate limit quotas during a pause. They are needed to restore the
+   * rewritten snapshot, to end the pause, and for load balancer health checks.
    */
   private static final List<String> EXEMPT =
       List.of(
@@ -73,12 +74,16 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
           "auth/token/lookup-self",
           MARK);
 
-  /** Returns a pause that hasn't begun yet. */
+  /**
+   * Returns a pause that hasn't begun yet.
+   *
+   * @param own the cluster's current quotas, which ending the pause will put back
+   */
   public static ClientPause of(RateLimits own, String by, Instant since) {
     return new ClientPause(by, since.truncatedTo(ChronoUnit.MILLIS).toString(), Optional.of(own));
   }
 
-  /** Returns the pause that the cluster has now. */
+  /** Returns the pause that is in effect in the cluster, if any. */
   public static Optional<ClientPause> find(DataApi api)
       throws VaultException, InterruptedException {
     JsonObject config = readConfig(api);
@@ -112,8 +117,9 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
   }
 
   /**
-   * A pause from version 0.1 exempted the path of each quota that it lowered, but not the endpoint
-   * that lists them.
+   * Reads the cluster's rate limit quotas. During a pause from version 0.1, their paths are taken
+   * from the exempt paths, because that version exempted each quota that it lowered, but not the
+   * endpoint that lists them.
    */
   private static Map<String, JsonObject> readLimits(DataApi api, JsonObject config)
       throws VaultException, InterruptedException {
@@ -125,12 +131,15 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
         api, isIn(config) && !exempt.isEmpty() ? exempt : RateLimits.listLimits(api));
   }
 
-  /** Returns whether these settings of {@code sys/quotas/config} belong to a pause. */
+  /** Returns whether the content of {@code sys/quotas/config} shows that a pause is in effect. */
   public static boolean isIn(JsonObject config) {
     return Json.texts(config, EXEMPT_PATHS).contains(MARK);
   }
 
-  /** Fails if the cluster has a pause. Without a permission to see it, later requests fail. */
+  /**
+   * Fails if a pause is in effect in the cluster. If the quotas can't be read, the check passes,
+   * and a pause only shows by making later requests fail.
+   */
   public static void requireNone(DataApi api) throws IOException, InterruptedException {
     Optional<ClientPause> pause;
     try {
@@ -146,9 +155,10 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
   }
 
   /**
-   * Refuses a token that could begin a pause, but not end it.
+   * Fails unless the token can both begin a pause and end it.
    *
-   * @return the name of the token
+   * @param own the cluster's quotas from before the pause
+   * @return the token's display name
    */
   public static String checkToken(VaultSession cluster, RateLimits own)
       throws IOException, InterruptedException {
@@ -157,8 +167,8 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
             .read(VaultOperation.LOOK_UP_TOKEN)
             .map(TokenStatus::read)
             .orElse(TokenStatus.UNKNOWN);
-    // The restore detects its completion with a cubbyhole marker, and batch tokens have no
-    // cubbyhole.
+    // Reject batch tokens, which have no cubbyhole. The pause's restore needs a cubbyhole marker to
+    // detect that it has completed.
     if (token.isBatch()) {
       throw new ExplainedException(
           "Your token is a batch token, but this command needs a service token. Log in with a role or user whose token_type is 'service'.");
@@ -176,8 +186,8 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     if (PauseLimits.lowered(own).containsKey(ADDED_LIMIT)) {
       PermissionCheck.require(cluster, "delete", ADDED_LIMIT);
     }
-    // The quotas that keep the pause's own endpoints reachable are optional, so a token that can't
-    // create them needs no permission to delete them.
+    // The high-rate quotas that keep the endpoints for ending a pause reachable are optional. So
+    // require the permission to delete them only if the token can create them.
     for (String path :
         PauseLimits.raised(own).keySet().stream().filter(PauseLimits::isAdded).limit(1).toList()) {
       if (cluster.may("update", path)) {
@@ -190,15 +200,16 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
   /** Begins the pause. Call {@link #end} even if this fails. */
   public void begin(DataApi api) throws IOException, InterruptedException {
     api.write(RateLimits.CONFIG, config());
-    // Vault 1.5 ignores the exempt paths. A lowered limit would then lock out this command too.
+    // Read the setting back, because Vault 1.5 ignores the exempt paths. Lowering a quota would
+    // then lock out this command too.
     if (storedIn(readConfig(api)).filter(this::isSame).isEmpty()) {
       throw new ExplainedException(
           "This command must pause client requests, but the server doesn't support a setting that the pause requires: rate_limit_exempt_paths in %s. Upgrade to Vault 1.6 or later."
               .formatted(RateLimits.CONFIG));
     }
     for (Map.Entry<String, JsonObject> limit : PauseLimits.raised(own.orElseThrow()).entrySet()) {
-      // Old servers don't support quotas for single paths, so there the pause relies on the exempt
-      // paths.
+      // Ignore a refusal: old servers don't support quotas for single paths. There, only the exempt
+      // paths keep the endpoints for ending the pause reachable.
       Task.unlessRefused(() -> {
         RateLimits.write(api, limit.getKey(), limit.getValue());
         return true;
@@ -216,7 +227,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     }
   }
 
-  /** Returns the configuration of the quotas during the pause. */
+  /** Returns the content of {@code sys/quotas/config} during the pause. */
   private JsonObject config() {
     JsonObject stored = own.orElseThrow().toJson();
     stored.addProperty("by", by);
@@ -226,14 +237,15 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     exempt.add(STORED + stored);
     JsonObject config = own.orElseThrow().config().deepCopy();
     config.add(EXEMPT_PATHS, exempt);
-    // Rate limit response headers would tell clients to wait for the whole interval.
+    // Turn off the rate limit response headers, which would tell clients to wait for the quota's
+    // whole interval of one day.
     config.addProperty(HEADERS, false);
     return config;
   }
 
   /**
-   * Fails if somebody else has written a quota. The restore brings back the quotas from before the
-   * pause, so that write would be lost.
+   * Fails if somebody else has changed a quota or the quota configuration during the pause. The
+   * pause's restore brings back the quotas from before the pause, so that change would be lost.
    */
   public void requireIntact(DataApi api) throws IOException, InterruptedException {
     RateLimits now = RateLimits.read(api);
@@ -286,7 +298,10 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     return corrected;
   }
 
-  /** Keeps the settings and the exempt paths that others have added during the pause. */
+  /**
+   * Returns the quota configuration with the pause's changes removed. Settings and exempt paths
+   * that others have added during the pause are kept.
+   */
   private JsonObject withoutPause(JsonObject now) {
     JsonObject before = own.map(RateLimits::config).orElse(Json.of());
     Set<String> exempt = new LinkedHashSet<>(Json.texts(before, EXEMPT_PATHS));
@@ -302,7 +317,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     return config;
   }
 
-  /** Ends the pause, unless another one has replaced it. This is idempotent. */
+  /** Ends this pause, unless a different pause is now in effect. This is idempotent. */
   public PauseState end(DataApi api) throws IOException, InterruptedException {
     boolean isReplaced = storedIn(readConfig(api)).filter(other -> !isSame(other)).isPresent();
     return isReplaced ? PauseState.UNKNOWN : planEnd(api).run(api);

@@ -18,9 +18,9 @@ import vaultsnapshot.core.vault.http.VaultOperation;
 /**
  * The mounts, policies and namespaces that users have created in a cluster, excluding the defaults.
  *
- * @param names the names of each kind, such as {@code secrets engines}
- * @param complete whether the token may see everything
- * @param engineIds the UUIDs of all secrets engines, including those of a new server
+ * @param names the paths or names of those objects, by their kind, such as {@code secrets engines}
+ * @param complete whether the token may list all mounts and policies
+ * @param engineIds the UUIDs of all secrets engines, including the default ones
  */
 public record ClusterContents(
     Map<String, List<String>> names, boolean complete, Set<String> engineIds) {
@@ -37,7 +37,8 @@ public record ClusterContents(
     JsonObject authMethods = api.readIfAllowed("sys/auth");
     boolean seesAllMounts = !engines.isEmpty() && !authMethods.isEmpty();
     if (!seesAllMounts) {
-      // Any token may read this list, but it has only the mounts that the token can use.
+      // Fall back to the UI's mount list. Any token may read it, but it has only the mounts that
+      // the token can use.
       JsonObject usable = cluster.read(VaultOperation.MOUNTS).orElseGet(JsonObject::new);
       engines.asMap().putAll(Json.objectOrEmpty(usable, "secret").asMap());
       authMethods.asMap().putAll(Json.objectOrEmpty(usable, "auth").asMap());
@@ -46,7 +47,7 @@ public record ClusterContents(
         engines.asMap().values().stream()
             .flatMap(engine -> Json.text(engine.getAsJsonObject(), "uuid").stream())
             .collect(Collectors.toSet());
-    // A dev server starts with an empty KV engine at secret/.
+    // Don't count an empty KV v2 engine at secret/, because a dev server starts with one.
     if (engines.get("secret/") instanceof JsonObject secret
         && secret.toString().contains("\"version\":\"2\"")
         && Task.unlessRefused(() -> api.list("secret/metadata").isEmpty()).orElse(false)) {
@@ -63,13 +64,16 @@ public record ClusterContents(
     return new ClusterContents(names, seesAllMounts && policies.isPresent(), engineIds);
   }
 
-  /** Returns whether the cluster has only what every new one has. */
+  /**
+   * Returns whether the cluster is known to contain nothing but the default mounts and policies.
+   */
   public boolean isEmpty() {
     return complete && names.values().stream().allMatch(List::isEmpty);
   }
 
   /**
-   * Returns whether the cluster certainly has no secrets engine, and so no database or cloud users.
+   * Returns whether the cluster certainly has no user-created secrets engine, and so manages no
+   * database or cloud users.
    */
   public boolean hasNoEngines() {
     return complete

@@ -11,27 +11,33 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 
 /**
- * The latency and upload time of the network between this machine and the cluster.
+ * The measured latency and upload speed of the network between this machine and the cluster.
  *
  * @param sizeBytes the size of the snapshot to upload
- * @param uploadTime the estimate for that size; empty if the link couldn't be measured
+ * @param uploadTime the estimated time to upload that snapshot; empty if it couldn't be measured
  */
 public record Link(Duration roundTrip, long sizeBytes, Optional<Duration> uploadTime) {
-  /** For a server on this machine. */
+  /** A connection without any delay, for a server on this machine. */
   public static final Link LOCAL = new Link(Duration.ZERO, 0, Optional.of(Duration.ZERO));
 
   private static final int PROBE_BYTES = 240 << 10;
   private static final int EMPTY_PROBES = 3;
 
-  /** Several probes are needed, because TCP slow start delays the first ones. */
+  /**
+   * The number of test requests with a body that measure the upload speed. Several are needed,
+   * because TCP slow start delays the first ones.
+   */
   private static final int FULL_PROBES = 6;
 
   private static final Duration MEASURING_LIMIT = Duration.ofSeconds(20);
 
-  /** Linux's largest send buffer, by default. */
+  /**
+   * The maximum number of bytes that are assumed to be still buffered after an upload has been
+   * written. This is Linux's default limit for a TCP send buffer.
+   */
   private static final long BUFFERED_BYTES = 4 << 20;
 
-  /** Times requests that need no token and change nothing. */
+  /** Measures the network by timing test requests, which need no token and change nothing. */
   public static Link measure(VaultSession cluster, long sizeBytes, InstantSource clock)
       throws InterruptedException {
     VaultSession limited = cluster.within(MEASURING_LIMIT);
@@ -39,7 +45,8 @@ public record Link(Duration roundTrip, long sizeBytes, Optional<Duration> upload
     try {
       roundTrip = fastest(limited, 0, EMPTY_PROBES, clock);
       if (sizeBytes <= PROBE_BYTES) {
-        // Measuring would take longer than the upload.
+        // Treat the upload of so small a snapshot as instant. Measuring the speed would take longer
+        // than the upload.
         return new Link(roundTrip, sizeBytes, Optional.of(Duration.ZERO));
       }
       Duration probe = fastest(limited, PROBE_BYTES, FULL_PROBES, clock).minus(roundTrip);
@@ -47,12 +54,17 @@ public record Link(Duration roundTrip, long sizeBytes, Optional<Duration> upload
           probe.isNegative() ? Duration.ZERO : probe.multipliedBy(sizeBytes).dividedBy(PROBE_BYTES);
       return new Link(roundTrip, sizeBytes, Optional.of(upload));
     } catch (VaultException refused) {
-      // Some gateways reject a GET request with a body.
+      // Leave the upload time unknown instead of failing. Some gateways reject the test request,
+      // which is a GET with a body.
       return new Link(roundTrip, sizeBytes, Optional.empty());
     }
   }
 
-  /** A handshake, a busy server or a rate limit can only make a request slower. */
+  /**
+   * Sends several test requests with a body of the given size, and returns the shortest response
+   * time. That is the best estimate, because a handshake, a busy server or a rate limit can only
+   * make a request slower.
+   */
   private static Duration fastest(VaultSession cluster, int bytes, int probes, InstantSource clock)
       throws VaultException, InterruptedException {
     List<Duration> times = new ArrayList<>();
@@ -69,7 +81,8 @@ public record Link(Duration roundTrip, long sizeBytes, Optional<Duration> upload
   }
 
   /**
-   * Estimates how long the upload's last bytes stay in buffers on the way.
+   * Estimates how long the upload's last bytes take to reach the server after they were written,
+   * because they wait in network buffers.
    *
    * @param writingTime how long it took to hand the upload to the operating system
    */

@@ -21,20 +21,29 @@ import vaultsnapshot.core.text.Json;
  * A response of {@code sys/metrics}: a node's counters for its last completed interval. Nodes
  * collect them even without a {@code telemetry} block.
  *
- * @param counts by the names of the metrics without their prefix, such as {@code token.create}
+ * @param counts the count of each metric, by its name without the configurable prefix, such as
+ *     {@code token.create}
  */
 public record MetricsInterval(Instant start, Map<String, Long> counts) {
-  /** The intervals begin at multiples of this, by the server's clock. */
+  /**
+   * The length of a metrics interval. Intervals begin at multiples of it, by the server's clock.
+   */
   public static final Duration LENGTH = Duration.ofSeconds(10);
 
   private static final DateTimeFormatter GO_TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss '+0000 UTC'", Locale.ROOT);
 
-  /** The metrics prefix is configurable, so this matches only the end of a name. */
+  /**
+   * Matches the names of the route, token, lease and database metrics. It matches only the end of a
+   * name, because the metrics prefix is configurable.
+   */
   private static final Pattern NAME =
       Pattern.compile("(?s)(?:^|[.])(route[.].+|(?:token|expire|database)[.][^.]+)$");
 
-  /** Returns empty if the response has an unexpected format, or comes from a standby. */
+  /**
+   * Parses a response of {@code sys/metrics}. Returns empty if it has an unexpected format, or
+   * comes from a standby.
+   */
   static Optional<MetricsInterval> parse(JsonObject answer) {
     if (!(answer.get("Samples") instanceof JsonArray samples) || isOfStandby(answer)) {
       return Optional.empty();
@@ -47,7 +56,7 @@ public record MetricsInterval(Instant start, Map<String, Long> counts) {
           Json.wholeNumber(sample, "Count")
               .filter(number -> number >= 0 && number <= Integer.MAX_VALUE)
               .map(Long::intValue);
-      // Skipping a malformed sample could hide a write.
+      // Reject the whole response, because skipping a malformed sample could hide a client's write.
       if (name.isEmpty() || count.isEmpty()) {
         return Optional.empty();
       }
@@ -65,7 +74,8 @@ public record MetricsInterval(Instant start, Map<String, Long> counts) {
   }
 
   /**
-   * Behind a load balancer, a new connection can reach a standby, which reports its own metrics.
+   * Returns whether the metrics come from a standby node. Behind a load balancer, a new connection
+   * can reach a standby, which reports its own metrics instead of the active node's.
    */
   private static boolean isOfStandby(JsonObject answer) {
     return Json.objects(answer, "Gauges").stream()

@@ -15,11 +15,12 @@ import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 
 /**
- * Whether a cluster's mounts respond. A mount whose plugin is missing is still listed and can be
- * tuned, but fails all requests.
+ * The result of checking that a cluster's mounts respond. A mount whose plugin is missing is still
+ * listed and can be tuned, but fails all requests.
  *
  * @param silent Vault's error for each failing mount, by its path including the namespace
- * @param unchecked the namespaces whose mounts the token can't list. The root namespace is empty
+ * @param unchecked the namespaces whose mounts the token can't list. The root namespace is the
+ *     empty string
  */
 public record MountCheck(Map<String, String> silent, List<String> unchecked) {
   public static final MountCheck NOT_POSSIBLE = new MountCheck(Map.of(), List.of(""));
@@ -29,7 +30,8 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
   /** Checks every mount in every namespace. */
   public static MountCheck ofAll(VaultSession session, boolean openBao)
       throws IOException, InterruptedException {
-    // Checking all mounts at once can exceed a rate limit quota that came with the snapshot.
+    // Wait and retry when rate limited. Checking all mounts at once can exceed a quota that the
+    // restored snapshot has brought back.
     VaultSession cluster = session.with(RateLimitWait.upTo(ANSWER_LIMIT));
     List<String> namespaces;
     try {
@@ -68,12 +70,18 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
     return namespaces;
   }
 
-  /** Returns whether a mount was being disabled or moved when the snapshot was taken. */
+  /**
+   * Returns whether a mount fails because it is tainted, which means that it was being disabled or
+   * moved when the restored snapshot was taken.
+   */
   public boolean hasTainted() {
     return silent.values().stream().anyMatch(MountCheck::isTainted);
   }
 
-  /** Returns whether a mount fails without being tainted, usually because of its plugin. */
+  /**
+   * Returns whether a mount fails for a reason other than being disabled or moved ("tainted"). The
+   * usual cause is its plugin.
+   */
   public boolean hasUntainted() {
     return !silent.values().stream().allMatch(MountCheck::isTainted);
   }
@@ -99,7 +107,10 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
     }
   }
 
-  /** Leaves out the mounts that are a part of the server itself. */
+  /**
+   * Returns the paths of a namespace's secrets engines and auth methods, without the built-in ones
+   * such as {@code sys/} and {@code identity/}.
+   */
   private static List<String> mounts(DataApi api) throws VaultException, InterruptedException {
     List<String> paths = new ArrayList<>(api.read("sys/mounts").orElse(Json.of()).keySet());
     api.read("sys/auth").orElse(Json.of()).keySet().forEach(path -> paths.add("auth/" + path));

@@ -17,11 +17,14 @@ import vaultsnapshot.core.vault.DataApi;
  * The writes that end a pause. They are derived from the current quotas, so changes that others
  * made during the pause are kept.
  *
- * @param steps in execution order. The exempt paths and the quotas that keep the quota API
- *     reachable are reverted last, because the other writes need them
+ * @param steps the writes in execution order. The exempt paths and the quotas that keep the quota
+ *     API reachable are reverted last, because the other writes need them
  */
 public record PauseEnd(List<Step> steps) {
-  /** How ending a pause changes a rate limit quota or {@code sys/quotas/config}. */
+  /**
+   * What one of the writes that end a pause does to a rate limit quota or to {@code
+   * sys/quotas/config}.
+   */
   public enum Action {
     SET_BACK,
     DELETE,
@@ -30,13 +33,13 @@ public record PauseEnd(List<Step> steps) {
   }
 
   /**
-   * One write.
+   * One write to a rate limit quota or to {@code sys/quotas/config}.
    *
-   * @param changes false if the active node has this already. The standbys of OpenBao need the
-   *     write even then, because they don't reload quotas after a restore
+   * @param changes whether the write changes anything on the active node. It is sent even if not,
+   *     because OpenBao's standbys don't reload quotas after a restore
    */
   public record Step(String path, Action action, JsonObject body, boolean changes) {
-    /** Leaves out the cluster's data. */
+    /** Returns only the path, so that the cluster's quota settings aren't printed. */
     @Override
     public String toString() {
       return path;
@@ -44,8 +47,12 @@ public record PauseEnd(List<Step> steps) {
   }
 
   /**
+   * Plans the writes that end a pause.
+   *
    * @param own the quotas from before the pause, if they are still known
-   * @param config the quota configuration to write, or empty if the current one has no pause
+   * @param now the cluster's current quotas, by their API paths
+   * @param config the content to write to {@code sys/quotas/config}; empty if the current content
+   *     has no trace of a pause
    */
   static PauseEnd of(
       Optional<RateLimits> own, Map<String, JsonObject> now, Optional<JsonObject> config) {
@@ -60,7 +67,8 @@ public record PauseEnd(List<Step> steps) {
     List<Step> steps = new ArrayList<>();
     paths.forEach(path -> stepFor(path, own, now).ifPresent(steps::add));
     config.ifPresent(body -> steps.add(new Step(RateLimits.CONFIG, Action.SET_BACK, body, true)));
-    // The quota on sys/quotas/ goes last, because every other write needs it.
+    // Revert the high-rate quota on sys/quotas/ last, because it keeps the quota API reachable for
+    // all other writes.
     waysOut.stream()
         .sorted(
             Comparator.comparing(path ->
@@ -91,8 +99,8 @@ public record PauseEnd(List<Step> steps) {
   }
 
   /**
-   * Makes the writes. If a quota can't be reverted, the exempt paths and the added quotas that keep
-   * the quota API reachable stay for a retry.
+   * Sends the writes. If a quota can't be reverted, the exempt paths and the added quotas that keep
+   * the quota API reachable are left in place, so that ending the pause can be retried.
    */
   PauseState run(DataApi api) throws IOException, InterruptedException {
     List<String> stuck = new ArrayList<>();

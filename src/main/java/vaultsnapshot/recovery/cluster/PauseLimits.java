@@ -11,13 +11,13 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
 
 /**
- * The rate limit quotas of a pause. Their names and rates identify them even if the pause's stored
- * state is lost.
+ * The rate limit quotas that a pause writes. They have distinctive names and rates, so that they
+ * can be recognized even if the state that the pause stored in the cluster is lost.
  */
 final class PauseLimits {
   /**
-   * The global quota that is added if the cluster has none. Its name is the prefix of the other
-   * added quotas.
+   * The API path of the global quota that a pause adds if the cluster has none. The paths of all
+   * other quotas that a pause adds begin with it.
    */
   static final String GLOBAL = "sys/" + Quotas.OF_PAUSE;
 
@@ -26,7 +26,7 @@ final class PauseLimits {
   private static final double HIGHEST_RATE = 1_000_001;
 
   /**
-   * The endpoints needed to end a pause, by the name of the high-rate quota that keeps each
+   * The endpoints needed to end a pause, by the API path of the high-rate quota that keeps each
    * reachable. Exempt paths aren't enough, because any write to {@code sys/quotas/config} can clear
    * them. A single quota for all of {@code sys/} would let clients write.
    */
@@ -42,8 +42,11 @@ final class PauseLimits {
   private PauseLimits() {}
 
   /**
-   * Returns the high-rate quotas for the endpoints needed to end a pause. Vault allows only one
-   * quota per path, so existing ones are raised.
+   * Returns the high-rate quotas that keep the endpoints for ending a pause reachable, by their API
+   * paths. Vault allows only one quota per path, so an existing quota on such an endpoint is raised
+   * instead of adding one.
+   *
+   * @param own the cluster's quotas from before the pause
    */
   static Map<String, JsonObject> raised(RateLimits own) {
     Map<String, JsonObject> raised = new TreeMap<>();
@@ -61,7 +64,12 @@ final class PauseLimits {
     return raised;
   }
 
-  /** Returns the limits that stop the clients. */
+  /**
+   * Returns the quotas that block clients during a pause, by their API paths: the cluster's quotas
+   * at the lowest rate, and a global quota if it has none.
+   *
+   * @param own the cluster's quotas from before the pause
+   */
   static Map<String, JsonObject> lowered(RateLimits own) {
     Map<String, JsonObject> lowered = new TreeMap<>();
     own.limits()
@@ -92,13 +100,14 @@ final class PauseLimits {
     // request through. Updating a quota clears its blocks.
     limit.addProperty("block_interval", DAY_SECONDS);
     if (pathOf(limit).isEmpty() && limit.has("inheritable")) {
-      // A global quota applies to namespaces only if it is inheritable.
+      // Make the global quota inheritable, because only then does it block clients in namespaces
+      // too.
       limit.addProperty("inheritable", true);
     }
     return limit;
   }
 
-  /** Returns whether only a pause creates a limit with this name. */
+  /** Returns whether a quota's API path is one of those that only a pause creates. */
   static boolean isAdded(String name) {
     return name.equals(GLOBAL) || isAddedWayOut(name);
   }

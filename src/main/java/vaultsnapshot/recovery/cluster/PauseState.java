@@ -7,11 +7,11 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.DataApi;
 
 /**
- * Whether the clients of a cluster are paused when a command ends.
+ * Whether the clients of a cluster are still paused when a command ends.
  *
- * @param stuckLimits the quotas that couldn't be reverted, and need a manual fix
- * @param openedLimits the quotas that were set to a very high rate, because their original rates
- *     are unknown
+ * @param stuckLimits the API paths of the quotas that couldn't be reverted, and need a manual fix
+ * @param openedLimits the API paths of the quotas that were set to a very high rate, because their
+ *     original rates are unknown
  */
 public record PauseState(Clients clients, List<String> stuckLimits, List<String> openedLimits) {
   public static final PauseState NONE = new PauseState(Clients.NOT_PAUSED, List.of(), List.of());
@@ -25,15 +25,16 @@ public record PauseState(Clients clients, List<String> stuckLimits, List<String>
   }
 
   /**
-   * Ends a pause that was restored with a snapshot, because the command that began it is no longer
-   * running.
+   * Ends the pause that a restore brings back if its snapshot was taken during one. The command
+   * that began that pause is no longer running, so nothing else would end it.
    */
   public static PauseState afterRestore(DataApi api) throws InterruptedException {
     try {
       Optional<Optional<ClientPause>> found = Task.unlessRefused(() -> ClientPause.find(api));
       if (found.isEmpty()) {
-        // Vault applies quotas before it checks the token, so a rate limit error reveals a pause.
-        // It takes two requests, because the first always passes.
+        // The token can't read the quotas, so test for a pause with another request. Vault applies
+        // quotas before it checks the token, so a rate limit error reveals one. It takes two
+        // requests, because a pause lets the first one pass.
         for (int i = 0; i < 2; i++) {
           Task.unlessRefused(() -> api.read("sys/mounts"));
         }

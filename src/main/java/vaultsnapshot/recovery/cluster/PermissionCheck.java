@@ -16,11 +16,11 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 
 /**
- * When a permission is missing, reports a policy with all the missing permissions. Only a required
- * permission triggers this, so a token is never rejected for an optional row of {@link
- * RequiredCapabilities}.
+ * Turns a denied request into an error that shows a policy with all the permissions that the token
+ * lacks for the task. Only the denial of a permission that the command really needs triggers this,
+ * so a token is never rejected just for lacking an optional entry of {@link RequiredCapabilities}.
  *
- * @param mounts the mounts in which the run may write items
+ * @param mounts the lookup of the mount paths in which the command may write items
  */
 public record PermissionCheck(
     VaultSession cluster, RequiredCapabilities task, Task<List<String>> mounts) {
@@ -49,7 +49,10 @@ public record PermissionCheck(
     }
   }
 
-  /** Runs requests or checks that change nothing, and that the run can't do without. */
+  /**
+   * Runs read-only requests or permission checks that the command can't do without. If one is
+   * denied, fails with a policy of all the permissions that the token lacks.
+   */
   public <T> T run(Task<T> requests) throws IOException, InterruptedException {
     try {
       return requests.run();
@@ -63,8 +66,8 @@ public record PermissionCheck(
     Optional<List<String>> known = Task.unlessRefused(mounts);
     Map<String, Set<String>> needed = task.rules(known.orElse(List.of()));
     if (denied instanceof MissingCapability first) {
-      // The token may have a rule for this exact path, which would override the glob in
-      // RequiredCapabilities.
+      // Also suggest a rule for the exact path that was denied. The token may already have a rule
+      // for that path, which would override the glob in RequiredCapabilities.
       needed
           .computeIfAbsent(
               first.path,
@@ -100,8 +103,9 @@ public record PermissionCheck(
   }
 
   /**
-   * Explains how to create a token with the missing rules. The policy gets a new name, so that no
-   * snapshot contains it. The token is an orphan, so that it depends on no entity or auth method.
+   * Explains how to create a token with the missing policy rules. The policy gets a new name, so
+   * that no snapshot contains it and the command can't revert it. The token is an orphan, so that
+   * it depends on no entity or auth method.
    */
   private String advice() throws IOException, InterruptedException {
     String name = "recovery-" + Instant.now().getEpochSecond();
@@ -118,15 +122,16 @@ public record PermissionCheck(
         .formatted(name, held);
   }
 
-  /** Returns whether a failure is a 403, or the explanation of one. */
+  /** Returns whether a failure is a 403 from Vault, or was directly caused by one. */
   public static boolean isDenial(ExplainedException failure) {
     return failure instanceof VaultException.PermissionDenied
         || failure.getCause() instanceof VaultException.PermissionDenied;
   }
 
   /**
-   * Returns the rules that the token lacks. Vault applies only the most specific rule, so a new one
-   * must repeat what broader ones allow.
+   * Returns a policy rule for each path on which the token lacks a needed capability. Each rule
+   * also repeats the capabilities that the token already has there, because Vault applies only the
+   * most specific rule.
    */
   public static Map<String, Set<String>> findMissing(
       VaultSession cluster, Map<String, Set<String>> needed)

@@ -13,10 +13,10 @@ import vaultsnapshot.recovery.snapshot.edit.Plugin;
 
 /** The plugins of a cluster, built in or registered. */
 public final class PluginCatalog implements Plugin.Catalog {
-  /** The policy that allows a token to read it. */
+  /** The policy that allows a token to read the plugin catalog. */
   public static final String POLICY = "path \"sys/plugins/catalog\" { capabilities = [\"read\"] }";
 
-  /** Empty if the token may not read it. */
+  /** The response of {@code sys/plugins/catalog}; empty if the token may not read it. */
   private final Optional<JsonObject> catalog;
 
   public PluginCatalog(VaultSession cluster) throws VaultException, InterruptedException {
@@ -28,7 +28,8 @@ public final class PluginCatalog implements Plugin.Catalog {
   }
 
   /**
-   * If the catalog can't be read, every plugin is assumed to exist, so that no data is left out.
+   * Returns whether the cluster has the plugin in that version. If the catalog can't be read, every
+   * plugin is assumed to exist, so that no mount's data is left out for lack of a plugin.
    */
   @Override
   public boolean has(Plugin plugin) {

@@ -14,8 +14,9 @@ import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 
 /**
- * Whether a cluster can parse its policies. Vault parses a policy on first use, and if that fails,
- * rejects every request from tokens that have it. Newer versions are stricter than older ones.
+ * The result of checking that a cluster can parse its policies. Vault parses a policy on first use,
+ * and if that fails, rejects every request from tokens that have it. Newer Vault versions are
+ * stricter than older ones.
  *
  * @param broken Vault's error for each invalid policy, by its path including the namespace
  * @param complete whether the token may read all policies
@@ -28,7 +29,8 @@ public record PolicyCheck(Map<String, String> broken, boolean complete) {
   /** Reads each policy in each namespace. */
   public static PolicyCheck ofAll(VaultSession session, boolean openBao)
       throws IOException, InterruptedException {
-    // Checking all policies at once can exceed a rate limit quota that came with the snapshot.
+    // Wait and retry when rate limited. Checking all policies at once can exceed a quota that the
+    // restored snapshot has brought back.
     VaultSession cluster = session.with(RateLimitWait.upTo(MountCheck.ANSWER_LIMIT));
     DataApi api = cluster.data("").within(MountCheck.ANSWER_LIMIT);
     List<String> namespaces;

@@ -14,7 +14,9 @@ import vaultsnapshot.core.vault.http.VaultException;
 /**
  * The rate limit quotas of a cluster, as the API shows them.
  *
- * @param limits by their paths in the API
+ * @param config the content of {@code sys/quotas/config}
+ * @param limits the settings of each quota, by its API path, such as {@code
+ *     sys/quotas/rate-limit/NAME}
  */
 public record RateLimits(JsonObject config, Map<String, JsonObject> limits) {
   static final String CONFIG = "sys/quotas/config";
@@ -72,7 +74,7 @@ public record RateLimits(JsonObject config, Map<String, JsonObject> limits) {
     }
   }
 
-  /** Leaves out the cluster's data. */
+  /** Returns a fixed text, so that the cluster's quota settings aren't printed. */
   @Override
   public String toString() {
     return LIMITS;

@@ -17,7 +17,10 @@ import java.util.stream.Collectors;
 public enum RequiredCapabilities {
   DIFF("sys/storage/raft/snapshot: read"),
 
-  /** A pause. {@code recover} of a role or user needs these capabilities too. */
+  /**
+   * The capabilities for pausing clients and writing storage records. {@code recover} needs them
+   * for a role or user too.
+   */
   PAUSE(
       RequiredCapabilities.ANY_RESTORE
           + """
@@ -56,7 +59,10 @@ public enum RequiredCapabilities {
           sys/policies/acl/*: read list
           """);
 
-  /** A pause restores a snapshot too. */
+  /**
+   * The rules for restoring a snapshot. {@code RESTORE} and {@code PAUSE} share them, because a
+   * pause also restores a snapshot.
+   */
   private static final String ANY_RESTORE =
       """
       sys/storage/raft/snapshot: read update
@@ -79,9 +85,10 @@ public enum RequiredCapabilities {
   }
 
   /**
-   * Returns the capabilities by path.
+   * Returns the policy rules that the task needs, as capabilities by path.
    *
-   * @param mounts the mounts in which the task may write items
+   * @param mounts the paths of the mounts in which the task may write items, each with a trailing
+   *     slash
    */
   public Map<String, Set<String>> rules(Collection<String> mounts) {
     Map<String, Set<String>> rules = new LinkedHashMap<>();
@@ -93,7 +100,9 @@ public enum RequiredCapabilities {
   }
 
   /**
-   * Returns the additional rules for items in an OpenBao namespace, whose path ends with a slash.
+   * Returns the additional policy rules that the task needs for items in an OpenBao namespace.
+   *
+   * @param namespace the namespace's path, with a trailing slash
    */
   public Map<String, Set<String>> rulesIn(String namespace, Collection<String> mounts) {
     Map<String, Set<String>> rules = new LinkedHashMap<>();

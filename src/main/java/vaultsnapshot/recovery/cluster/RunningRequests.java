@@ -18,12 +18,15 @@ import vaultsnapshot.core.vault.http.VaultException;
 /**
  * Watches the active node's in-flight requests.
  *
- * <p>A node that has accepted a snapshot lets them finish before it restores, so it acknowledges
- * their writes and then erases them. A streaming request, such as {@code sys/monitor}, stalls the
- * restore and with it all clients.
+ * <p>A node that has accepted a snapshot lets those requests finish before it restores the
+ * snapshot, so it acknowledges their writes and then erases them. A streaming request, such as
+ * {@code sys/monitor}, stalls the restore and with it all clients.
  */
 public record RunningRequests(VaultSession cluster, Polling polling) {
-  /** Vault itself ends ordinary requests after 90 s. */
+  /**
+   * How long to wait for in-flight requests to finish. Vault itself ends ordinary requests after 90
+   * s.
+   */
   public static final Duration LIMIT = Duration.ofSeconds(100);
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
@@ -34,14 +37,15 @@ public record RunningRequests(VaultSession cluster, Polling polling) {
   private static final Duration BLIND_WAIT = Duration.ofSeconds(1);
 
   /**
-   * The command's own requests, and health checks. Other reads can cause writes, for example by
-   * creating a lease.
+   * Matches the in-flight requests that a pause doesn't wait for: the command's own, and health
+   * checks. Other reads don't match, because they can cause writes, for example by creating a
+   * lease.
    */
   private static final Pattern HARMLESS =
       Pattern.compile(
           "GET sys/(in-flight-req|metrics)|POST sys/storage/raft/snapshot|(GET|HEAD) sys/(health|leader|seal-status)");
 
-  /** Returns whether the node shows its requests to this token. */
+  /** Returns whether the token can list the node's in-flight requests. */
   public boolean areVisible() throws VaultException, InterruptedException {
     return list().isPresent();
   }
@@ -49,8 +53,9 @@ public record RunningRequests(VaultSession cluster, Polling polling) {
   /**
    * Waits for the requests that are currently in flight to finish.
    *
-   * @param onWait receives them if they don't end at once
-   * @throws ExplainedException if one doesn't end within {@link #LIMIT}
+   * @param onWait the callback that receives the methods and paths of the requests that are still
+   *     running after one second
+   * @throws ExplainedException if a request doesn't end within {@link #LIMIT}
    */
   public void awaitEnd(Consumer<List<String>> onWait) throws IOException, InterruptedException {
     Optional<Map<String, String>> first = list();
@@ -63,7 +68,8 @@ public record RunningRequests(VaultSession cluster, Polling polling) {
       return;
     }
     onWait.accept(names(running));
-    // Errors end the wait, because they show that the node has failed.
+    // Don't use polling.until here, which ignores errors. An error must end this long wait, because
+    // it shows that the node has failed.
     Instant deadline = polling.clock().instant().plus(LIMIT);
     while (!keepRunning(running).isEmpty()) {
       if (polling.clock().instant().isAfter(deadline)) {
@@ -86,7 +92,7 @@ public record RunningRequests(VaultSession cluster, Polling polling) {
     return running.isEmpty() ? List.of() : names(keepRunning(running));
   }
 
-  /** Removes the requests that have ended. */
+  /** Removes the requests that are no longer in flight from the given map, and returns that map. */
   private Map<String, String> keepRunning(Map<String, String> requests)
       throws VaultException, InterruptedException {
     if (!requests.isEmpty()) {

@@ -10,14 +10,17 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 
 /**
- * An unsealed namespace of OpenBao that has its own unseal keys. After a restore, the namespaces
- * below it don't answer until it is sealed and unsealed again.
+ * An unsealed OpenBao namespace that has its own unseal keys. After a restore, the namespaces below
+ * it don't respond until it is sealed and unsealed again.
  *
- * @param path with a slash at its end
+ * @param path the namespace's path, with a trailing slash
  * @param children the paths of all namespaces below it
  */
 public record SealableNamespace(String path, List<String> children) {
-  /** Returns the sealable namespaces that have children, as far as the token may see them. */
+  /**
+   * Returns the unsealed namespaces that have their own unseal keys and child namespaces, as far as
+   * the token may see them.
+   */
   public static List<SealableNamespace> findAll(VaultSession cluster, TargetCluster target)
       throws IOException, InterruptedException {
     if (!target.openBao()) {
@@ -40,7 +43,7 @@ public record SealableNamespace(String path, List<String> children) {
     return found;
   }
 
-  /** Returns the path of the namespace that contains it, without a slash at its end. */
+  /** Returns the path of the parent namespace, without a trailing slash. */
   public String parent() {
     return path.replaceFirst("/?[^/]+/$", "");
   }
@@ -50,7 +53,10 @@ public record SealableNamespace(String path, List<String> children) {
     return path.substring(parent().length()).replace("/", "");
   }
 
-  /** OpenBao rejects {@code seal-status} for a namespace without its own seal. */
+  /**
+   * Returns whether this namespace has its own seal, and is unsealed. OpenBao rejects {@code
+   * seal-status} for a namespace without its own seal, so an error counts as false.
+   */
   private boolean isUnsealedWithOwnKeys(VaultSession cluster) throws InterruptedException {
     try {
       return cluster

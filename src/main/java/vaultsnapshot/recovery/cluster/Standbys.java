@@ -23,22 +23,26 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 public record Standbys(VaultSession cluster, TargetCluster target, Polling polling) {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 
-  /** A standby needs this time to catch up with a restore. */
+  /** How long a standby is given to catch up with a restore before it is reported. */
   private static final Duration CATCHING_UP = Duration.ofSeconds(20);
 
   /**
-   * A node that needs the user's attention.
+   * A standby that needs the user's attention.
    *
    * @param node the node's ID and address
-   * @param answers true if the node responds wrongly, false if it can't be reached
+   * @param answers true if the node responds, but is still paused or has stale data; false if it is
+   *     sealed or can't be reached
    */
   public record Problem(String node, boolean answers) {}
 
-  /** A standby has caught up when {@code field} at {@code path} equals {@code id}. */
+  /**
+   * A value to read from each standby. The standby has caught up when the response at {@code path}
+   * has {@code id} in {@code field}.
+   */
   public record Expected(String namespace, String path, String field, String id) {
     /**
-     * Expects the mount's UUID, because a stale standby can have a different mount at the same
-     * path.
+     * Returns the expectation that a standby shows the mount with its UUID. The path alone proves
+     * nothing, because a stale standby can have a different mount at the same path.
      */
     public static Expected of(NamespacedMount mount) {
       return new Expected(
@@ -62,7 +66,8 @@ public record Standbys(VaultSession cluster, TargetCluster target, Polling polli
     List<Problem> problems = new ArrayList<>();
     for (Map.Entry<String, URI> standby : target.standbys().entrySet()) {
       URI address = standby.getValue();
-      // Several nodes have one address if that is a load balancer's, or if it was guessed.
+      // A standby can't be checked if it shares its address with another node. That happens if the
+      // address is a load balancer's, or was guessed.
       boolean ownAddress = Collections.frequency(target.addresses(), address) == 1;
       String name = standby.getKey() + (ownAddress ? " (" + address + ")" : "");
       DataApi api = cluster.at(cluster.node().withAddress(address)).data("").within(ANSWER_LIMIT);
@@ -87,7 +92,8 @@ public record Standbys(VaultSession cluster, TargetCluster target, Polling polli
   private static boolean serves(DataApi api, List<Expected> all)
       throws VaultException, InterruptedException {
     for (Expected expected : all) {
-      // One request from each address passes a pause, so each is sent twice.
+      // Send each read twice to detect a standby that is still paused, because a pause lets one
+      // request from each client address pass.
       for (int i = 0; i < 2; i++) {
         Optional<JsonObject> answer = api.in(expected.namespace()).read(expected.path());
         if (answer.isEmpty()

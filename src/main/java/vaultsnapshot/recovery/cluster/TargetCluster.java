@@ -32,15 +32,16 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
 /**
  * The cluster whose data a restore replaces.
  *
- * @param node the active node, with the address that reaches it from here
- * @param address the active node's own address. Through a tunnel, it differs from {@code
- *     VAULT_ADDR}
- * @param standbys the addresses of the other nodes by their IDs
+ * @param node the active node, with the address that reaches it from this machine
+ * @param address the address that the active node advertises. Through a tunnel, it differs from
+ *     {@code VAULT_ADDR}
+ * @param standbys the API addresses of the other nodes, by their node IDs
  * @param raftAddresses the host and port of each node for traffic between nodes
- * @param hostNames the names that people may use for the cluster, the best one first
+ * @param hostNames the host names by which the user may identify the cluster in a confirmation, the
+ *     preferred one first
  * @param newestVersion the newest server version that ever ran with this data. After a downgrade,
  *     it differs from {@link #version}
- * @param nonVoters the IDs of OpenBao's nodes that must never vote
+ * @param nonVoters the IDs of the OpenBao nodes that are permanent Raft non-voters
  */
 public record TargetCluster(
     ActiveNode node,
@@ -53,10 +54,13 @@ public record TargetCluster(
     ServerVersion newestVersion,
     Set<String> nonVoters,
     PluginCatalog plugins) {
-  /** Standbys send the active node a heartbeat every 5 seconds. */
+  /**
+   * How long to wait for all standbys to report their API addresses to the active node. They send
+   * it a heartbeat every 5 seconds.
+   */
   private static final Duration HEARTBEAT_WAIT = Duration.ofSeconds(10);
 
-  /** Reads what a restore would replace. */
+  /** Reads the running cluster's nodes, seal, version and contents. */
   public static TargetCluster read(VaultSession cluster) throws IOException, InterruptedException {
     ActiveNode node = cluster.node();
     List<RaftPeer> peers = cluster.raft().peers();
@@ -65,8 +69,9 @@ public record TargetCluster(
     Map<String, URI> standbys = standbys(cluster, peers, address);
     SnapshotOrigin origin = readOrigin(cluster);
     if (!standbys.isEmpty()) {
-      // The aborted download has closed the connection to the active node, and an OpenBao standby
-      // can have outdated mounts and quotas.
+      // Reconnect to the active node, because aborting the snapshot download has closed the
+      // connection. Otherwise the next reads could reach an OpenBao standby, which can have
+      // outdated mounts and quotas.
       cluster.vault().refreshRaftIndex(node);
     }
     return new TargetCluster(
@@ -82,7 +87,10 @@ public record TargetCluster(
         new PluginCatalog(cluster));
   }
 
-  /** Reads only {@link #hostNames}, with any token. A limited token doesn't see the standbys. */
+  /**
+   * Reads only the cluster's {@link #hostNames}, which works with any token. If the token may not
+   * list the Raft nodes, the standbys' names are missing.
+   */
   public static List<String> readHostNames(VaultSession cluster)
       throws IOException, InterruptedException {
     URI address = ownAddress(cluster);
@@ -101,7 +109,7 @@ public record TargetCluster(
     return newestVersion.reporting(node.version());
   }
 
-  /** Returns the nodes' own addresses for clients. The active node's is the last. */
+  /** Returns the API address of each node, with the active node's last. */
   public List<URI> addresses() {
     return addresses(standbys, address);
   }
@@ -111,8 +119,10 @@ public record TargetCluster(
   }
 
   /**
-   * Returns VAULT_ADDR for printed commands. Behind a gateway or a load balancer, the node's own
-   * address is often out of reach. But a tunnel's port can later lead to another cluster.
+   * Returns the VAULT_ADDR to use in printed commands. This is normally the address through which
+   * the cluster was reached, because behind a gateway or a load balancer the node's own address is
+   * often unreachable. For a local tunnel it is the active node's own address, because the tunnel's
+   * port can later lead to another cluster.
    */
   public URI addressForCommands() {
     URI reached = node.address();
@@ -151,14 +161,20 @@ public record TargetCluster(
     }
   }
 
-  /** Returns the refusal of {@code --new-cluster}. */
+  /**
+   * Returns the error that rejects {@code --new-cluster} for this cluster.
+   *
+   * @param reason the explanation, worded to follow the cluster's address, and without a final
+   *     period
+   */
   public InvalidInputException notNew(String reason) {
     return new InvalidInputException(
         "--new-cluster", address() + " " + reason + ". The cluster was not changed.");
   }
 
   /**
-   * Reads the seal from the beginning of a new snapshot, because Vault's API doesn't show its key.
+   * Reads the cluster's seal, product and version from the beginning of a new snapshot, because
+   * Vault's API doesn't show which key the seal uses.
    */
   private static SnapshotOrigin readOrigin(VaultSession cluster)
       throws IOException, InterruptedException {
@@ -174,7 +190,8 @@ public record TargetCluster(
     return Stream.of(
             List.of(cluster.node().address()), addresses.reversed(), cluster.vault().addresses())
         .flatMap(List::stream)
-        // Through a tunnel, VAULT_ADDR is this machine, which says nothing about the cluster.
+        // Leave out loopback addresses, unless the cluster really runs on this machine. Through a
+        // tunnel, VAULT_ADDR is a loopback address, which doesn't identify the cluster.
         .filter(address -> local || !VaultAddressParser.isLoopback(address))
         .map(VaultAddressParser::host)
         .distinct()
@@ -189,16 +206,17 @@ public record TargetCluster(
         .leaderAddress(reached)
         .flatMap(TargetCluster::parse)
         .map(cluster.vault()::locate)
-        // Some servers keep the example 127.0.0.1 in their configuration.
+        // Ignore an advertised loopback address if the server was reached remotely. Some servers
+        // keep the example address 127.0.0.1 in their configuration.
         .filter(
             own -> VaultAddressParser.isLoopback(reached) || !VaultAddressParser.isLoopback(own))
         .orElse(reached);
   }
 
   /**
-   * Just after an election, the active node doesn't know the standbys' API addresses yet. A wrong
-   * guess would leave them sealed after a restore. A node that is down never reports, so the wait
-   * is limited.
+   * Waits until the active node knows the API addresses of all standbys, which it doesn't just
+   * after an election. Guessing an address wrongly would leave that standby sealed after a restore.
+   * A node that is down never reports its address, so the wait is limited.
    */
   private static void awaitHeartbeats(VaultSession cluster, List<RaftPeer> peers)
       throws IOException, InterruptedException {
@@ -206,7 +224,8 @@ public record TargetCluster(
         HEARTBEAT_WAIT,
         () -> {
           int reported = reportedAddresses(cluster).size();
-          // If even the active node is missing, the token or the server can't list nodes.
+          // Don't wait if not even the active node is listed: the token or the server then can't
+          // list nodes at all.
           return reported == 0 || reported >= peers.size();
         });
   }

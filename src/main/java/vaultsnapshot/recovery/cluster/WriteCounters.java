@@ -15,22 +15,30 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
 
 /**
- * Counts the active node's requests from the start of a {@code sys/metrics} interval. A lease
- * expiry advances the Raft index just like a client's write, but it increments different counters.
+ * Detects client writes by counting the active node's requests in {@code sys/metrics}. The Raft
+ * index can't tell a client's write from a lease expiry, because both advance it, but they
+ * increment different counters.
  *
- * <p>The node's configuration can filter out metrics, so the counters are trusted only if they show
- * a probe: a marker in the token's cubbyhole that is created, updated and deleted.
+ * <p>The node's configuration can filter out metrics. So this class makes test writes, which
+ * create, update and delete a marker in the token's cubbyhole, and trusts the counters only if they
+ * show those writes.
  */
 public final class WriteCounters implements AutoCloseable {
   private static final String MARK_CREATED = "route.create.cubbyhole-";
 
-  /** The writes of the probe. It deletes the mark first, because an earlier one can exist. */
+  /**
+   * The counts that the test writes in {@code probe()} must produce. There are two deletes, because
+   * a marker from an earlier run is deleted first.
+   */
   private static final Map<String, Long> PROBE =
       Map.of(MARK_CREATED, 1L, "route.update.cubbyhole-", 1L, "route.delete.cubbyhole-", 2L);
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
 
-  /** A node that has just started shows its first interval until its second one has finished. */
+  /**
+   * How long to wait for {@code sys/metrics} to show a new interval. It is three intervals, because
+   * a node that has just started shows its first interval until its second one has finished.
+   */
   private static final Duration CHANGE_LIMIT = MetricsInterval.LENGTH.multipliedBy(3);
 
   private static final Duration BACKGROUND_STEP = Duration.ofSeconds(2);
@@ -38,7 +46,8 @@ public final class WriteCounters implements AutoCloseable {
   private static final Duration FAST_STEP = Duration.ofMillis(30);
 
   /**
-   * Within this time of an interval's end, polling is faster, because any delay could hide a write.
+   * How close to the end of a metrics interval polling speeds up. A write after the end isn't in
+   * that interval's counters, so any delay in noticing the end could hide one.
    */
   private static final Duration NEAR_THE_END = Duration.ofMillis(1_500);
 
@@ -50,15 +59,23 @@ public final class WriteCounters implements AutoCloseable {
 
   /** Why the counters can't be used to detect writes. */
   public enum Problem {
-    /** The token may not read them, or the listener doesn't serve them. */
+    /** The token may not read {@code sys/metrics}, or the listener doesn't serve it. */
     UNREADABLE,
-    /** The token may not write the probe. */
+    /**
+     * The token may not make the test writes to its cubbyhole, which prove that the counters work.
+     */
     NO_PROBE,
-    /** The counters lack the probe request or one of the intervals. */
+    /**
+     * The counters don't show this class's own test requests, or one of the metrics intervals is
+     * missing.
+     */
     INCOMPLETE
   }
 
-  /** The counters can't be used, so the caller must detect writes from the Raft index. */
+  /**
+   * Thrown if the metrics counters can't be used, so that the caller must detect writes from the
+   * Raft index instead.
+   */
   public static final class UnusableException extends Exception {
     private final Problem problem;
 
@@ -68,20 +85,26 @@ public final class WriteCounters implements AutoCloseable {
   }
 
   /**
-   * @param serverTime see {@link ServerClock}
+   * Creates counters that haven't started counting yet.
+   *
+   * @param serverTime the active node's clock, as measured by {@link ServerClock}
    */
   public WriteCounters(VaultSession cluster, Polling serverTime) {
     this.cluster = cluster;
     this.serverTime = serverTime;
   }
 
-  /** Finds out whether the counters can be used. This can take as long as one interval. */
+  /**
+   * Returns why the counters can't be used to detect writes, or empty if they can. This can take as
+   * long as one metrics interval.
+   */
   public static Optional<Problem> check(VaultSession cluster, Polling serverTime)
       throws InterruptedException {
     try (WriteCounters counters = new WriteCounters(cluster, serverTime)) {
       counters.first = counters.read().start();
       counters.probe();
-      // Before the pause, many requests could exceed one of the cluster's own rate limits.
+      // Poll slowly. This runs before the pause exempts sys/metrics, so fast polling could exceed
+      // one of the cluster's own rate limit quotas.
       counters.awaitEndOfInterval(SLOW_STEP);
       withoutOwn(counters.sum(), PROBE);
       return Optional.empty();
@@ -90,7 +113,7 @@ public final class WriteCounters implements AutoCloseable {
     }
   }
 
-  /** Waits for a new interval, and counts from its start. */
+  /** Waits for a new metrics interval to begin, and counts requests from then on. */
   public void start() throws UnusableException, InterruptedException {
     awaitEndOfInterval();
     first = intervals.lastKey().plus(MetricsInterval.LENGTH);
@@ -101,7 +124,7 @@ public final class WriteCounters implements AutoCloseable {
   }
 
   /**
-   * Waits until the current interval has finished.
+   * Waits until the current metrics interval has finished.
    *
    * @return a time up to which all finished requests are counted
    */
@@ -130,8 +153,9 @@ public final class WriteCounters implements AutoCloseable {
   }
 
   /**
-   * Returns the counts of all finished intervals since {@link #start}, without the probe's writes
-   * and without the one mark that the restore has written since.
+   * Returns the counts by metric name of all intervals that have finished since {@link #start},
+   * without this command's own writes. Those are the test writes, and the one cubbyhole marker that
+   * the restore has created since.
    */
   public Map<String, Long> ofOthers() throws UnusableException {
     Map<String, Long> own = new TreeMap<>(PROBE);
@@ -200,7 +224,8 @@ public final class WriteCounters implements AutoCloseable {
         Thread.sleep(BACKGROUND_STEP);
         read();
       } catch (UnusableException missed) {
-        // If a whole interval is missed, sum() detects the gap.
+        // Ignore the failure and keep polling. If a whole interval is missed, sum() detects the
+        // gap.
       } catch (InterruptedException closed) {
         return;
       }

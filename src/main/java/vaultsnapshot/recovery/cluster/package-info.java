@@ -1,7 +1,7 @@
 /**
- * What a running cluster has and does: its nodes, plugins, rate limits and requests. Start reading
- * at {@code TargetCluster}. {@code ClientPause} blocks clients with quotas, and {@code
- * RequiredCapabilities} lists what a token needs.
+ * Reads and controls a running cluster: its nodes, plugins, rate limit quotas and in-flight
+ * requests. Start reading at {@code TargetCluster}. {@code ClientPause} blocks clients with quotas,
+ * and {@code RequiredCapabilities} lists what a token needs.
  */
 @NullMarked
 package vaultsnapshot.recovery.cluster;

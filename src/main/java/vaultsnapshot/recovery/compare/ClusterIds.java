@@ -5,12 +5,16 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 
-/** The IDs that the running cluster has, as far as they are known. */
+/**
+ * Looks up the IDs by which items refer to each other, such as entity IDs and auth method
+ * accessors, in the running cluster.
+ */
 public interface ClusterIds {
   /**
-   * Returns whether an ID exists, or nothing if that can't be found out.
+   * Returns whether an item with this ID exists in the running cluster, or empty if that can't be
+   * found out.
    *
-   * @param owner the item with that ID in the older snapshot, if it was there
+   * @param owner the item that had the ID in the snapshot being recovered from, if there was one
    */
   Optional<Boolean> has(String id, Optional<IdOwner> owner)
       throws IOException, InterruptedException;
@@ -19,9 +23,10 @@ public interface ClusterIds {
   List<Referrer> referrersOf(String id);
 
   /**
-   * An item that refers to an ID.
+   * An item that refers to another item's ID.
    *
-   * @param id as {@link ItemPart#id} has it
+   * @param id the referring item's own {@link ItemPart#id}
+   * @param path the referring item's Vault path, including its namespace
    */
   record Referrer(String id, String path) {}
 }

@@ -17,21 +17,26 @@ import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 
 /**
- * The items that another item refers to by name, and without which it doesn't work. A pause writes
- * records without the server's own checks for these. A dependency is identified by its mount and
- * its name.
+ * Finds the items that an item refers to by name and doesn't work without, such as the connection
+ * of a database role. A pause writes storage records directly, and so bypasses Vault's own checks
+ * that they exist. A dependency's ID consists of its mount and its name.
  */
 public final class Dependencies {
   private static final String KMS_CONFIGS = "sys/external-keys/configs/";
 
-  /** The storage names of the items that others can depend on. */
+  /**
+   * Matches the storage keys, relative to their mount, of the items that other items can depend on.
+   */
   private static final Pattern NEEDED =
       Pattern.compile(
           "(oidc_tokens/named_keys|oidc_provider/(assignment|scope)|config|external-keys)/.+");
 
   private Dependencies() {}
 
-  /** Returns the ID by which other items depend on this one, if they can. */
+  /**
+   * Returns the ID under which the item appears as a dependency of other items, or empty if nothing
+   * can depend on its kind of item.
+   */
   static Optional<String> idOf(ItemPart item, NamespacedMount mount) {
     boolean canBeNeeded =
         mount.entry().rootType().matches("identity|database|system")
@@ -40,13 +45,14 @@ public final class Dependencies {
   }
 
   /**
-   * Identifies a built-in mount by its path, and any other by its UUID, because it can be moved.
+   * Returns the dependency ID of the item with this name in the mount. A built-in mount is
+   * identified by its path, and any other mount by its UUID, because it can be moved.
    */
   private static String id(NamespacedMount mount, String name) {
     return (mount.entry().isPermanent() ? mount.pathText() : mount.uuid() + "/") + name;
   }
 
-  /** Returns the IDs of the items that this one needs. */
+  /** Returns the dependency IDs of the items that the given item doesn't work without. */
   public static Set<String> of(ItemPart item, NamespacedMount mount) {
     JsonObject fields = item.fields();
     if (item.type().isKey()) {
@@ -72,7 +78,8 @@ public final class Dependencies {
   }
 
   /**
-   * Returns the external keys that a PKI key, or the versions of a transit key, name as CONFIG:KEY.
+   * Returns the Vault paths of the OpenBao external keys that a PKI key, or the versions of a
+   * transit key, depend on. Their field {@code external_key_ref} has the form CONFIG:KEY.
    */
   public static Set<String> ofKey(NamespacedMount mount, JsonObject key) {
     JsonObject versions = Json.objectOrEmpty(key, "keys");
@@ -85,7 +92,10 @@ public final class Dependencies {
         .collect(Collectors.toSet());
   }
 
-  /** Returns the external keys of a KMS config, which OpenBao deletes together with the config. */
+  /**
+   * Returns the Vault paths of the external keys that OpenBao deletes together with an item. This
+   * is empty unless the item is an external KMS config.
+   */
   public static Set<String> deletedWith(RecordName item, OpenSnapshot snapshot) throws IOException {
     Set<String> keys = new HashSet<>();
     if (item.key().matches("(namespaces/[^/]+/)?" + KMS_CONFIGS + ".+")) {

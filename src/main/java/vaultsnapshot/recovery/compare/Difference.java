@@ -21,13 +21,18 @@ import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * How an item of a snapshot differs from the live cluster. Contains no secrets.
+ * How an item in a snapshot differs from the running cluster, and what writing it back would do.
+ * Contains no secrets.
  *
  * @param state whether the item is missing, differs, or needs no write
- * @param seen a hash of what Vault has now, so that a later change is noticed
- * @param remarks what else the write does; for {@link State#FINAL}, why
- * @param lost what stays as it is on purpose, or doesn't exist in this cluster
- * @param problems what won't be recovered or won't work afterwards. The command then fails
+ * @param seen a hash of the item's values in the running cluster, so that a change after planning
+ *     is noticed
+ * @param remarks the side effects of the write; for {@link State#FINAL}, the reasons why the item
+ *     isn't written
+ * @param lost the parts of the item that aren't recovered, either on purpose or because this
+ *     cluster has no equivalent
+ * @param problems the parts that won't be recovered or won't work afterwards, and that make the
+ *     command fail
  */
 public record Difference(
     State state,
@@ -42,25 +47,45 @@ public record Difference(
   public static final Difference SAME = of(State.SAME, List.of());
 
   public enum State {
-    /** Vault doesn't have the item. */
+    /** The item doesn't exist in the running cluster. */
     MISSING,
-    /** The current value differs, and can still be retrieved after the write. */
+    /**
+     * The item differs, but the write destroys no secret value. For example, KV v2 keeps the
+     * current value as an older version.
+     */
     DIFFERENT,
-    /** The current value differs, and the write would destroy it. */
+    /** The item differs, and the write would destroy its current value. */
     LOSES_VALUE,
-    /** A write would change nothing. A remark says if the current value is going to change. */
+    /**
+     * The item is the same, so a write would change nothing. If its current value is going to
+     * change by itself, a remark says so.
+     */
     SAME,
-    /** The item differs, but can't or doesn't need to be written. */
+    /**
+     * The item differs, but won't be written, because that is impossible or unnecessary. The
+     * remarks say why.
+     */
     FINAL
   }
 
-  /** Properties of a difference that the planners act on. */
+  /**
+   * Flags on a difference that affect how {@code recover} and {@code undo} plan the item's write.
+   */
   public enum Mark {
-    /** Vault has another item with its name. */
+    /**
+     * The running cluster has a different item under the same name, usually because the item was
+     * deleted and created again.
+     */
     CREATED_AGAIN,
-    /** The write deletes the item, so that the original can return. */
+    /**
+     * The write deletes the current entity or group, so that the one from the snapshot can be
+     * recovered in its place.
+     */
     DELETES,
-    /** The item has another ID after the write. A pause would keep the original ID. */
+    /**
+     * Writing the item through Vault's API leaves it with a different ID than in the snapshot. A
+     * pause would keep the original ID.
+     */
     NEW_ID
   }
 
@@ -77,7 +102,12 @@ public record Difference(
     return of(State.FINAL, List.of(reason));
   }
 
-  /** Adds fields that the write changes. */
+  /**
+   * Returns this difference with more fields that the write changes.
+   *
+   * @param whenDifferent the new state if the item counted as the same so far, and there is a field
+   *     to add
+   */
   public Difference changing(State whenDifferent, List<FieldDiff> more) {
     return more.isEmpty()
         ? this
@@ -103,7 +133,13 @@ public record Difference(
     return new Difference(state, seen, fields, remarks, lost, join(problems, reasons), marks);
   }
 
-  /** Adds changes to those of an item that exists. */
+  /**
+   * Returns this difference with more remarks, each of which describes a change that the write
+   * makes.
+   *
+   * @param whenDifferent the new state if the item counted as the same so far, and there is a
+   *     remark to add
+   */
   public Difference plus(State whenDifferent, List<Note> changes) {
     State joined = state == State.SAME && !changes.isEmpty() ? whenDifferent : state;
     return new Difference(joined, seen, fields, join(remarks, changes), lost, problems, marks);
@@ -116,8 +152,9 @@ public record Difference(
   }
 
   /**
-   * Marks the current item as a different one with the same name, and makes that the first remark.
-   * If nothing is written, the caller must report it in {@link #lost} instead.
+   * Returns this difference, marked to say that the running cluster has a different item under the
+   * same name. That also becomes the first remark, unless the state is {@code SAME}. In that case,
+   * the caller must report it in {@link #lost} instead.
    */
   public Difference createdAgain() {
     if (state == State.SAME) {
@@ -135,8 +172,8 @@ public record Difference(
   }
 
   /**
-   * Ties this difference to the values that Vault has now. The remarks alone wouldn't reveal a
-   * later edit of the same fields.
+   * Returns this difference with the item's values in the running cluster added to its hash, {@code
+   * seen}. The hash reveals a later edit of the same fields, which the remarks alone wouldn't.
    */
   public Difference seeing(Object... live) {
     if (state == State.SAME) {
@@ -149,7 +186,10 @@ public record Difference(
         state, ByteBuffer.wrap(hash).getLong(), fields, remarks, lost, problems, marks);
   }
 
-  /** Returns whether this fresh difference is still the one that the plan showed. */
+  /**
+   * Returns whether this newly computed difference equals the one in the plan, which shows that the
+   * item hasn't changed since planning.
+   */
   public boolean isAsIn(Difference planned) {
     return state == planned.state
         && seen == planned.seen
@@ -161,7 +201,11 @@ public record Difference(
     return remarks.stream().anyMatch(note -> note.is(remark));
   }
 
-  /** Returns the write as a plan lists it. */
+  /**
+   * Returns the plan's entry for writing this item.
+   *
+   * @param pause whether a pause writes the item, instead of Vault's API
+   */
   public PlannedChange asChange(FullPath path, Optional<AccessChange> access, boolean pause) {
     return new PlannedChange(
         path,

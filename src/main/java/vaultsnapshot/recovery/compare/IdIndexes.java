@@ -10,8 +10,8 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /**
- * The IDs in the old and in the fresh snapshot. Most plans need neither, so they are indexed
- * lazily.
+ * The indexes of item IDs in the snapshot being recovered from, and in a fresh snapshot of the
+ * running cluster. Most plans need neither, so each is built on first use.
  */
 public final class IdIndexes {
   private final SnapshotMounts older;
@@ -38,7 +38,12 @@ public final class IdIndexes {
     return current;
   }
 
-  /** Returns what happens to IDs if a mount is recovered as a whole, and replaces empty ones. */
+  /**
+   * Returns the IDs that are created and removed by recovering a whole mount.
+   *
+   * @param original the mount in the snapshot being recovered from
+   * @param replaced the empty mounts in the running cluster that the recovered mount replaces
+   */
   public ReferenceChange ofMount(NamespacedMount original, List<NamespacedMount> replaced)
       throws IOException, InterruptedException {
     Set<String> removed = new HashSet<>();

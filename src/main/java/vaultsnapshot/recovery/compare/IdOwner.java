@@ -3,18 +3,24 @@ package vaultsnapshot.recovery.compare;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
 /**
- * The item that an ID belongs to.
+ * The item that an ID identifies.
  *
- * @param path the item's complete path
- * @param apiPath where the API has it, below its mount
+ * @param path the item's Vault path, including its namespace
+ * @param apiPath the API path at which the item can be read, relative to its mount
  */
 public record IdOwner(Kind kind, String path, NamespacedMount mount, String apiPath) {
   public enum Kind {
     IDENTITY,
     LOGIN_METHOD,
-    /** An AppRole. Its ID is the alias that its logins get. */
+    /**
+     * An AppRole role. Its ID is the entity alias that its logins get: the auth method's accessor
+     * and the role ID.
+     */
     ROLE,
-    /** An MFA method, an issuer, a key, or one of the {@link Dependencies}. */
+    /**
+     * Any other item with an ID: an MFA method, a PKI issuer, a key, or an item that others need by
+     * name (see {@link Dependencies}).
+     */
     OTHER
   }
 }

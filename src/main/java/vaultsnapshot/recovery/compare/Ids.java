@@ -11,9 +11,9 @@ import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 
 /**
- * Finds what looks like an ID in an item, without knowing its kind: a UUID, the accessor of an auth
- * method, or an alias. An AppRole alias contains a role ID, which is a credential, so never print
- * the results.
+ * Finds the values in an item that look like the ID of another item: a UUID, the accessor of an
+ * auth method, or an entity alias. This works for any kind of item. An AppRole alias contains a
+ * role ID, which is a credential, so never print the results.
  */
 public final class Ids {
   private static final String ACCESSOR = "auth_[\\w-]+_[0-9a-f]{8}";
@@ -23,7 +23,10 @@ public final class Ids {
 
   private Ids() {}
 
-  /** Searches all values, also inside texts such as policies and templates. */
+  /**
+   * Returns the IDs in all strings of a JSON value, including those embedded in texts such as
+   * policies and templates.
+   */
   public static Set<String> in(JsonElement value) {
     Set<String> ids = new HashSet<>();
     collect(value, ids);
@@ -31,8 +34,8 @@ public final class Ids {
   }
 
   /**
-   * Searches the settings of a stored item. Its credentials and its own ID aren't references, so
-   * they are skipped.
+   * Returns the IDs that a stored item's settings refer to. Its credentials and its own ID aren't
+   * references, so they are skipped.
    */
   public static Set<String> in(ItemPart item) {
     Fields rules = item.type().fields();

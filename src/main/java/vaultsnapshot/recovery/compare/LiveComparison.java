@@ -3,16 +3,20 @@ package vaultsnapshot.recovery.compare;
 import vaultsnapshot.core.tasks.IoRunnable;
 
 /**
- * An item compared with what the live cluster had at one moment.
+ * The result of comparing an item in a snapshot with the running cluster at one moment.
  *
- * @param write replaces exactly what was compared, and uses check-and-set where Vault supports it
+ * @param write the action that writes the item from the snapshot. It replaces exactly the state
+ *     that was compared, and uses check-and-set where Vault supports it
  */
 public record LiveComparison(Difference difference, ReferenceChange references, IoRunnable write) {
   public LiveComparison(Difference difference, IoRunnable write) {
     this(difference, ReferenceChange.NONE, write);
   }
 
-  /** Returns a comparison after which there is nothing to write. */
+  /**
+   * Returns a comparison whose write does nothing, for an item that needs no write or can't be
+   * written.
+   */
   public static LiveComparison of(Difference difference) {
     return new LiveComparison(difference, () -> {});
   }

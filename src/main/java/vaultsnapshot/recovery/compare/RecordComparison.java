@@ -39,9 +39,10 @@ import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /**
- * Compares the records of an item in an older snapshot with those that the cluster has now, and
- * computes what they become. An item that still exists keeps its current credentials unless it is
- * told otherwise, because clients and other systems know only those.
+ * Compares the storage records of an item in an older snapshot with those in the running cluster,
+ * and computes the records that recover it. An item that still exists keeps its current
+ * credentials, because clients and other systems know only those, unless the caller asks for the
+ * old ones.
  *
  * <p>For a deleted item, all records are written, including those that still exist, because the
  * server can tidy them away at any time.
@@ -55,16 +56,21 @@ public final class RecordComparison {
   private Difference difference;
 
   /**
-   * @param old nothing for settings that had their defaults
-   * @param now the same item, one that was created again in its place, or its leftovers
-   * @param oldCredentials whether the credentials are reverted too
+   * Compares an item's two states.
+   *
+   * @param old the item in the older snapshot; empty for settings that weren't stored there, and so
+   *     had their defaults
+   * @param now what the running cluster has in its place: the same item, one that was created again
+   *     under its name, or the records that its deletion left behind
+   * @param oldCredentials whether the item's credentials are reverted too
    */
   public RecordComparison(
       Optional<StoredItem> old, Optional<StoredItem> now, boolean oldCredentials)
       throws IOException {
     this.old = old;
     this.now = now;
-    // An item that gets a different ID can't keep the current credentials.
+    // Use the old credentials even without being asked if the item is missing, or if the current
+    // item has another ID. The current credentials can't be kept under the old ID.
     this.hasOldCredentials =
         oldCredentials || !exists() || (old.isPresent() && !old.get().id().equals(now.get().id()));
     if (old.isEmpty()) {
@@ -97,7 +103,8 @@ public final class RecordComparison {
     if (!exists()) {
       return difference;
     }
-    // A rotation doesn't outdate a plan that leaves the credentials alone.
+    // Hash the current fields, but leave out credentials that the write keeps, so that rotating
+    // them doesn't outdate the plan.
     StoredItem current = now.orElseThrow();
     Fields rules = current.source().type().fields();
     Map<String, JsonElement> replaced = new TreeMap<>(current.fields().asMap());
@@ -115,9 +122,11 @@ public final class RecordComparison {
   }
 
   /**
-   * Keeps the current item under another name.
+   * Renames the running cluster's item instead of overwriting it, so that it stays next to the
+   * recovered one.
    *
-   * @param newPath the current item's path afterwards
+   * @param name the current item's new name
+   * @param newPath the current item's Vault path after the rename
    */
   public void keepCurrentAs(String name, FullPath newPath) throws IOException {
     StoredItem current = now.orElseThrow();
@@ -126,7 +135,8 @@ public final class RecordComparison {
       String key = record.getKey();
       byte[] content = record.getValue();
       if (key.equals(current.source().key()) && current.json().has("name")) {
-        // A transit key writes itself to the name in its record, and would overwrite the original.
+        // Change the name inside the record too. Vault saves a transit key under that name, so the
+        // renamed key would otherwise overwrite the recovered one.
         JsonObject json = current.json();
         json.addProperty("name", name);
         content = bytes(json);
@@ -138,7 +148,8 @@ public final class RecordComparison {
 
     Difference renaming =
         Difference.of(State.LOSES_VALUE, List.of(SideEffect.RENAMES_KEY.about(newPath)));
-    // A key that was only rotated is renamed too, if its old versions are requested.
+    // Add the remark that the key was created again only if it was. A key that was only rotated is
+    // renamed too, if its old versions are requested.
     difference =
         difference.has(SideEffect.RECREATED)
             ? renaming.createdAgain()
@@ -146,8 +157,8 @@ public final class RecordComparison {
   }
 
   /**
-   * Returns the records that change. What a deleted item has left behind counts as missing, because
-   * the server can delete it at any time.
+   * Returns the storage records to write or delete. For a deleted item, records that it has left
+   * behind are written even if they are unchanged, because the server can delete them at any time.
    */
   public List<RecordChange> changes(String path, String mountId) {
     Map<String, byte[]> own = now.map(StoredItem::records).orElse(Map.of());
@@ -165,7 +176,10 @@ public final class RecordComparison {
         .toList();
   }
 
-  /** Returns what the change does to IDs. */
+  /**
+   * Returns the IDs that recovering this item creates or removes, and the references to other items
+   * that it gains or loses.
+   */
   public ReferenceChange references(NamespacedMount mount) {
     Optional<ItemPart> before = now.flatMap(StoredItem::main);
     Optional<ItemPart> after = old.flatMap(StoredItem::main);
@@ -190,8 +204,10 @@ public final class RecordComparison {
   }
 
   /**
-   * Returns whether recovering this item would replace a record of another item, such as that of a
-   * role ID.
+   * Returns whether recovering this item would overwrite a storage record that now belongs to
+   * another item, such as the record of a role ID that another AppRole role uses.
+   *
+   * @param current the running cluster's records at this item's storage keys
    */
   public boolean takesFromOthers(Map<String, byte[]> current) {
     Set<String> own = now.map(item -> item.records().keySet()).orElse(Set.of());
@@ -201,7 +217,8 @@ public final class RecordComparison {
   }
 
   /**
-   * Returns the username or role ID that the item will have, which Vault's user lockout applies to.
+   * Returns the username or AppRole role ID that the item has after the write, by which Vault
+   * tracks user lockouts. Returns empty if the item is neither a user nor an AppRole role.
    */
   public Optional<Secret> login(Mount mount) {
     StoredItem item = hasOldCredentials && old.isPresent() ? old.get() : now.orElseThrow();
@@ -269,7 +286,8 @@ public final class RecordComparison {
       if (!bound.isEmpty()) {
         result = result.failing(List.of(Problem.ACCOUNT_KEPT.listing(boundNames)));
       }
-      // Without a write, nothing else would say that this is a different item.
+      // If nothing is written, no remark says that the item was created again. So list that among
+      // the things that aren't recovered.
       if (result.state() == State.SAME && comparison.isCreatedAgain() && !credentials.isEmpty()) {
         result = result.losing(List.of(SideEffect.RECREATED.note()));
       }
@@ -279,8 +297,8 @@ public final class RecordComparison {
   }
 
   /**
-   * Returns the changed fields, such as a username, URL or certificate, whose password has changed
-   * too.
+   * Returns the changed fields that must keep their current values, because the password that
+   * belongs to them has changed too and is kept. Examples are a username, a URL and a certificate.
    */
   private static List<String> boundToCurrentPassword(StoredItem then, StoredItem current) {
     Fields rules = then.source().type().fields();
@@ -294,8 +312,8 @@ public final class RecordComparison {
   }
 
   /**
-   * Returns whether the credentials that the server rotates automatically differ. {@code diff}
-   * ignores those.
+   * Returns whether the credentials that the server rotates automatically differ between the item's
+   * old and current state. {@code diff} ignores those credentials.
    */
   private static boolean isRotated(StoredItem then, StoredItem current) {
     Fields rules = then.source().type().fields();
@@ -305,8 +323,8 @@ public final class RecordComparison {
   }
 
   /**
-   * Takes the old records, but keeps newer ones that still belong to the item, such as secret IDs
-   * issued since.
+   * Makes the item's old storage records the ones to write, but keeps newer records that still
+   * belong to the item, such as secret IDs issued since the snapshot.
    */
   private void takeOldRecords(StoredItem then, StoredItem current) {
     wanted.putAll(then.records());
@@ -341,7 +359,11 @@ public final class RecordComparison {
   }
 
   /**
-   * Returns the old main record with the current credentials, and the fields that the server sets.
+   * Returns the content of the item's main storage record from the older snapshot, but with the
+   * current values of its credentials and of the fields that the server sets.
+   *
+   * @param bound further fields that keep their current values, because they belong to the current
+   *     password
    */
   private static JsonObject withCurrentCredentials(
       StoredItem then, StoredItem current, List<String> bound) {
@@ -374,8 +396,8 @@ public final class RecordComparison {
   }
 
   /**
-   * Describes a deleted item, with remarks on its credentials, which may have changed between the
-   * snapshot and the deletion.
+   * Returns the difference for an item that was deleted from the running cluster. It has remarks on
+   * the item's credentials, which may have changed between the snapshot and the deletion.
    */
   private static Difference missing(StoredItem item) {
     RecordType type = item.source().type();

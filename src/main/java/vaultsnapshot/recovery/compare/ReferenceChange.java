@@ -6,8 +6,8 @@ import java.util.stream.Collectors;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 
 /**
- * The IDs and references that writing one item adds and removes. They can include role IDs, which
- * are credentials.
+ * The IDs that writing one item creates or removes, and the references to other items' IDs that it
+ * gains or loses. They can include AppRole role IDs, which are credentials.
  */
 public final class ReferenceChange {
   public static final ReferenceChange NONE = between(Set.of(), Set.of());
@@ -18,16 +18,16 @@ public final class ReferenceChange {
   /** The IDs that the item refers to now, but not afterwards. */
   final Set<String> dropped;
 
-  /** The IDs that exist only afterwards. */
+  /** The IDs that the write creates, such as that of a recovered entity. */
   final Set<String> created;
 
-  /** The IDs that exist only now. */
+  /** The IDs that the write removes from the cluster, such as that of a replaced entity. */
   final Set<String> removed;
 
-  /** The current items that the write replaces, as {@link ItemPart#id} identifies them. */
+  /** The {@link ItemPart#id} of each item in the running cluster that the write replaces. */
   final Set<String> replacedItems;
 
-  /** The item's {@link Dependencies} after the write. */
+  /** The IDs of the {@link Dependencies} that the item doesn't work without after the write. */
   final Set<String> needed;
 
   private ReferenceChange(
@@ -51,7 +51,10 @@ public final class ReferenceChange {
         minus(afterwards, now), minus(now, afterwards), Set.of(), Set.of(), Set.of(), Set.of());
   }
 
-  /** Adds the IDs that the item itself has now and afterwards. */
+  /**
+   * Returns this change with the IDs that the write creates and removes, given the item's own IDs
+   * before and after the write.
+   */
   public ReferenceChange withOwnIds(Set<String> now, Set<String> afterwards) {
     return new ReferenceChange(
         gained, dropped, minus(afterwards, now), minus(now, afterwards), replacedItems, needed);
@@ -67,7 +70,10 @@ public final class ReferenceChange {
     return new ReferenceChange(gained, dropped, created, removed, replacedItems, all);
   }
 
-  /** Returns what is left to check if the item isn't written. */
+  /**
+   * Returns only this change's dependencies. They must exist even if the item isn't written,
+   * whereas its IDs and references then stay as they are.
+   */
   public ReferenceChange withoutWrite() {
     return NONE.needing(needed);
   }

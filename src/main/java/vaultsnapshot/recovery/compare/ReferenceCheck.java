@@ -18,14 +18,14 @@ import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Checks that a run breaks no working reference, for any kind of item.
+ * Checks that a plan's writes break no working reference from one item to another item's ID, for
+ * any kind of item.
  *
- * <ul>
- *   <li>An old item may not replace a working reference with a dead one.
- *   <li>An ID may not be removed while a remaining item refers to it.
- *   <li>Other items may be recovered with dead references, which the plan names.
- *   <li>The plan also names the {@link Dependencies} that stay missing.
- * </ul>
+ * <p>A write is refused if it would replace a working reference with one whose target doesn't
+ * exist, or if it would remove an ID that a remaining item refers to.
+ *
+ * <p>Other items may be recovered with references whose targets don't exist. The plan lists those
+ * references, and the {@link Dependencies} that stay missing.
  */
 public final class ReferenceCheck {
   private final Map<String, ReferenceChange> changes;
@@ -41,8 +41,8 @@ public final class ReferenceCheck {
   private final Map<String, List<Note>> uncheckedReferences = new TreeMap<>();
 
   /**
-   * What the check has found, by the paths of the items. Refusing an item can break further
-   * references, so check again without the refused items.
+   * The findings of the check, each by the Vault path of the affected item. Refusing an item can
+   * break further references, so check again without the refused items.
    */
   public record Result(
       Map<String, List<Note>> refusals,
@@ -67,10 +67,12 @@ public final class ReferenceCheck {
   }
 
   /**
-   * Checks the writes of one run together.
+   * Checks all writes of one plan together.
    *
-   * @param changes all writes of the run, by the complete paths of their items
-   * @param api asks the cluster for IDs, in a run without a fresh snapshot
+   * @param changes the effect of each write on IDs, by the item's Vault path including its
+   *     namespace
+   * @param api the lookup of the running cluster's IDs through Vault's API; empty to look them up
+   *     in a fresh snapshot instead
    */
   public static Result run(
       Map<String, ReferenceChange> changes, IdIndexes ids, Optional<ClusterIds> api)
@@ -98,7 +100,8 @@ public final class ReferenceCheck {
       throws IOException, InterruptedException {
     Map<FullPath, IdOwner> dead = new TreeMap<>();
     for (String id : change.gained) {
-      // A reference with no target in the older snapshot was already broken then.
+      // Skip a reference that has no target in the older snapshot, because it was already broken
+      // then. Also skip one whose target this plan creates.
       Optional<IdOwner> owner = oldOwners.apply(id);
       if (owner.isEmpty() || created.contains(id)) {
         continue;

@@ -20,16 +20,17 @@ import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 
 /**
- * The IDs in a snapshot, and the items that refer to them. Tokens, leases and KV data don't count,
- * and neither does an entity that only a login has created.
+ * The item IDs in a snapshot, and the items that refer to them. References from tokens, leases and
+ * KV data don't count. Neither do those from an entity that a login created automatically, unless
+ * another item refers to that entity.
  *
- * <p>The search matches whole values in settings and identities, and UUIDs and accessors in
+ * <p>The search finds UUIDs, accessors and aliases in the values of settings, identities and
  * policies. It doesn't depend on the kind of item, so it also covers plugins.
  */
 public final class ReferenceIndex implements ClusterIds {
   /**
-   * The storage prefixes that are searched in {@code sys/}. The others can have millions of
-   * records.
+   * The storage prefixes in {@code sys/} that are searched for references. The rest of {@code sys/}
+   * is skipped, because it can have millions of records.
    */
   private static final List<String> SYSTEM_FOLDERS =
       List.of("policy/", "login-mfa/", "token/roles/", "external-keys/");

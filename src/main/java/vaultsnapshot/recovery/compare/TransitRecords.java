@@ -10,19 +10,20 @@ import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
-/** Special handling for the stored records of a transit key. */
+/** Keeps a transit key's stored versions consistent with its settings when those are reverted. */
 final class TransitRecords {
   private static final String OLDEST_USABLE = "min_decryption_version";
 
   private TransitRecords() {}
 
   /**
-   * Copies the archived versions that a key's reverted settings allow into its main record. That
-   * record has only the versions from {@code min_decryption_version} on, and the server doesn't
-   * load others from the archive by itself.
+   * Copies the versions that a transit key's reverted {@code min_decryption_version} allows from
+   * the key's archive record into its main record. The main record has only the versions from that
+   * minimum on, and the server doesn't load others from the archive by itself.
    *
-   * @param key modified in place
-   * @return a problem if some of those versions were trimmed
+   * @param key the main record with the reverted settings, which is modified in place
+   * @param current the transit key in the running cluster
+   * @return a problem if some of the allowed versions have been trimmed, and so no longer exist
    */
   static List<Note> fitVersions(JsonObject key, StoredItem current) throws IOException {
     long available = Json.wholeNumber(key, "min_available_version").orElse(0L);

@@ -1,8 +1,8 @@
 /**
- * Says how an old item differs from the current one, and computes the records that recover it.
- * Start reading at {@code RecordComparison}.
+ * Says how an item in an older snapshot differs from the running cluster, and computes the storage
+ * records that recover it. Start reading at {@code RecordComparison}.
  *
- * <p>Items refer to each other by ID, and a recreated item gets a new one. {@code ReferenceCheck}
+ * <p>Items refer to each other by ID, and a recreated item gets a new ID. {@code ReferenceCheck}
  * keeps a recovery from breaking a reference that works.
  */
 @NullMarked

@@ -10,18 +10,20 @@ import vaultsnapshot.recovery.foreign.Format.Kind;
 /**
  * The detected format of a file or an archive member, and how to extract its content.
  *
- * @param layers describes each layer, the outermost first
- * @param kind the kind of the innermost layer
+ * @param layers a description of each nested format, such as "a gzip file", the outermost first
+ * @param kind the category of the innermost format
  * @param filters the commands of a shell pipeline that extracts the content; empty if there is no
  *     such pipeline
- * @param advice what to do if there is no pipeline
+ * @param advice what the user should do if there is no pipeline
  */
 record Diagnosis(List<String> layers, Kind kind, Optional<List<String>> filters, String advice) {
   static final Diagnosis SNAPSHOT =
       new Diagnosis(
           List.of(Format.SNAPSHOT.description), Kind.SNAPSHOT, Optional.of(List.of()), "");
 
-  /** Describes a format whose content isn't inspected. */
+  /**
+   * Returns the diagnosis for a format that is recognized, but not unpacked to inspect its content.
+   */
   static Diagnosis of(Format format) {
     return new Diagnosis(
         List.of(format.description),
@@ -39,7 +41,7 @@ record Diagnosis(List<String> layers, Kind kind, Optional<List<String>> filters,
     return new Diagnosis(join(List.of(layer.description), layers), kind, filters, advice);
   }
 
-  /** Prepends commands to the extraction pipeline. */
+  /** Returns this diagnosis with shell commands added to the start of its extraction pipeline. */
   Diagnosis after(String... programs) {
     return new Diagnosis(layers, kind, filters.map(rest -> join(List.of(programs), rest)), advice);
   }

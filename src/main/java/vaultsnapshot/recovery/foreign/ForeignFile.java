@@ -14,13 +14,16 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.foreign.Format.Kind;
 
-/** Refuses a file that isn't a plain snapshot, and says what it is and what to do. */
+/**
+ * Explains why a file isn't a plain Raft snapshot: what it is instead, and how to get the snapshot
+ * out of it.
+ */
 public final class ForeignFile {
   private final String location;
   private final String awsOptions;
   private final Path folder;
 
-  /** The name of the new file, without its extension. */
+  /** The name of the file that the suggested extraction command creates, without its extension. */
   private final String stem;
 
   private ForeignFile(String location, String awsOptions, Path folder) {
@@ -31,12 +34,13 @@ public final class ForeignFile {
   }
 
   /**
-   * Returns why Vault can't restore the file as it is. For a plain snapshot, returns nothing after
-   * reading only the beginning, so that snapshot can still be damaged.
+   * Returns an error that explains why Vault can't restore the file as it is. Returns empty for a
+   * plain snapshot, of which only the beginning is read, so it can still be damaged.
    *
-   * @param location the file's path, or its address in S3
+   * @param location the file's path, or its S3 URI
    * @param awsOptions the AWS CLI options for downloading the file, each with a leading space
-   * @param folder where the user will run the printed command, which overwrites nothing there
+   * @param folder the directory in which the user will run the suggested command. Its output files
+   *     get names that are unused there
    */
   public static Optional<ExplainedException> refusal(
       InputStream file, String location, String awsOptions, Path folder) throws IOException {

@@ -82,7 +82,8 @@ enum Format {
       "data encrypted with age",
       Kind.ENCRYPTED,
       "Decrypt it with 'age --decrypt', and your identity file or passphrase."),
-  // The second byte of a gzip file isn't ASCII, so any text re-encoding changes it.
+  // A gzip file that was re-encoded as text. Its second byte isn't ASCII, so any re-encoding
+  // changes that byte, and the pattern looks for this.
   RECODED(
       "(\\xef\\xbb\\xbf)?\\x1f(\\?|[\\xc2-\\xef][\\x80-\\xbf]{1,2})\\x08|(\\xff\\xfe)?\\x1f\\x00..\\x08\\x00",
       "a gzip file that was saved as text, for example by PowerShell's '>'",
@@ -91,7 +92,8 @@ enum Format {
           + " file, or use another snapshot."),
   AFTER_TEXT(
       Format.TEXT + "++(?=\\x1f\\x8b\\x08)", "a file with extra text at the start", Kind.PACKED),
-  // PowerShell writes UTF-16, which has a zero after each of these characters.
+  // The pattern allows zero bytes, because PowerShell writes UTF-16, which has a zero after each
+  // ASCII character.
   BASE64(
       Format.MARK + "\\s*[A-Za-z0-9+/][A-Za-z0-9+/\\x00]{47}[A-Za-z0-9+/=\\s\\x00]*+\\z",
       "base64 text",
@@ -126,27 +128,31 @@ enum Format {
 
   private static final String TEXT = "[\\s\\e\\x20-\\xff]";
 
-  /** The byte order mark of UTF-8 or UTF-16, if there is one. */
+  /** A pattern for an optional UTF-8 or UTF-16 byte order mark. */
   private static final String MARK = "(\\xef\\xbb\\xbf|\\xff\\xfe)?";
 
   private static final String READ_IT = "Open the file to see what it contains.";
 
-  /** Another gzip file, or a tar archive that doesn't begin like a snapshot. */
+  /**
+   * Matches the decompressed start of a gzip file that wraps another gzip file, or a tar archive
+   * that doesn't begin like a snapshot.
+   */
   private static final Pattern REPACKED_IN_GZIP =
       Pattern.compile("\\x1f\\x8b|(?!meta\\.json\\x00).{257}ustar", Pattern.DOTALL);
 
   /**
-   * Categories in ascending priority. In an archive, the member with the highest one is reported.
+   * The categories of formats, from least to most likely to yield a snapshot. In an archive, the
+   * member with the highest category is reported.
    */
   enum Kind {
     /** The file couldn't be unpacked. */
     BROKEN,
-    /** Has nothing to do with a snapshot. */
+    /** The file has nothing to do with a snapshot. */
     OTHER,
-    /** Is a backup or a part of one, but no snapshot can be made of it. */
+    /** The file is a backup or a part of one, but can't be turned into a snapshot. */
     UNUSABLE,
     ENCRYPTED,
-    /** Was compressed, archived or altered in a reversible way. */
+    /** The file was compressed, archived or altered in a reversible way. */
     PACKED,
 
     SNAPSHOT
@@ -158,8 +164,8 @@ enum Format {
   final String advice;
 
   /**
-   * The shell command that decodes this format from stdin to stdout. Only for formats that this
-   * code can't open.
+   * The shell command that decodes this format from stdin to stdout. Empty if there is no such
+   * command, or if {@code Layers} unpacks the format itself and builds the command.
    */
   final String filter;
 
@@ -188,8 +194,8 @@ enum Format {
   }
 
   /**
-   * Returns whether a file's outer layer is a common way to repackage a snapshot. Scripts rely on a
-   * different exit code for these formats, whatever is inside.
+   * Returns whether a file's outermost format is a common way to repackage a snapshot, such as zip.
+   * The CLI has a separate exit code for these formats, whatever is inside, and scripts rely on it.
    */
   static boolean isRepacked(byte[] start) {
     return switch (of(start)) {
@@ -201,7 +207,7 @@ enum Format {
     };
   }
 
-  /** Returns how many bytes the signature of this format has matched. */
+  /** Returns the number of bytes at the start of a file that match this format's signature. */
   int lengthIn(byte[] start) {
     Matcher match = matcher(start);
     return match.lookingAt() ? match.end() : 0;
@@ -225,7 +231,7 @@ enum Format {
         content.write(next);
       }
     } catch (IOException endOfStart) {
-      // The beginning is enough.
+      // Expected, because only the file's start is given. Return what was decompressed so far.
     }
     return content.toByteArray();
   }

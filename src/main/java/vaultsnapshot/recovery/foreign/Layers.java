@@ -20,21 +20,22 @@ import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.recovery.foreign.Format.Kind;
 
 /**
- * Unpacks a file's nested formats as the suggested command would, and verifies the snapshot inside.
- * A command is therefore suggested only if everything readable in the file is intact. Nothing is
- * written to disk.
+ * Unpacks a file's nested formats, such as a snapshot in a zip archive, and verifies the snapshot
+ * inside. It does the same as the shell command that it suggests to the user, so a command is
+ * suggested only if everything readable in the file is intact. Nothing is written to disk.
  *
- * @param newFolder an unused directory name for the suggested command
+ * @param newFolder an unused name for a directory into which the suggested command can unpack files
  */
 record Layers(String newFolder) {
   /** Limits the recursion, because an archive can contain itself. */
   private static final int MAX_DEPTH = 8;
 
   /**
-   * Returns nothing for a plain snapshot, even if it is damaged.
+   * Identifies a file's format, and how to extract a snapshot from it. Returns empty for a plain
+   * snapshot, even if it is damaged.
    *
-   * @param in the whole file
    * @param start the file's first bytes
+   * @param in the whole file, including those bytes
    */
   Optional<Diagnosis> examine(byte[] start, InputStream in) throws IOException {
     Format format = Format.of(start);
@@ -42,7 +43,8 @@ record Layers(String newFolder) {
       return Optional.empty();
     }
     Diagnosis found = open(format, start, in, 0);
-    // A snapshot with a damaged beginning looks like broken gzip, and isn't a foreign file.
+    // A snapshot with a damaged beginning looks like a broken gzip file. So treat such a file as a
+    // plain snapshot, unless it visibly wraps another archive.
     return format == Format.GZIP && found.kind() == Kind.BROKEN && !Format.isRepacked(start)
         ? Optional.empty()
         : Optional.of(found);
@@ -76,7 +78,8 @@ record Layers(String newFolder) {
           yield unwrap(format, in, depth).after("tail -c +" + (length + 1));
         }
         case TAR -> openTar(in, depth).inside(format);
-        // unzip can't read a pipe.
+        // unzip can't read from a pipe, so a zip archive inside another format must be unpacked
+        // manually.
         case ZIP -> (depth == 0 ? openZip(in, depth) : openZip(in, depth).byHand()).inside(format);
         default -> Diagnosis.of(format);
       };
@@ -134,7 +137,8 @@ record Layers(String newFolder) {
 
   private Diagnosis openZip(InputStream in, int depth) throws IOException {
     Members members = new Members(content -> examine(content, depth + 1));
-    // Names don't need to be UTF-8, and this encoding accepts all bytes.
+    // File names in a zip archive don't need to be UTF-8, so decode them as ISO 8859-1, which
+    // accepts all bytes.
     try (ZipInputStream zip = new ZipInputStream(in, StandardCharsets.ISO_8859_1)) {
       for (ZipEntry entry = zip.getNextEntry();
           entry != null && members.wantsMore();
@@ -147,7 +151,10 @@ record Layers(String newFolder) {
     return members.choose("unzip -p /dev/stdin", "unzip -q /dev/stdin -d", newFolder);
   }
 
-  /** Drops "=" padding, so that text after it is still decoded, as the suggested command does. */
+  /**
+   * Returns whether a byte is a Base64 character other than the "=" padding. The padding is dropped
+   * so that text after it is still decoded, as the suggested shell command does.
+   */
   private static boolean isBase64(int one, int next) {
     return one == '+' || one == '/' || (one < 128 && Character.isLetterOrDigit(one));
   }

@@ -38,10 +38,13 @@ final class Members {
   private String bestName = "";
   private boolean hasSeveral;
 
-  /** Counts the files that can be a backup. */
+  /** The number of archive members so far that could be a backup. */
   private int candidates;
 
-  /** The hashes of the first unpacked snapshot's files, by their names. */
+  /**
+   * The SHA-256 hashes of an unpacked snapshot's files, such as {@code state.bin}, by file name.
+   * Only the first directory with such files counts.
+   */
   private final Map<String, String> hashes = new HashMap<>();
 
   private String folder = "";
@@ -95,10 +98,13 @@ final class Members {
   }
 
   /**
-   * Returns the diagnosis of the archive's most likely backup.
+   * Returns the diagnosis of the archive member that is most likely the backup.
    *
-   * @param printOne the command that writes one file of the archive, without that file's name
-   * @param unpackAll the command that unpacks the archive, without the directory's name
+   * @param printOne the shell command that writes one member to stdout, to which the member's name
+   *     is appended
+   * @param unpackAll the shell command that unpacks the whole archive, to which the target
+   *     directory is appended
+   * @param newFolder an unused name for that directory
    */
   Diagnosis choose(String printOne, String unpackAll, String newFolder) {
     if (hasFourFiles()) {
@@ -126,7 +132,8 @@ final class Members {
               Kind.OTHER,
               "Check that this is the right file.");
     }
-    // Only a verified snapshot is known to be what the user wants. An xz file can be a log.
+    // If several members could be the backup, suggest a command only if exactly one is a verified
+    // snapshot. Any other choice is a guess: an xz file, for example, can be a log.
     boolean hasOthers = candidates > 1 || hashes.containsKey("state.bin");
     boolean isUnsure = hasSeveral || (hasOthers && best.get().kind() != Kind.SNAPSHOT);
     Diagnosis found = best.get().named(isUnsure ? bestName + ", among others" : bestName);

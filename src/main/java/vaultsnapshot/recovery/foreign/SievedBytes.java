@@ -16,7 +16,8 @@ final class SievedBytes extends InputStream {
     /**
      * Returns whether to keep a byte.
      *
-     * @param next the following byte, or -1 at the end
+     * @param one the byte to keep or drop
+     * @param next the following byte, or -1 at the end of the stream
      */
     boolean keeps(int one, int next);
   }

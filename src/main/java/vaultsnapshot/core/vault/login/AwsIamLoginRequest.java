@@ -68,7 +68,10 @@ public final class AwsIamLoginRequest {
     return Stream.concat(Stream.of(encoded), values).map(Secret::new).toArray(Secret[]::new);
   }
 
-  /** Vault 1.6 or later and OpenBao accept all headers that this signer adds. */
+  /**
+   * Builds and signs the GetCallerIdentity request. Vault 1.6 or later and OpenBao accept all
+   * headers that the AWS SDK's signer adds.
+   */
   private static SdkHttpRequest sign(
       Login.Aws login, AwsCredentialsIdentity credentials, Instant now) {
     SdkHttpRequest.Builder request =

@@ -20,18 +20,19 @@ import vaultsnapshot.core.vault.http.VaultRequest;
 import vaultsnapshot.core.vault.http.VaultResponse;
 
 /**
- * Logs in to Vault. No call lets a node process the login twice, because five wrong passwords lock
- * a user, and a secret_id may work only once.
+ * Logs in to Vault. A login request that a node may have processed is never repeated, because five
+ * wrong passwords lock a user out, and an AppRole secret_id may work only once.
  */
 public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> awsSigner) {
-  /** Tokens of Vault and OpenBao, also with the ID of a namespace. */
+  /** Matches a Vault or OpenBao token, including one that ends with the ID of a namespace. */
   private static final Pattern TOKEN = Pattern.compile("(hvs|s)\\.[A-Za-z0-9_.-]{20,}");
 
   private static final String LOCKOUT =
       "First, run 'vault read sys/locked-users' to see whether failed logins (five by default) have locked out the role or user. If so, wait for the lockout to end (15 minutes by default), or end it now with 'vault write -f sys/locked-users/MOUNT_ACCESSOR/unlock/ALIAS_IDENTIFIER'.";
 
   /**
-   * Logs in and returns the token. A {@link Login.Token} is only checked.
+   * Logs in and returns the token. A {@link Login.Token} needs no login, and is only checked not to
+   * be a response-wrapping token.
    *
    * @throws VaultException if Vault refused the login
    */
@@ -75,7 +76,8 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
         login instanceof Login.AppRole
             || login instanceof Login.Userpass
             || login instanceof Login.Ldap;
-    // A lockout is a bare "permission denied", which Vault also returns for an unknown mount.
+    // Suggest a lockout as only one possible cause of a 403. Vault reports a lockout as a bare
+    // "permission denied", which it also returns for an unknown mount.
     return canBeLocked && response.status() == 403
         ? LOCKOUT + " If there is no lockout, check " + check
         : "Check " + check;
@@ -109,7 +111,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   /**
    * An auth method's login request.
    *
-   * @param check what to check if Vault refuses it
+   * @param check the advice on what to check if Vault refuses the login, worded to follow "Check "
    */
   private record Attempt(VaultRequest request, String check) {}
 

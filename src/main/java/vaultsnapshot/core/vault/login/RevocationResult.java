@@ -4,12 +4,21 @@ package vaultsnapshot.core.vault.login;
 public sealed interface RevocationResult {
   record Revoked() implements RevocationResult {}
 
-  /** The token is a batch token, or it comes from the secret. */
+  /**
+   * The token needs no revocation: it is a batch token, Vault revokes it at its use limit, or it is
+   * stored in the Secrets Manager secret and every backup reuses it.
+   */
   record NotNeeded(String reason) implements RevocationResult {}
 
-  /** Renewing the stored token failed, so it will expire. The reason says what to change. */
+  /**
+   * The token from the Secrets Manager secret couldn't be renewed, so it will expire. The reason
+   * says what to change.
+   */
   record NotRenewed(String reason) implements RevocationResult {}
 
-  /** The token stays valid until it expires. The reason says what to change. */
+  /**
+   * The revocation failed, so the token stays valid until it expires. The reason says what to
+   * change.
+   */
   record Failed(String reason) implements RevocationResult {}
 }

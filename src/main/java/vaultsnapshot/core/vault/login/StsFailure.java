@@ -9,8 +9,9 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultResponse;
 
 /**
- * Explains an {@code aws} login that failed between Vault and STS. Vault reports each such failure
- * with status 400, like an identity that the role doesn't allow.
+ * Explains an {@code aws} login that failed because Vault couldn't verify it with STS. Vault
+ * reports each such failure with status 400, which it also uses for an IAM identity that the Vault
+ * role doesn't allow.
  */
 final class StsFailure {
   private static final Pattern RELAYED =
@@ -23,9 +24,9 @@ final class StsFailure {
   private StsFailure() {}
 
   /**
-   * Explains the STS failure, or returns empty if Vault itself rejected the login.
+   * Returns an explanation if the login failed at STS, or empty if Vault itself rejected it.
    *
-   * @param regionAdvice how to make the function and Vault use the same STS Region
+   * @param regionAdvice the advice on how to make the function and Vault use the same STS Region
    */
   static Optional<VaultException> explain(VaultResponse response, String regionAdvice) {
     String errors = String.join("; ", Json.texts(response.json().orElse(Json.of()), "errors"));
@@ -60,7 +61,10 @@ final class StsFailure {
         });
   }
 
-  /** Unlike a password, an {@code aws} login can be repeated without locking anybody out. */
+  /**
+   * Returns a failure that callers may retry. Unlike a password login, an {@code aws} login can be
+   * repeated without locking anybody out.
+   */
   private static VaultException temporary(VaultResponse response, String hint) {
     return VaultException.temporary(response.failure(hint).getMessage());
   }

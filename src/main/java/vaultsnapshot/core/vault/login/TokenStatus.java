@@ -14,11 +14,12 @@ import vaultsnapshot.core.vault.http.VaultErrorHints;
  * What {@code auth/token/lookup-self} says about a token.
  *
  * @param uses the number of remaining uses; 0 is unlimited
- * @param ttl zero only for root tokens
+ * @param ttl the token's remaining lifetime; zero if it never expires, which is only possible for
+ *     root tokens
  * @param periodic whether renewals can keep the token valid forever
- * @param namespace without a trailing slash
+ * @param namespace the path of the token's namespace, without a trailing slash
  * @param path the endpoint that issued the token, relative to its namespace
- * @param entityId empty if the token has no entity
+ * @param entityId the ID of the token's entity; empty if it has none
  * @param identityPolicies the policies that the token has through its entity and groups
  */
 public record TokenStatus(
@@ -82,7 +83,10 @@ public record TokenStatus(
     return uses != 0;
   }
 
-  /** Returns why backups with this token will stop, and what to do. */
+  /**
+   * Returns why backups that reuse this token will eventually stop, and what to do about it.
+   * Returns empty if the token can stay valid indefinitely.
+   */
   public Optional<String> problem() {
     if (isLimited()) {
       return Optional.of(

@@ -5,17 +5,22 @@ import vaultsnapshot.core.vault.http.VaultRequest.TokenOrigin;
 
 /** A Vault token. */
 public record VaultToken(Secret value, Kind kind) {
-  /** Decides whether the function revokes the token. */
+  /** The token's origin and type, which decide whether the backup function revokes it after use. */
   public enum Kind {
-    /** From a login. The function revokes it. */
+    /** A service token from a login. The backup function revokes it after use. */
     SERVICE,
-    /** From a login. It has a use limit, and Vault revokes it after the last use. */
+    /** A use-limited token from a login. Vault revokes it after its last use. */
     LIMITED,
-    /** From a login. It expires, and Vault refuses to revoke it (400). */
+    /**
+     * A batch token from a login. It is left to expire, because Vault refuses to revoke it (400).
+     */
     BATCH,
-    /** From the user. The CLI doesn't revoke it. */
+    /** A token that the user gave to the CLI, which doesn't revoke it. */
     GIVEN,
-    /** From the Secrets Manager secret. The function doesn't revoke it. */
+    /**
+     * A token that is stored in the Secrets Manager secret. Every backup reuses it, so the function
+     * doesn't revoke it.
+     */
     STORED
   }
 

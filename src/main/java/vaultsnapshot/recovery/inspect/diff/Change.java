@@ -6,17 +6,18 @@ import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
 
 /**
- * An item that differs. It contains no secret.
+ * An item that differs between two snapshots. It contains no secret values.
  *
- * @param path the item's path in the first snapshot, if it is there
- * @param fields what differs, if both snapshots have the item
- * @param entries how many entries an added or deleted engine has, or how many records differ in a
- *     locked namespace
- * @param secretIds how many secret IDs an added or deleted AppRole has, or how many of a changed
- *     one were destroyed
- * @param createdAgain whether an item or engine was deleted, and then created again under the same
+ * @param path the item's Vault path in the first snapshot, or in the second if only that has the
+ *     item
+ * @param fields the fields that differ, if both snapshots have the item
+ * @param entries how many entries an added or deleted mount has, or how many storage records differ
+ *     in a namespace that has its own unseal keys
+ * @param secretIds how many secret IDs an added or deleted AppRole role has, or how many secret IDs
+ *     of a changed role were destroyed
+ * @param createdAgain whether an item or mount was deleted, and then created again under the same
  *     name
- * @param at when it changed, if the snapshot says so
+ * @param at when the item changed, if the snapshot says so
  */
 public record Change(
     Kind kind,
@@ -53,7 +54,7 @@ public record Change(
         && fields.stream().allMatch(FieldChange::credential);
   }
 
-  /** What happened. */
+  /** What happened to the item between the first and the second snapshot. */
   public enum Kind {
     ADDED,
     CHANGED,
@@ -69,11 +70,11 @@ public record Change(
     ENGINE,
     LOGIN_METHOD,
     /**
-     * A storage record that {@code ItemTable} doesn't recognize. The path ends with its name in
-     * storage.
+     * A storage record that isn't recognized as part of any item. The change's path ends with the
+     * record's storage key within its mount.
      */
     RECORD,
-    /** A namespace with its own unseal keys. */
+    /** A namespace whose records can't be decrypted, because it has its own unseal keys. */
     LOCKED_NAMESPACE
   }
 

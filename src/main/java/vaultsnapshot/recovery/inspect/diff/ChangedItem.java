@@ -5,11 +5,12 @@ import java.util.Set;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 
 /**
- * A change, with the identifiers needed to find its item in other snapshots.
+ * A change between two snapshots, with the identifiers needed to find its item in other snapshots.
  *
- * @param source the item's main record, in the first snapshot if it is there
- * @param ids what identifies the item. One that was created again can have two
- * @param paths the item's complete paths in both snapshots, and that of the mount that it tunes
+ * @param source the item's main storage record, from the first snapshot if that has the item
+ * @param ids the item's IDs. An item that was deleted and created again can have two
+ * @param paths the item's Vault paths in both snapshots, including the namespace. For a mount's
+ *     tuning settings, also the mount's path
  * @param policy the old and new policy text, if the item is a policy
  */
 public record ChangedItem(
@@ -18,19 +19,27 @@ public record ChangedItem(
     Set<String> ids,
     Set<String> paths,
     Optional<PolicyTexts> policy) {
-  /** A policy that doesn't exist has an empty text. */
+  /**
+   * A policy's text in the first and in the second snapshot. The text is empty where the policy
+   * doesn't exist.
+   */
   public record PolicyTexts(String before, String after) {}
 
   public ChangedItem(Change change, RecordName source, Set<String> ids, Set<String> paths) {
     this(change, source, ids, paths, Optional.empty());
   }
 
-  /** Returns a change that has only one record, and no fields. */
+  /**
+   * Returns a changed item that is identified only by the storage key and path of a single record.
+   */
   static ChangedItem of(Change change, RecordName source) {
     return new ChangedItem(change, source, Set.of(source.key()), Set.of(source.path()));
   }
 
-  /** Leaves out the record's key, which can contain the hash of a secret. */
+  /**
+   * Returns only the item's path. The record's storage key is left out, because it can contain the
+   * hash of a secret.
+   */
   @Override
   public String toString() {
     return change.path();

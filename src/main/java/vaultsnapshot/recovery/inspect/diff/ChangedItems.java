@@ -30,18 +30,23 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 
 /**
  * Collects the item parts that differ between two snapshots, and combines them into one change per
- * item.
+ * item. An item part is the portion of an item that one storage record holds.
  */
 final class ChangedItems {
   static final String REWRITES = "rewrites";
 
-  /** The fields whose members are the IDs of entities or groups. */
+  /** The names of the fields whose values are lists of entity or group IDs. */
   private static final Set<String> REFERENCES = Set.of("members", "parent_groups");
 
-  /** The mounts' salts, by storage key. */
+  /**
+   * The mounts' salts, by storage key. A KV v2 engine's salt is needed to compute the storage keys
+   * of its secrets' versions.
+   */
   final Map<String, String> salts = new HashMap<>();
 
-  /** The entry counts of added and deleted mounts, by storage prefix. */
+  /**
+   * The number of entries in each mount that only one snapshot has, by the mount's storage prefix.
+   */
   final Map<String, Long> mountEntries = new HashMap<>();
 
   private final Side before;
@@ -51,7 +56,8 @@ final class ChangedItems {
   private final Map<String, Version> versions = new HashMap<>();
 
   /**
-   * The number of secret IDs that were added or deleted along with their role, by storage prefix.
+   * The number of AppRole secret IDs that were added or deleted along with their role, by the
+   * storage prefix of the role's secret IDs.
    */
   private final Map<String, Long> secretIds = new HashMap<>();
 
@@ -62,7 +68,10 @@ final class ChangedItems {
   /** The names of entities and groups by their IDs. */
   private final Map<String, String> names = new HashMap<>();
 
-  /** The hashes of the values of KV secrets whose mounts were upgraded, by their IDs. */
+  /**
+   * For KV secrets whose engine was upgraded to v2 between the snapshots, the hash of the current
+   * v2 value, by the secret's item ID.
+   */
   private final Map<String, String> upgradedValues = new HashMap<>();
 
   /** The paths at which a mount was disabled, and another one enabled. */
@@ -70,7 +79,10 @@ final class ChangedItems {
 
   private record Version(RecordName name, Kind kind) {}
 
-  /** An item's main record in both snapshots. Both are empty if only other records differ. */
+  /**
+   * The parts of an item that its main storage record holds in the first ({@code old}) and the
+   * second snapshot ({@code now}). Both are empty if only the item's other records differ.
+   */
   private static final class Item {
     final ItemPart first;
     Optional<ItemPart> old = Optional.empty();
@@ -88,7 +100,10 @@ final class ChangedItems {
       return Stream.concat(old.stream(), now.stream());
     }
 
-    /** Like {@link #both}, but never empty. */
+    /**
+     * Returns the item's main parts in the two snapshots, as {@link #both} does, or the part from
+     * another of its records if there are none. The same part can appear twice.
+     */
     Stream<ItemPart> all() {
       return Stream.concat(Stream.of(any()), now.stream());
     }
@@ -121,7 +136,10 @@ final class ChangedItems {
     this.noise = noise;
   }
 
-  /** Compares a record's item parts in the two snapshots, and keeps those that differ. */
+  /**
+   * Compares the item parts that one storage record holds in the first and the second snapshot, and
+   * keeps those that differ.
+   */
   void add(List<ItemPart> old, List<ItemPart> now) {
     Map<String, ItemPart> unmatched = new LinkedHashMap<>();
     now.forEach(part -> unmatched.put(part.id(), part));
@@ -160,10 +178,12 @@ final class ChangedItems {
   }
 
   /**
-   * Adds a secret ID that only one snapshot has. A role's record sorts before its secret IDs, so a
-   * changed role is already known.
+   * Counts an AppRole secret ID that only one snapshot has. A role's storage record sorts before
+   * its secret IDs, so it is already known whether the role has changed.
    *
-   * @return false if the secret ID was issued, expired or could be used up, which is noise
+   * @param side the snapshot that has the secret ID
+   * @return true if someone destroyed the secret ID; false if it is new, or may have expired or
+   *     been used up, which is routine
    */
   boolean addSecretId(RecordName name, Side side) throws IOException {
     String folder = name.secretIdFolder();
@@ -171,7 +191,8 @@ final class ChangedItems {
     if (known) {
       secretIds.merge(folder, 1L, Long::sum);
     }
-    // The snapshot's time is rounded to seconds.
+    // Add a second, because the snapshot's time is rounded to seconds. A secret ID that expired
+    // within that second must not count as destroyed.
     Instant secondSnapshot = after.takenAt.plusSeconds(1);
     boolean wasDestroyed =
         side.equals(before) && before.parts(name).getFirst().lastsUntil(secondSnapshot);
@@ -239,8 +260,8 @@ final class ChangedItems {
   }
 
   /**
-   * Finds the paths at which one mount was disabled and another enabled. They stay two changes,
-   * because each mount has its own entries.
+   * Finds the paths at which one mount was disabled and another enabled. These stay two separate
+   * changes, because each mount has its own entries to count.
    */
   private void findMountsEnabledAgain() {
     Set<String> paths = new HashSet<>();
@@ -270,9 +291,9 @@ final class ChangedItems {
   }
 
   /**
-   * Rereads the first snapshot for the names of group members, and the roles of destroyed secret
-   * IDs. Those records didn't change, and caching all unchanged records would take as much memory
-   * as the snapshot.
+   * Rereads the first snapshot to find the names of added or removed group members, and the roles
+   * of destroyed secret IDs. The comparison didn't keep their storage records, which are unchanged,
+   * because caching all unchanged records would take as much memory as the snapshot.
    */
   private void findUnchangedItems() throws IOException {
     Set<String> wanted = new HashSet<>();
@@ -299,11 +320,15 @@ final class ChangedItems {
             keep(part, false);
           }
         });
-    // The remaining secret IDs belong to roles that were deleted before the first snapshot.
+    // The remaining secret IDs belong to roles that were deleted before the first snapshot, so
+    // count their removal as routine.
     ownerless.forEach(folder -> noise.accept(Comparison.SECRET_IDS));
   }
 
-  /** Returns the data of KV versions that changed although their metadata doesn't say so. */
+  /**
+   * Returns the storage records of KV v2 version data that differ, but belong to no secret whose
+   * metadata has changed.
+   */
   private List<Version> strayVersions() {
     for (Item item : items.values()) {
       item.both()
@@ -341,8 +366,8 @@ final class ChangedItems {
       noise.accept(isMount ? ItemTable.BOOKKEEPING : "logins");
       return Optional.empty();
     }
-    // Issued certificates are ignored as noise, so a certificate's path always refers to its
-    // revocation.
+    // Only a certificate's revocation record has this flag. The records of issued certificates are
+    // ignored as routine, so a change at a certificate's path is always about its revocation.
     boolean isRevocation = part.type().isOnlyByName();
     boolean wasTidied = isRevocation && kind == Kind.DELETED && part.isExpiredAt(after.takenAt);
     if (wasTidied) {
@@ -389,7 +414,10 @@ final class ChangedItems {
         .map(countsByFolder::get);
   }
 
-  /** Returns the item's latest write time, unless the first snapshot already has that write. */
+  /**
+   * Returns when the item was last written according to the second snapshot. Returns empty if that
+   * is unknown, or no later than in the first snapshot.
+   */
   private static Optional<Instant> changedAt(Item item) {
     Optional<Instant> earlier = item.old.flatMap(ItemPart::changedAt);
     return item.now

@@ -78,9 +78,9 @@ final class Comparison {
   }
 
   /**
-   * Handles a record whose bytes differ.
+   * Handles a storage record whose stored bytes differ, or that only one snapshot has.
    *
-   * @param side the first snapshot that has it
+   * @param side the snapshot that has the record; the first snapshot if both do
    */
   private void compare(Side side, boolean inBoth) throws IOException {
     RecordName name = side.name();
@@ -105,7 +105,8 @@ final class Comparison {
     } else if (side.names.hasUserMount(name.folder())
         && !other.names.hasUserMount(name.folder())
         && (scope.contains(name.mountPath()) || !scope.touches(name.mountPath()))) {
-      // The whole mount is one change, so its records don't need to be decrypted or kept.
+      // Only one snapshot has this mount, which is reported as a single change. So only count its
+      // records, without decrypting or keeping them.
       items.mountEntries.merge(name.folder(), form.isEntry() ? 1L : 0L, Long::sum);
     } else if (inBoth && Arrays.equals(before.content(), after.content())) {
       countNoise(ChangedItems.REWRITES);
@@ -115,7 +116,9 @@ final class Comparison {
   }
 
   /**
-   * PKI tidy renames the CA record from before Vault 1.11, and the new key sorts right after it.
+   * Returns whether the record is a PKI engine's CA bundle from before Vault 1.11 that tidy has
+   * renamed to {@code ca_bundle.bak}. That storage key sorts right after the old one, so it is the
+   * second snapshot's current record.
    */
   private boolean isMovedToBackup(RecordName name) {
     return name.name().equals("config/ca_bundle")
@@ -156,8 +159,8 @@ final class Comparison {
   }
 
   /**
-   * Returns the keyring's newest term. It is in the first four bytes of the cluster's encrypted
-   * copy of its root key.
+   * Returns the term (version number) of the newest barrier encryption key. It is in the first four
+   * bytes of the cluster's encrypted copy of its root key.
    */
   private static int newestTerm(Side side) {
     Map<String, byte[]> core = side.snapshot.entries();
@@ -193,7 +196,7 @@ final class Comparison {
     UnreadableItems unreadable =
         new UnreadableItems(before.snapshot, List.of(KnownDamage.behind(after.snapshot)));
     removeUnreadable(changes, unreadable);
-    // If something was deleted and created again, the deletion comes first.
+    // Sort by path. If something was deleted and created again, the deletion comes first.
     changes.sort(
         Comparator.comparing(
             ChangedItem::change,
@@ -217,8 +220,8 @@ final class Comparison {
   }
 
   /**
-   * Drops the changes of items with damaged records. Those records are hidden from the comparison,
-   * so their items would look added or deleted.
+   * Drops the changes of items with damaged storage records. Those records are hidden from the
+   * comparison, so their items would wrongly look added or deleted.
    */
   private void removeUnreadable(List<ChangedItem> changes, UnreadableItems unreadable)
       throws IOException {
@@ -229,7 +232,8 @@ final class Comparison {
             && item.source().type().form() != Form.TUNING
             && item.paths().stream()
                 .anyMatch(path -> unreadable.covers(path) || byLaterPaths.covers(path)));
-    // Without a secret's metadata, nothing shows which versions belong to it.
+    // Also drop the unexplained KV version records in mounts with damage. They may belong to a
+    // secret whose metadata is damaged, and only the metadata would show that.
     Set<String> mounts =
         Stream.concat(
                 earlier.records().stream(), KnownDamage.behind(after.snapshot).records().stream())

@@ -25,7 +25,10 @@ final class ExpiredSecrets {
   private final Scope scope;
   private final List<String> metadataPrefixes = new ArrayList<>();
 
-  /** The metadata of the secrets that were due to expire, by storage key. */
+  /**
+   * The KV metadata in the first snapshot of the secrets that were due to expire before the second,
+   * by storage key.
+   */
   private final Map<String, byte[]> due = new HashMap<>();
 
   ExpiredSecrets(Side before, Side after, Scope scope) throws IOException {
@@ -43,8 +46,9 @@ final class ExpiredSecrets {
   }
 
   /**
-   * Decrypts all KV metadata. It has its own reader, so it can run concurrently with the
-   * comparison.
+   * Finds the KV secrets in the first snapshot that were due to expire by {@code until}, which
+   * requires decrypting all KV metadata. This uses its own snapshot reader, so it can run
+   * concurrently with the comparison.
    */
   void findDue(Instant until) throws IOException {
     before.snapshot.scan(
@@ -59,8 +63,8 @@ final class ExpiredSecrets {
   }
 
   /**
-   * Returns the expired secrets whose metadata is the same in both snapshots. The comparison
-   * reports the others.
+   * Returns the KV secrets that were due to expire and whose metadata is the same in both
+   * snapshots. Secrets whose metadata has changed are reported by {@code Comparison} instead.
    */
   List<ChangedItem> confirmDue() throws IOException {
     List<ChangedItem> found = new ArrayList<>();

@@ -12,13 +12,16 @@ import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 import vaultsnapshot.recovery.snapshot.storage.Protos.KvVersionField;
 
 /**
- * Compares the secrets of an engine that was upgraded to KV v2 between two snapshots. Their records
- * have nothing in common, so only their values can be compared.
+ * Compares the secrets of an engine that was upgraded to KV v2 between two snapshots. The v1 and v2
+ * storage records have nothing in common, so only the secrets' values can be compared.
  */
 final class KvUpgrades {
   private KvUpgrades() {}
 
-  /** Returns whether two parts are the KV v1 and KV v2 forms of one secret. */
+  /**
+   * Returns whether one of an item's two states is a KV v2 secret and the other isn't, which means
+   * that its engine was upgraded.
+   */
   static boolean isUpgrade(ItemPart one, ItemPart other) {
     return isVersioned(one) != isVersioned(other);
   }
@@ -28,8 +31,8 @@ final class KvUpgrades {
   }
 
   /**
-   * Returns the hash of each KV v2 secret's current value by secret ID, in the form that {@link
-   * ItemPart#DATA} uses for KV v1.
+   * Returns the hash of each KV v2 secret's current value, by the secret's item ID. The hashes have
+   * the form that {@link ItemPart#DATA} uses for KV v1, so that the two can be compared.
    *
    * @param salts the mounts' salts, by storage key
    */

@@ -6,15 +6,14 @@ import java.util.List;
 /**
  * The part of a cluster to compare.
  *
- * @param namespace with a trailing slash; empty for the root namespace. The paths are relative to
- *     it
- * @param paths items or path prefixes; empty for everything. A path with a trailing slash matches
- *     only as a prefix
+ * @param namespace the namespace's path, with a trailing slash; empty for the root namespace
+ * @param paths the Vault paths of items or path prefixes, relative to the namespace; empty for
+ *     everything. A path with a trailing slash matches only as a prefix
  */
 public record Scope(String namespace, List<String> paths) {
   public static final Scope EVERYTHING = new Scope("", "");
 
-  /** An empty path means everything. */
+  /** Creates a scope. If one of the paths is the empty string, the scope is the whole namespace. */
   public Scope {
     paths = paths.contains("") ? List.of() : List.copyOf(paths);
   }
@@ -23,7 +22,12 @@ public record Scope(String namespace, List<String> paths) {
     this(namespace, List.of(path));
   }
 
-  /** Returns whether the scope contains an item, or all of a path prefix. */
+  /**
+   * Returns whether the scope contains the item at a Vault path, or everything under it if the path
+   * is a prefix.
+   *
+   * @param fullPath the path, including its namespace
+   */
   boolean contains(String fullPath) {
     if (paths.isEmpty()) {
       return fullPath.startsWith(namespace);
@@ -31,7 +35,7 @@ public record Scope(String namespace, List<String> paths) {
     return paths.stream().anyMatch(path -> isUnder(namespace + path, fullPath));
   }
 
-  /** Returns the scope's paths that select at least one of the items. */
+  /** Returns those of the scope's paths that match at least one of the changed items. */
   public List<String> pathsTouching(List<ChangedItem> items) {
     List<String> touching = new ArrayList<>();
     for (String path : paths) {
@@ -52,7 +56,10 @@ public record Scope(String namespace, List<String> paths) {
     return fullPath.equals(own) || fullPath.startsWith(own.endsWith("/") ? own : own + "/");
   }
 
-  /** Returns whether the scope contains anything at or below {@code folder}. */
+  /**
+   * Returns whether the scope contains anything at or below a Vault path, which includes its
+   * namespace.
+   */
   boolean touches(String folder) {
     boolean isAbove =
         namespace.startsWith(folder)

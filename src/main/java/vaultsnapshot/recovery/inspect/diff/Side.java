@@ -41,7 +41,8 @@ final class Side implements Closeable {
   }
 
   /**
-   * Compares both sides' current keys in snapshot order. A side with no records left sorts last.
+   * Compares the storage keys of the two snapshots' current records, in the order in which
+   * snapshots store them. A snapshot with no records left sorts last.
    */
   int compareKey(Side other) {
     return hasRecord && other.hasRecord

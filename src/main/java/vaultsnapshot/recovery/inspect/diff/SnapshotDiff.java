@@ -9,17 +9,18 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 
 /**
- * What differs between two snapshots. It contains no secret.
+ * What differs between two snapshots. It contains no secret values.
  *
  * @param from when the first snapshot was taken
- * @param items sorted by their paths
+ * @param items the changed items, sorted by their paths
  * @param outside the number of changes that aren't in the scope
- * @param noise the number of routine record changes that aren't listed as items, by kind
+ * @param noise the number of routine storage record changes that aren't listed as items, by kind
  * @param rekeyed whether the unseal keys, the recovery keys or the seal changed
  * @param rotated whether the barrier's encryption key was rotated
- * @param paused whether either snapshot was taken during a pause of {@code recover}, which changes
- *     the quotas
- * @param coreRecords other differing records that describe the cluster itself
+ * @param paused whether either snapshot was taken during a pause of {@code recover} or {@code
+ *     undo}, which changes the quotas
+ * @param coreRecords the names of the other differing storage records that describe the cluster
+ *     itself
  * @param unreadable the damaged items in the scope, which {@code items} leaves out
  */
 public record SnapshotDiff(

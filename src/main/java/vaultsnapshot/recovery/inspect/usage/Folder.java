@@ -3,14 +3,17 @@ package vaultsnapshot.recovery.inspect.usage;
 import java.util.Optional;
 
 /**
- * A path one or two levels deep in a KV engine. Deeper paths are counted under it, to limit the
- * number of rows.
+ * A path prefix one or two levels deep in a KV engine, for which a size is reported. Deeper paths
+ * are counted under it, to limit the number of rows.
  *
- * @param engine the engine's path
- * @param name with a slash at its end
+ * @param engine the engine's mount path
+ * @param name the prefix relative to the engine, with a trailing slash, such as {@code team/app/}
  */
 record Folder(String engine, String name) {
-  /** Returns nothing for a secret at the top of its engine. */
+  /**
+   * Returns the path prefix, at most two levels deep, under which a KV secret is counted. Returns
+   * empty for a secret at the top level of its engine.
+   */
   static Optional<Folder> ofSecret(String engine, String secret) {
     int first = secret.indexOf('/');
     int end = Math.max(first, secret.indexOf('/', first + 1));

@@ -20,22 +20,24 @@ import vaultsnapshot.recovery.snapshot.kv.KvVersions;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /**
- * Maps the storage entries of KV engines to their secrets' parent paths. Entries must arrive in key
- * order.
+ * Maps the storage entries of KV engines to the parent paths of their secrets. Entries must arrive
+ * in the order of their storage keys.
  */
 final class KvFolders {
   /** The KV engines, by storage prefix. */
   private final Map<String, Engine> engines = new HashMap<>();
 
   /**
-   * The current KV v2 engine's paths. Each secret version refers to its path by an index into this
-   * list.
+   * The parent paths of the secrets in the KV v2 engine being read. Each secret version refers to
+   * its parent path by an index into this list.
    */
   private final List<Folder> folders = new ArrayList<>();
 
   private final KvVersionFolders versions;
 
-  /** The engine whose secrets are in {@link #folders} and {@link #versions}. */
+  /**
+   * The storage prefix of the engine whose secrets are in {@link #folders} and {@link #versions}.
+   */
   private String currentEngine = "";
 
   private final MessageDigest sha256 = Sha256.newDigest();
@@ -43,18 +45,28 @@ final class KvFolders {
   /**
    * A KV engine.
    *
-   * @param names the storage prefix of the entries that contain secret names
-   * @param data the storage prefix of the version data
+   * @param names the storage prefix of the entries that contain secret names, which in KV v2 are
+   *     the metadata entries
+   * @param data the storage prefix of the entries that contain the values of KV v2 versions
    */
   private record Engine(
       Namespace namespace, KvMount mount, String path, String names, String data, String salt) {}
 
-  /** Takes an empty scratch file, which the caller closes. */
+  /**
+   * Creates a mapping that knows no engines yet.
+   *
+   * @param scratch an empty temporary file, which the caller closes
+   */
   KvFolders(StagedFile scratch) {
     versions = new KvVersionFolders(scratch);
   }
 
-  /** Adds the mount if it is a KV engine. */
+  /**
+   * Registers a mount if it is a KV engine, so that its storage entries can be mapped.
+   *
+   * @param prefix the path of the mount's namespace with a trailing slash; empty for the root
+   *     namespace
+   */
   void add(Namespace namespace, Mount mount, String prefix) throws IOException {
     Optional<KvMount> found = KvMount.of(mount, namespace);
     if (found.isPresent() && !mount.isAuthMethod()) {
@@ -81,17 +93,19 @@ final class KvFolders {
   }
 
   /**
-   * Returns the parent path of the entry's KV secret, or empty for other entries and top-level
-   * secrets.
+   * Returns the parent path, at most two levels deep, of the KV secret that a storage entry belongs
+   * to. Returns empty for other entries and top-level secrets.
    *
-   * @param mountFolder the beginning of {@code key} that names its engine
+   * @param mountFolder the storage prefix of the entry's mount
+   * @param key the entry's storage key
    */
   Optional<Folder> folderOf(String mountFolder, String key, EntryReader entry) throws IOException {
     Engine engine = engines.get(mountFolder);
     if (engine == null) {
       return Optional.empty();
     }
-    // During an upgrade, KV v2 still has secrets in the form of v1.
+    // In KV v1, the storage key contains the secret's name. A KV v2 engine still has such entries
+    // while it is being upgraded.
     if (!engine.mount().versioned() || !key.startsWith(engine.mount().storage())) {
       return Folder.ofSecret(engine.path(), key.substring(mountFolder.length()));
     }
@@ -108,11 +122,15 @@ final class KvFolders {
         : Optional.empty();
   }
 
-  /** Remembers the secret's folder for its versions, and returns it. */
+  /**
+   * Returns the parent path of a KV v2 secret, and remembers it for the data entries of the
+   * secret's versions, which are read later.
+   */
   private Optional<Folder> addSecret(Engine engine, KvMetadata secret) throws IOException {
     Optional<Folder> folder = Folder.ofSecret(engine.path(), secret.name());
     if (folder.isPresent()) {
-      // Secrets with the same parent path are adjacent in key order.
+      // Comparing with the last path is enough to avoid duplicates, because secrets with the same
+      // parent path are adjacent in storage key order.
       if (folders.isEmpty() || !folders.getLast().equals(folder.get())) {
         folders.add(folder.get());
       }
@@ -125,8 +143,10 @@ final class KvFolders {
   }
 
   /**
-   * Finds a version's path by the first 64 bits of the hash in its key. The key has a slash after
-   * the hash's first three hex digits.
+   * Finds the parent path of a KV v2 version's secret by the first 64 bits of the hash in the
+   * version's storage key. That key has a slash after the hash's first three hex digits.
+   *
+   * @param start the index in the storage key at which the hash begins
    */
   private Optional<Folder> folderOfVersion(String key, int start) throws IOException {
     long hash;

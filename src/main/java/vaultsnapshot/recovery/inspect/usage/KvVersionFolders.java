@@ -14,17 +14,17 @@ import vaultsnapshot.core.stream.StagedFile;
 
 /**
  * Remembers the parent path of each KV v2 secret version until the version's data entry is read.
- * That entry's key contains only a hash, and sorts after the metadata of all secrets.
+ * That entry's storage key contains only a hash, and sorts after the metadata of all secrets.
  *
- * <p>There can be many millions. So they are sorted in batches and written to a temporary file,
- * which gets no names, only hashes and numbers. The entries are sorted by their hashes too, so each
- * batch is read once.
+ * <p>There can be many millions of versions, so they are sorted by hash in batches and written to a
+ * temporary file. The file contains only hashes and numbers, and no secret names. The data entries
+ * arrive in hash order too, so each batch is read only once.
  */
 final class KvVersionFolders {
   private static final int BATCH_SIZE = 32_768;
   private static final int VERSION_BYTES = Long.BYTES + Integer.BYTES;
 
-  /** How many versions of each batch are held in memory. */
+  /** How many secret versions are read ahead into memory from each batch in the temporary file. */
   private static final int READ_AHEAD = 256;
 
   private final StagedFile file;
@@ -34,12 +34,16 @@ final class KvVersionFolders {
 
   private record Version(long hash, int folder) {}
 
-  /** Takes an empty scratch file, which the caller closes. */
+  /**
+   * Creates an empty index.
+   *
+   * @param file an empty temporary file, which the caller closes
+   */
   KvVersionFolders(StagedFile file) {
     this.file = file;
   }
 
-  /** Forgets all versions, before those of the next engine. */
+  /** Forgets all secret versions. Call this before adding those of the next engine. */
   void clear() throws IOException {
     unsorted.clear();
     batches.clear();
@@ -54,8 +58,8 @@ final class KvVersionFolders {
   }
 
   /**
-   * Returns the index of a version's parent path. Add all versions first, then query in ascending
-   * hash order.
+   * Returns the number that was added for a version's hash, which identifies the secret's parent
+   * path. Add all versions first, then query in ascending hash order.
    */
   Optional<Integer> find(long hash) throws IOException {
     if (!unsorted.isEmpty()) {
@@ -88,7 +92,10 @@ final class KvVersionFolders {
     }
   }
 
-  /** A sorted part of the file, and the version that was last read from it. */
+  /**
+   * A sorted batch of secret versions in the temporary file, and the version that was last read
+   * from it.
+   */
   private static final class Batch {
     private final DataInputStream in;
     private int unread;

@@ -36,8 +36,8 @@ public final class StorageUsage {
   /**
    * The count and total size of a group of storage entries.
    *
-   * @param name what they are
-   * @param bytes their size in the cluster's storage
+   * @param name the group's display name, such as a mount's path or {@code leases}
+   * @param bytes the entries' size in the cluster's storage
    */
   public record Size(String name, long entries, long bytes) {}
 
@@ -59,17 +59,17 @@ public final class StorageUsage {
   private StorageUsage() {}
 
   /**
-   * Counts without unseal keys. Mounts then appear only by UUID, and KV engines aren't broken down
-   * by path.
+   * Measures a snapshot without decrypting it. Mounts then appear only by UUID, and KV engines
+   * aren't broken down by path.
    */
   public static StorageUsage of(SealedSnapshot snapshot, StagedFile scratch) throws IOException {
     return new StorageUsage().count(snapshot.archive(), new KvFolders(scratch));
   }
 
   /**
-   * Counts a decrypted snapshot.
+   * Measures a decrypted snapshot, with mounts by path and KV engines broken down by path.
    *
-   * @param scratch an empty file, which the caller closes
+   * @param scratch an empty temporary file, which the caller closes
    */
   public static StorageUsage of(OpenSnapshot snapshot, StagedFile scratch) throws IOException {
     StorageUsage usage = new StorageUsage();
@@ -98,7 +98,10 @@ public final class StorageUsage {
     return this;
   }
 
-  /** Adds an entry to its group. Avoids regular expressions, which would dominate the run time. */
+  /**
+   * Adds a storage entry's size to its mount or other group. Avoids regular expressions, which
+   * would dominate the run time.
+   */
   private void add(String key, long bytes) {
     if (!mountFolder.isEmpty() && key.startsWith(mountFolder)) {
       mount.add(bytes);
@@ -139,7 +142,10 @@ public final class StorageUsage {
     return sums.computeIfAbsent(name, _ -> new Sum());
   }
 
-  /** Returns the sizes of engines, auth methods, leases and tokens, the largest first. */
+  /**
+   * Returns the size of each secrets engine and auth method, and of the leases, tokens, policies
+   * and cluster settings, the largest first.
+   */
   public List<Size> parts() {
     return sorted(parts);
   }
@@ -153,7 +159,8 @@ public final class StorageUsage {
       sum(totals, folder.path()).add(own);
       folder.parent().ifPresent(parent -> sum(totals, parent.path()).add(own));
     });
-    // Omit a parent that contains only one subpath, because it would duplicate that row.
+    // Omit a parent path if all of its entries are in one subpath, because it would duplicate that
+    // subpath's row.
     folders.forEach((folder, own) ->
         folder
             .parent()
