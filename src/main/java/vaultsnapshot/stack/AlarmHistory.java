@@ -17,16 +17,17 @@ import vaultsnapshot.stack.StackCheck.Finding;
 import vaultsnapshot.stack.StackCheck.Result;
 
 /**
- * Finds out whether CloudWatch could publish a stack's last alarm. If the topic's policy or key
- * refuses CloudWatch, only the alarm's history shows the failure.
+ * Checks whether CloudWatch could publish a stack's most recent alarm notification to SNS. If the
+ * policy of the topic or of its KMS key denies CloudWatch, the failure shows up only in the alarm's
+ * history.
  */
 public record AlarmHistory(BackupStack stack) {
   private static final String FAILED = "Failed to execute action ";
   private static final String SUCCEEDED = "Successfully executed action ";
 
   /**
-   * Returns no findings if the last attempt to publish succeeded, or if the history shows no
-   * attempt.
+   * Returns a finding if CloudWatch's last attempt to publish a notification failed, or if the
+   * history can't be read. Returns none if the attempt succeeded or if there has been no attempt.
    */
   public List<Finding> check() {
     try {
@@ -61,7 +62,8 @@ public record AlarmHistory(BackupStack stack) {
    * successful test alert from any alarm clears the problem.
    */
   static Optional<AlarmHistoryItem> lastFailure(List<AlarmHistoryItem> actions, String topic) {
-    // An alarm can have other actions, and the stack can have had another topic.
+    // Only count attempts to publish to the current topic. An alarm can have other actions, and the
+    // stack may have used another topic before.
     Pattern attempt =
         Pattern.compile(
             "(?s)(%s|%s)%s(\\.? .*)?".formatted(FAILED, SUCCEEDED, Pattern.quote(topic)));

@@ -19,8 +19,9 @@ public record AlarmTopicCheck(BackupStack stack) {
   private static final String PENDING = "PendingConfirmation";
 
   /**
-   * Reports a topic that uses the AWS managed key for SNS. That key's policy doesn't allow
-   * CloudWatch, and can't be changed.
+   * Reports an alarm topic that is encrypted with the AWS managed key {@code alias/aws/sns}.
+   * CloudWatch can't publish to such a topic, because that key's policy doesn't allow it and can't
+   * be changed.
    */
   List<Finding> checkKey() {
     try {
@@ -44,8 +45,9 @@ public record AlarmTopicCheck(BackupStack stack) {
   }
 
   /**
-   * Checks that AlarmEmail has a confirmed subscription or, if it is empty, that anyone has. This
-   * only needs to list the subscriptions.
+   * Checks that the address in the AlarmEmail parameter has a confirmed subscription to the topic.
+   * If AlarmEmail is empty, any confirmed subscription passes. Unlike {@code checkMail}, this
+   * doesn't need permission to read subscription attributes.
    */
   public List<Finding> checkSubscription() {
     try {
@@ -57,8 +59,9 @@ public record AlarmTopicCheck(BackupStack stack) {
   }
 
   /**
-   * Checks that AlarmEmail has a confirmed subscription or, if it is empty, that anyone has. Adds a
-   * note if AlarmEmail can be unsubscribed without authentication.
+   * Checks that the address in the AlarmEmail parameter has a confirmed subscription to the topic.
+   * If AlarmEmail is empty, any confirmed subscription passes. Adds a note if the address can be
+   * unsubscribed without authentication.
    */
   List<Finding> checkMail() {
     try {
@@ -68,7 +71,8 @@ public record AlarmTopicCheck(BackupStack stack) {
       for (String state : subscriptions(topic)) {
         Map<String, String> attributes =
             email().isEmpty() || !isArn(state) ? Map.of() : attributes(state);
-        // LocalStack lists an ARN even for an unconfirmed subscription.
+        // Check the attribute too, because LocalStack lists an ARN even for an unconfirmed
+        // subscription.
         boolean pending = "true".equals(attributes.get(PENDING));
         states.add(pending ? PENDING : state);
         canBeEnded |= !pending && "false".equals(attributes.get("ConfirmationWasAuthenticated"));
@@ -98,7 +102,11 @@ public record AlarmTopicCheck(BackupStack stack) {
     return Finding.unchecked(StackCheck.MAIL, "anyone receives alerts", failure);
   }
 
-  /** Returns the states of the subscriptions of AlarmEmail, or of all if it is empty. */
+  /**
+   * Returns the state of each subscription of the AlarmEmail address, or of every subscription if
+   * AlarmEmail is empty. SNS gives the state as an ARN, {@code PendingConfirmation} or {@code
+   * Deleted}.
+   */
   private List<String> subscriptions(String topic) throws ExplainedException {
     return call(
         "sns:ListSubscriptionsByTopic",
@@ -121,7 +129,10 @@ public record AlarmTopicCheck(BackupStack stack) {
   }
 
   /**
-   * @param states for each subscription its ARN, {@code PendingConfirmation} or {@code Deleted}
+   * Returns the finding on whether anyone receives the topic's alerts, with advice if no one does.
+   *
+   * @param states the state of each subscription: its ARN if it is confirmed, and otherwise {@code
+   *     PendingConfirmation} or {@code Deleted}
    */
   Finding mail(String email, String topic, List<String> states) {
     boolean confirmed = states.stream().anyMatch(AlarmTopicCheck::isArn);

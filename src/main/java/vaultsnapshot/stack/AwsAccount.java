@@ -24,13 +24,13 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.s3.S3Clients;
 import vaultsnapshot.core.text.Printable;
 
-/** The Region and the profile of a stack. */
+/** Sends AWS requests with the profile and to the Region that a stack uses. */
 public record AwsAccount(AwsProfileChoice aws, String region, Optional<String> profile) {
   private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(30);
 
   /**
-   * Resolves the profile and Region like {@code sam deploy}: from the options, then samconfig.toml,
-   * then the environment.
+   * Resolves the profile and Region like {@code sam deploy}: from the command-line options, then
+   * from samconfig.toml, then from the shell's environment.
    */
   public static AwsAccount of(AwsProfileChoice aws, SamConfig config) throws InvalidInputException {
     Optional<String> profile = aws.typedProfile().or(() -> config.setting("profile"));
@@ -41,7 +41,8 @@ public record AwsAccount(AwsProfileChoice aws, String region, Optional<String> p
   }
 
   /**
-   * Resolves the profile and Region from the options and the environment, ignoring samconfig.toml.
+   * Resolves the profile and Region from the command-line options and the shell's environment,
+   * ignoring samconfig.toml.
    */
   public static AwsAccount ofShell(AwsProfileChoice aws) throws InvalidInputException {
     return inRegionOf(aws, aws.typedProfile());
@@ -82,18 +83,20 @@ public record AwsAccount(AwsProfileChoice aws, String region, Optional<String> p
         + Printable.shellWord(region);
   }
 
-  /** Returns a client that the caller must close. */
+  /** Returns an S3 client, which the caller must close. */
   public S3Client s3(StorageSettings settings) throws InvalidInputException {
     Apache5HttpClient.Builder http = AwsHttpClients.builder();
-    // Don't log in until the first request, because scripts expect a failed login to have that
-    // request's exit code.
+    // Unlike call(), don't resolve the AWS credentials in advance. Scripts expect missing
+    // credentials to cause the exit code of a failed S3 request.
     return aws.session(profile, region).client(S3Clients.builder(settings, http), http);
   }
 
   /**
-   * Sends a request with a client of its own, and explains its failure.
+   * Creates a client, runs a request with it, and closes it. A failure is converted into an error
+   * message for the user.
    *
-   * @param action the permission that the request needs
+   * @param action the IAM action that the request needs, such as {@code sns:GetTopicAttributes},
+   *     for error messages
    */
   public <
           B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>,
@@ -103,7 +106,10 @@ public record AwsAccount(AwsProfileChoice aws, String region, Optional<String> p
     return call(builder, SOCKET_TIMEOUT, action, request);
   }
 
-  /** Like the other {@code call}, but with a custom socket timeout. */
+  /**
+   * Creates a client with a custom socket timeout, runs a request with it, and closes it. A failure
+   * is converted into an error message for the user.
+   */
   <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C extends SdkAutoCloseable, T>
       T call(B builder, Duration timeout, String action, Function<C, T> request)
           throws ExplainedException {

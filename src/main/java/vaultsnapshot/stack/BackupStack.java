@@ -30,7 +30,6 @@ public record BackupStack(
     Instant deployedAt,
     Map<String, String> parameters,
     Map<String, String> outputs) {
-  /** Returns the stack with this name, or nothing if there is none. */
   public static Optional<BackupStack> find(AwsAccount account, String name)
       throws ExplainedException {
     try {
@@ -41,7 +40,7 @@ public record BackupStack(
               stacks -> stacks.describeStacks(request -> request.stackName(name)).stacks());
       return found.stream().findFirst().map(stack -> of(account, stack));
     } catch (ExplainedException failure) {
-      // CloudFormation has no specific error code for a missing stack.
+      // Match the message, because CloudFormation has no specific error code for a missing stack.
       if (failure.getMessage().contains("does not exist")) {
         return Optional.empty();
       }
@@ -49,7 +48,10 @@ public record BackupStack(
     }
   }
 
-  /** Returns the stack with this name, which must exist and have its function. */
+  /**
+   * Returns the stack with this name. Fails if the stack doesn't exist or has no usable backup
+   * function.
+   */
   public static BackupStack require(AwsAccount account, String name) throws ExplainedException {
     Optional<BackupStack> stack = find(account, name);
     if (stack.isEmpty()) {
@@ -63,7 +65,7 @@ public record BackupStack(
     return stack.get();
   }
 
-  /** Returns all stacks of our template in the Region. */
+  /** Returns all stacks in the Region that were deployed from this project's template. */
   public static List<BackupStack> findAll(AwsAccount account) throws ExplainedException {
     List<Stack> all =
         account.call(
@@ -97,8 +99,9 @@ public record BackupStack(
   }
 
   /**
-   * Recognizes the template by parameters that all of its versions have, because its description
-   * has changed over time.
+   * Returns whether the stack was deployed from this project's template. It is recognized by
+   * parameters that all template versions have, because the template's description differs between
+   * versions.
    */
   private boolean isOurs() {
     return parameters.keySet().containsAll(Set.of("ClusterName", "VaultAddr", SamConfig.SECRET));
@@ -111,7 +114,8 @@ public record BackupStack(
           "The stack %s was deployed by an older vault-snapshot release, whose template this CLI doesn't support. Don't update the stack in place. Follow \"A stack with the parameter BucketName\" in docs/operate/upgrade.md."
               .formatted(name));
     }
-    // A failed update has the states UPDATE_ROLLBACK_..., and leaves a stack that works.
+    // These two states mean that the creation failed. A failed update has UPDATE_ROLLBACK_...
+    // states instead, and leaves a working stack.
     if (state.equals("ROLLBACK_COMPLETE") || state.equals("ROLLBACK_FAILED")) {
       throw new ExplainedException(
           "The stack %1$s failed to create (%2$s), so you must delete it and deploy again. First, find the cause with 'aws cloudformation describe-stack-events %3$s --stack-name %1$s'. If it mentions 'MemorySize', your account has a low Lambda memory quota, so set MemoryMegabytes=512. Then run 'aws cloudformation delete-stack %3$s --stack-name %1$s', and deploy again."
@@ -125,7 +129,8 @@ public record BackupStack(
   }
 
   private String adviceWithoutFunction() {
-    // REVIEW_IN_PROGRESS lasts until a person confirms the first deployment.
+    // Don't advise waiting in REVIEW_IN_PROGRESS, which lasts until a person confirms the first
+    // deployment.
     if (state.endsWith("_IN_PROGRESS") && !state.equals("REVIEW_IN_PROGRESS")) {
       return "Wait until CloudFormation has finished.";
     }
@@ -156,12 +161,18 @@ public record BackupStack(
     return given.isEmpty() ? resource("AWS::SNS::Topic", "AlarmTopic") : given;
   }
 
-  /** Returns a parameter's value. An older template that lacks it behaves as with the default. */
+  /**
+   * Returns the value of a stack parameter. If the stack's template is too old to have the
+   * parameter, returns the current template's default, which matches how the old template behaves.
+   */
   public String parameter(String parameter) {
     return parameters.getOrDefault(parameter, TemplateDefaults.of(parameter));
   }
 
-  /** Returns false if something outside the stack must start the backups. */
+  /**
+   * Returns whether the stack schedules its own backups. If not, an external scheduler must start
+   * them.
+   */
   public boolean hasSchedule() {
     return !parameter("Schedule").equals("none");
   }
@@ -172,8 +183,9 @@ public record BackupStack(
   }
 
   /**
-   * Returns the age of the newest scheduled snapshot above which TooOldAlarm fires. The next backup
-   * can take until its timeout before its snapshot appears.
+   * Returns how old the newest scheduled snapshot may be before TooOldAlarm fires. This is
+   * MaxAgeHours plus the function's timeout, because a backup can run that long before its snapshot
+   * appears.
    */
   public Duration maxAge() {
     double hours = Double.parseDouble(parameter("MaxAgeHours"));
@@ -186,17 +198,20 @@ public record BackupStack(
     return days == 0 ? Optional.empty() : Optional.of(Duration.ofDays(days));
   }
 
-  /** Returns whether the stack is too young for any backup to be overdue. */
+  /** Returns whether the stack was created so recently that no backup can be overdue yet. */
   public boolean isNew(Instant now) {
     return createdAt.plus(maxAge()).isAfter(now);
   }
 
-  /** Returns whether the daily audit may not have been due yet. */
+  /**
+   * Returns whether the stack is less than a day old, so that the daily backup audit may not have
+   * run yet.
+   */
   public boolean isInFirstDay(Instant now) {
     return createdAt.plus(Duration.ofDays(1)).isAfter(now);
   }
 
-  /** Returns the names that CloudFormation gave the resources of a type, by their logical IDs. */
+  /** Returns the physical IDs of the stack's resources of one type, by their logical IDs. */
   public Map<String, String> resources(String type) throws ExplainedException {
     List<StackResource> all =
         account.call(
@@ -213,7 +228,9 @@ public record BackupStack(
     return names;
   }
 
-  /** Returns the name of a resource that the stack must have. */
+  /**
+   * Returns the physical ID of one of the stack's resources. Fails if the stack doesn't have it.
+   */
   public String resource(String type, String logicalId) throws ExplainedException {
     String found = resources(type).get(logicalId);
     if (found == null) {

@@ -17,9 +17,9 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * The times that a cron expression of EventBridge selects.
+ * A parsed EventBridge cron expression: the values that each of its fields matches.
  *
- * @param weekdays from 1 for Sunday to 7
+ * @param weekdays the days of the week, from 1 for Sunday to 7 for Saturday
  */
 record Cron(
     SortedSet<Integer> minutes,
@@ -32,11 +32,15 @@ record Cron(
   private static final List<String> WEEKDAYS =
       List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT");
 
-  /** A value or a range, and optionally a step. */
+  /**
+   * Matches one comma-separated part of a cron field: a value or a range, optionally with a step,
+   * as in {@code 8-18/2}.
+   */
   private static final Pattern PART = Pattern.compile("(\\w+)(?:-(\\w+))?(?:/([1-9]\\d?))?");
 
   /**
-   * The start of the two-year sample. Any two years contain every interval, except those around a
+   * The first day of the two years that are simulated to find the longest interval between runs.
+   * The choice is arbitrary, because any two years contain every interval, except those around a
    * leap day.
    */
   private static final LocalDate FIRST_DAY = LocalDate.of(2027, 1, 1);
@@ -90,7 +94,10 @@ record Cron(
     return names.contains(text) ? names.indexOf(text) + 1 : Integer.parseInt(text);
   }
 
-  /** Returns nothing if the expression selects less than two times in two years. */
+  /**
+   * Returns the longest time between two consecutive runs, or empty if the expression matches fewer
+   * than two times in two years.
+   */
   Optional<Duration> longestInterval() {
     List<Instant> runs = new ArrayList<>();
     for (LocalDate day : FIRST_DAY.datesUntil(FIRST_DAY.plusYears(2)).toList()) {

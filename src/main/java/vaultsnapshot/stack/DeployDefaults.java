@@ -3,7 +3,7 @@ package vaultsnapshot.stack;
 import java.util.Optional;
 import vaultsnapshot.core.errors.InvalidInputException;
 
-/** Adds the settings that a new environment needs for {@code sam deploy}. */
+/** Adds the settings that {@code sam deploy} needs to a new environment in samconfig.toml. */
 final class DeployDefaults {
   static final String BUILT_TEMPLATE = ".aws-sam/build/template.yaml";
 
@@ -11,7 +11,8 @@ final class DeployDefaults {
 
   static SamConfig addTo(SamConfig environment, String region) throws InvalidInputException {
     String stack = SetupRequest.stack(environment);
-    // SAM doesn't read AWS_REGION, so it could deploy to a different Region than the secret's.
+    // Save the Region explicitly. SAM doesn't read AWS_REGION, so it could otherwise deploy to a
+    // different Region than the one with the Secrets Manager secret.
     SamConfig config =
         environment.withVersion().withSetting("stack_name", stack).withSetting("region", region);
     if (config.setting("capabilities").isEmpty()) {
@@ -29,8 +30,9 @@ final class DeployDefaults {
   }
 
   /**
-   * Returns whether the environment has a unique s3_prefix. The sample file's prefixes don't count,
-   * because a stack deployed from another clone may use it.
+   * Returns whether the SAM environment has an {@code s3_prefix} that no other stack uses. The
+   * prefixes from the sample samconfig.toml don't count as unique, because a stack deployed from
+   * another clone of the repository may use them.
    */
   private static boolean hasOwnPrefix(SamConfig config) throws InvalidInputException {
     Optional<String> prefix = config.setting("s3_prefix");

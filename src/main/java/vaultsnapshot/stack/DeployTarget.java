@@ -15,12 +15,16 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 
 /**
- * The AWS account in which setup prepares a stack, and the settings that SAM will deploy it with.
+ * The AWS account in which {@code setup} prepares a stack, and the settings that SAM will deploy it
+ * with.
  *
- * @param accountId empty if STS didn't respond
- * @param config the environment, including the settings that a new one gets
- * @param mismatch present if the environment's ARNs or the file's clusters aren't known to be in
- *     this account
+ * @param accountId the ID of the account that the user's credentials belong to, or empty if the STS
+ *     request failed
+ * @param config the stack's environment in samconfig.toml. For a new environment, it includes the
+ *     default and inherited settings that will be written
+ * @param mismatch an environment that belongs, or may belong, to a different account: this
+ *     environment itself, or the one that it inherits settings from. Empty if the accounts are
+ *     known to match
  */
 public record DeployTarget(
     AwsAccount account,
@@ -28,13 +32,20 @@ public record DeployTarget(
     SamConfig config,
     Optional<InheritedSettings> inherited,
     Optional<Mismatch> mismatch) {
-  /** An existing environment, and the account that it uses. */
+  /**
+   * An environment in samconfig.toml whose AWS account isn't known to be that of the user's
+   * credentials.
+   *
+   * @param accountId the account ID in the environment's ARNs, or "unknown"
+   */
   public record Mismatch(SamConfig existing, String accountId) {}
 
   /**
-   * Identifies the account of the user's credentials.
+   * Identifies the AWS account of the user's credentials, and determines the deployment settings
+   * for it.
    *
-   * @param given the template parameters on the command line
+   * @param given the names of the template parameters that the user set on the command line, which
+   *     therefore aren't inherited
    */
   static DeployTarget find(AwsProfileChoice aws, SamConfig config, Set<String> given)
       throws ExplainedException {
@@ -50,7 +61,8 @@ public record DeployTarget(
   }
 
   /**
-   * Suggests another environment's profile in the error. Using that profile automatically could
+   * Extends an error about missing AWS credentials or a missing Region with a suggestion to use the
+   * profile of another SAM environment. That profile isn't used automatically, because it could
    * create the secret in the wrong account.
    */
   private static InvalidInputException withProfileHint(
@@ -92,8 +104,8 @@ public record DeployTarget(
     }
     SamConfig source = closest(config.used(), accountId, account.region());
     Optional<Mismatch> mismatch = compare(source, accountId);
-    // Save the profile in the new environment, because with several clusters in one file, the
-    // shell's profile may not suit all of them.
+    // Save the AWS profile in the new SAM environment. With several clusters in one samconfig.toml,
+    // the shell's default profile may not suit all of them.
     SamConfig own =
         account.profile().isPresent()
             ? config.withSetting("profile", account.profile().get())
@@ -115,7 +127,10 @@ public record DeployTarget(
         ownMismatch.or(() -> mismatch));
   }
 
-  /** Prefers an environment in the same account and Region, then one in the same account. */
+  /**
+   * Chooses the existing SAM environment from which a new one inherits its settings. It prefers one
+   * in the same account and Region, then one in the same account, and otherwise takes the first.
+   */
   private static SamConfig closest(List<SamConfig> used, Optional<String> accountId, String region)
       throws InvalidInputException {
     List<SamConfig> sameAccount = new ArrayList<>();
@@ -137,7 +152,10 @@ public record DeployTarget(
         : Optional.of(new Mismatch(existing, existing.accountId().orElse("unknown")));
   }
 
-  /** Returns the environment's profile if {@code --profile} selects a different one. */
+  /**
+   * Returns the AWS profile that is saved in the SAM environment, if {@code --profile} overrides it
+   * with a different one.
+   */
   public Optional<String> overriddenProfile() {
     return account
         .profile()
@@ -145,8 +163,9 @@ public record DeployTarget(
   }
 
   /**
-   * Adds a hint to a failed read if the secret is in another account. This isn't checked in
-   * advance, because a cross-account secret can be readable.
+   * Adds a hint to the error from reading the Secrets Manager secret if that secret is in another
+   * AWS account. The account isn't checked in advance, because a cross-account secret can be
+   * readable.
    */
   ExplainedException withAccountHint(String secret, ExplainedException failure) {
     Optional<String> owner = Arn.tryFromString(secret).flatMap(Arn::accountId);
@@ -171,7 +190,9 @@ public record DeployTarget(
         failure);
   }
 
-  /** Returns the stack's tags, which a new secret gets too. */
+  /**
+   * Returns the AWS tags that SAM applies to the stack. A new Secrets Manager secret gets them too.
+   */
   public Map<String, String> tags() throws InvalidInputException {
     return SamTags.of(config);
   }

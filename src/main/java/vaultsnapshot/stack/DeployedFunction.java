@@ -15,21 +15,26 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 
 /**
- * One of a stack's two Lambda functions.
+ * Invokes one of a stack's two Lambda functions: the backup function or the audit function.
  *
- * @param notes receives a message if Lambda must reactivate the function first
+ * @param notes receives a progress message for the user if Lambda must first reactivate the idle
+ *     function
  */
 record DeployedFunction(BackupStack stack, String name, Consumer<String> notes) {
-  /** Lambda sends nothing until the function ends, so the wait must outlast its timeout. */
+  /**
+   * How much longer than the function's timeout to wait for a response. Lambda sends nothing until
+   * the function ends, so the socket timeout must be the longer of the two.
+   */
   private static final Duration RESPONSE_MARGIN = Duration.ofMinutes(1);
 
   private static final Duration MAX_WAKE_UP = Duration.ofMinutes(5);
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
 
   /**
-   * The error codes while Lambda reactivates an idle function. Lambda reclaims its network
-   * interfaces, and the next invocation fails but recreates them. Meanwhile the function is
-   * Pending, which causes a conflict error. An inactive function's code must be reloaded too.
+   * The error codes that Lambda returns while it reactivates an idle function. Lambda reclaims an
+   * idle function's network interfaces, and the next invocation fails but recreates them.
+   * Meanwhile, the function is Pending, which causes a conflict error. An inactive function's code
+   * must be reloaded too.
    */
   private static final Set<String> WAKING_UP =
       Set.of(
@@ -54,8 +59,9 @@ record DeployedFunction(BackupStack stack, String name, Consumer<String> notes) 
   }
 
   /**
-   * Runs the function, and waits for it. The request is retried only during reactivation, because
-   * after a lost response, the function may already be running.
+   * Invokes the function, and waits for its result. The request is retried only while Lambda
+   * reactivates the function. After other failures, such as a lost response, the function may
+   * already be running.
    */
   Answer invoke(JsonObject detail) throws ExplainedException, InterruptedException {
     Instant deadline = Instant.now().plus(MAX_WAKE_UP);
@@ -86,8 +92,8 @@ record DeployedFunction(BackupStack stack, String name, Consumer<String> notes) 
     if (!(failure.getCause() instanceof AwsServiceException error)) {
       return false;
     }
-    // Each 502 in Lambda's API names something that prevents the start, such as
-    // InvalidSubnetIDException. A proxy's 502 has no such code, and proves nothing.
+    // Lambda's own 502 errors, such as InvalidSubnetIDException, all mean that the function
+    // couldn't start. A 502 from a proxy has no such error code, and proves nothing.
     return error.statusCode() < 500
         || (error.statusCode() == 502 && new AwsAnswer(error).code().endsWith("Exception"));
   }

@@ -23,8 +23,8 @@ record EarlyStackCheck(BackupStack stack, boolean pathStyle) {
   private static final Duration S3_LIMIT = Duration.ofMinutes(1);
 
   /**
-   * Checks the bucket's lifecycle rules, the only difference between the releases that share
-   * version 0.1.0.
+   * Returns a note if the bucket has the lifecycle rule of an early release, or if its rules can't
+   * be read. Several releases share version 0.1.0, and only these rules tell them apart.
    */
   Optional<Finding> run() throws InvalidInputException, InterruptedException {
     StorageSettings storage = new StorageSettings(stack.bucket(), stack.cluster(), pathStyle);

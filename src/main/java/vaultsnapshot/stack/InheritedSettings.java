@@ -14,12 +14,15 @@ import vaultsnapshot.stack.Toml.Token;
  * The settings that a new SAM environment inherits from an existing cluster's environment.
  *
  * @param source the existing environment
- * @param copied the values by name
+ * @param copied the values of the inherited settings and parameters, by name
  * @param skipped the names of the settings that aren't copied, grouped by the reason
  */
 public record InheritedSettings(
     SamConfig source, Map<String, String> copied, Map<Reason, List<String>> skipped) {
-  /** The settings that setup chooses for each stack, or that have no effect on this template. */
+  /**
+   * The settings and parameters that are neither copied nor reported as skipped, because {@code
+   * setup} chooses them for each stack or they have no effect on this template.
+   */
   private static final Set<String> NEVER_INHERITED =
       Set.of(
           "stack_name",
@@ -81,7 +84,10 @@ public record InheritedSettings(
     skipped.computeIfAbsent(reason, _ -> new ArrayList<>()).add(name);
   }
 
-  /** Returns the values that differ from what a new environment gets anyway. */
+  /**
+   * Returns the source environment's settings and parameters whose values differ from the defaults
+   * that a new environment gets anyway.
+   */
   private static Map<String, String> customValues(SamConfig source) throws InvalidInputException {
     Map<String, String> values = new TreeMap<>(source.parameters());
     values.entrySet().removeIf(each -> each.getValue().equals(TemplateDefaults.of(each.getKey())));

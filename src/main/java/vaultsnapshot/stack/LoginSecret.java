@@ -27,12 +27,15 @@ import vaultsnapshot.core.text.Json;
  * @param id the secret's name or ARN
  */
 record LoginSecret(AwsAccount account, String id) {
-  /** A secret holds at most 65,536 bytes, and the credentials need the remainder. */
+  /**
+   * The maximum length of the PEM-encoded CA certificates in the secret. A Secrets Manager secret
+   * holds at most 65,536 bytes, and the rest is reserved for the credentials.
+   */
   private static final int MAX_CA_LENGTH = 60_000;
 
   /**
-   * Builds the secret's value. It omits the user's client certificate, which is a personal
-   * credential.
+   * Builds the JSON value of the secret from the AppRole credentials and the user's connection
+   * settings. It omits the user's TLS client certificate, which is a personal credential.
    */
   static Secret content(Login.AppRole login, VaultSettings vault, boolean withHeaders)
       throws InvalidInputException {
@@ -102,7 +105,8 @@ record LoginSecret(AwsAccount account, String id) {
             .description("Credentials for backing up the Vault cluster " + cluster)
             .secretString(content.value());
     if (!tags.isEmpty()) {
-      // A policy that requires tags checks this request, so tagging afterwards is too late.
+      // Send the tags with the request, because an IAM policy that requires tags would deny
+      // creating an untagged secret.
       request.tags(
           tags.entrySet().stream()
               .map(tag -> Tag.builder().key(tag.getKey()).value(tag.getValue()).build())

@@ -32,7 +32,7 @@ public enum Network {
     } else if (!(address instanceof Inet4Address)) {
       return ONLY_IPV6;
     }
-    // VPCs and VPNs also use 100.64.0.0/10.
+    // Treat the shared address space 100.64.0.0/10 as private, because VPCs and VPNs use it.
     boolean shared = address.getAddress()[0] == 100 && (address.getAddress()[1] & 0xC0) == 64;
     return shared || address.isSiteLocalAddress() || address.isLinkLocalAddress()
         ? PRIVATE

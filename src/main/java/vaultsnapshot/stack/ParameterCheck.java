@@ -10,14 +10,21 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.stack.StackCheck.Finding;
 import vaultsnapshot.stack.StackCheck.Result;
 
-/** Finds parameters of a stack that don't do what their owner expects. */
+/**
+ * Finds stack parameters that are probably mistakes: values that differ from samconfig.toml, and a
+ * schedule that is too infrequent for MaxAgeHours.
+ */
 record ParameterCheck(BackupStack stack) {
-  /** Reports each deployed value that a new stack from samconfig.toml wouldn't have. */
+  /**
+   * Reports each deployed parameter whose value differs from the one in samconfig.toml, or from the
+   * template's default if the file doesn't set it.
+   */
   List<Finding> compareWith(SamConfig config) {
     Map<String, String> wanted;
     try {
       if (!config.isUsed()) {
-        // The parameters come from somewhere else, such as SAM's command line.
+        // The file has no real parameters to compare with. The stack got them elsewhere, for
+        // example from SAM's command line.
         return List.of();
       }
       wanted = config.parameters();
@@ -31,7 +38,8 @@ record ParameterCheck(BackupStack stack) {
     List<Finding> findings = new ArrayList<>();
     for (String name : new TreeSet<>(stack.parameters().keySet())) {
       String deployed = stack.parameter(name);
-      // SAM removes the backslash before a space or a quote.
+      // Remove backslashes before comparing, because SAM removes the backslash before a space or a
+      // quote.
       String value = wanted.getOrDefault(name, TemplateDefaults.of(name)).replace("\\", "");
       if (deployed.equals(value)) {
         continue;
@@ -47,7 +55,10 @@ record ParameterCheck(BackupStack stack) {
     return findings;
   }
 
-  /** Reports a schedule with which TooOldAlarm fires although each backup succeeds. */
+  /**
+   * Reports a backup schedule that is so infrequent that TooOldAlarm fires even if every backup
+   * succeeds.
+   */
   List<Finding> checkSchedule() {
     if (!stack.hasSchedule()) {
       return List.of(

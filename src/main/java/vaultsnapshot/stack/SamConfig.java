@@ -26,7 +26,10 @@ public final class SamConfig {
   private static final int MAX_BYTES = 1_000_000;
   static final String OVERRIDES = "parameter_overrides";
 
-  /** SAM reads {@code Name=value} and {@code ParameterKey=Name,ParameterValue=value}. */
+  /**
+   * Matches one parameter in {@code parameter_overrides}, in either syntax that SAM accepts: {@code
+   * Name=value} or {@code ParameterKey=Name,ParameterValue=value}.
+   */
   private static final Pattern PARAMETER =
       Pattern.compile(
           "(?<!\\S)(?:ParameterKey=)?[\"']?(\\w++)[\"']?(?:,ParameterValue)?=(\"(?:\\\\.|[^\"\\\\])*+\"|'[^']*+'|(?:\\\\.|[^\\s\"\\\\])*+)");
@@ -63,7 +66,10 @@ public final class SamConfig {
     return new SamConfig(file, new Toml(name, text), DEFAULT);
   }
 
-  /** Returns this file if it is YAML, or the YAML file that SAM reads if it is missing. */
+  /**
+   * Returns the YAML configuration that SAM would use for this path, if any: the file itself if it
+   * is YAML, or a samconfig.yaml or samconfig.yml that stands in for a missing samconfig.toml.
+   */
   public static Optional<Path> findYaml(Path file) {
     Stream<Path> candidates =
         file.endsWith("samconfig.toml") && !Files.exists(file)
@@ -88,7 +94,7 @@ public final class SamConfig {
     return toml.text();
   }
 
-  /** Returns the environments that are configured for a cluster. */
+  /** Returns all environments in the file that have been set up for a real cluster. */
   List<SamConfig> used() throws InvalidInputException {
     List<SamConfig> used = new ArrayList<>();
     for (String name : toml.topTables()) {
@@ -99,11 +105,15 @@ public final class SamConfig {
     return used;
   }
 
-  /** Returns false if the environment is missing, or still has the example's secret. */
+  /**
+   * Returns whether this environment has been set up for a real cluster, which normally means that
+   * it has a secret ARN other than the placeholder from the sample file.
+   */
   boolean isUsed() throws InvalidInputException {
     String secret = parameters().getOrDefault(SECRET, "");
-    // A table without the secret still counts, because "sam deploy --save-params" drops the
-    // parameters that weren't on its command line.
+    // Without a secret ARN, the environment still counts as set up if parameter_overrides is a TOML
+    // table. "sam deploy --save-params" writes such a table, and drops the parameters that weren't
+    // on its command line.
     return secret.isEmpty() ? isTable(OVERRIDES) : !isExample();
   }
 
@@ -113,8 +123,9 @@ public final class SamConfig {
   }
 
   /**
-   * Returns the AWS account of the environment's secret. Before setup, returns that of its service
-   * role or permissions boundary, which must be in the stack's account.
+   * Returns the AWS account ID in the ARN of the environment's secret. If the environment isn't set
+   * up yet, uses the ARN of its CloudFormation service role or permissions boundary, which must be
+   * in the stack's account.
    */
   Optional<String> accountId() throws InvalidInputException {
     if (isUsed()) {
@@ -147,7 +158,10 @@ public final class SamConfig {
     return value(key).map(tokens -> tokens.getFirst().text()).filter(text -> !text.isEmpty());
   }
 
-  /** Returns the names of all settings that {@code sam deploy} reads. */
+  /**
+   * Returns the names of this environment's settings that apply to {@code sam deploy}: those in its
+   * global table and in its deploy table.
+   */
   List<String> settingNames() {
     return Stream.of("global", "deploy")
         .flatMap(command -> toml.keys(List.of(environment, command, "parameters")).stream())
@@ -172,7 +186,10 @@ public final class SamConfig {
     return !toml.keys(path(key)).isEmpty();
   }
 
-  /** Returns the table that provides a setting, and {@code deploy} for a missing setting. */
+  /**
+   * Returns which of the environment's tables has a setting: {@code deploy} or {@code global}.
+   * Returns {@code deploy} if neither has it.
+   */
   private String commandOf(String key) {
     return Stream.of("deploy", "global")
         .filter(command -> toml.keys(List.of(environment, command, "parameters")).contains(key))
@@ -192,7 +209,10 @@ public final class SamConfig {
     return List.of(environment, command, "parameters", key);
   }
 
-  /** Returns the template's parameters. As in SAM, the last value of a name counts. */
+  /**
+   * Returns the template parameters in {@code parameter_overrides}. As in SAM, the last value wins
+   * if a name is repeated.
+   */
   Map<String, String> parameters() throws InvalidInputException {
     Map<String, String> all = new HashMap<>();
     for (Token string : overrides()) {
@@ -232,7 +252,10 @@ public final class SamConfig {
     return tokens.stream().filter(token -> token.kind().equals("s")).toList();
   }
 
-  /** Adds a setting for all commands of SAM, unless it has a value. */
+  /**
+   * Returns a copy with this setting added to the environment's global table, which applies to all
+   * SAM commands. A setting that already has a value is left unchanged.
+   */
   SamConfig withSetting(String key, String text) throws InvalidInputException {
     if (setting(key).isPresent()) {
       return this;
@@ -243,12 +266,19 @@ public final class SamConfig {
         : with(toml.add(path("global", key), Toml.quote(text)));
   }
 
-  /** Sets a setting of {@code sam deploy} to a value in TOML syntax. */
+  /**
+   * Returns a copy in which a setting of {@code sam deploy} has this value.
+   *
+   * @param source the value in TOML syntax, so a string must include its quotes
+   */
   SamConfig withSource(String key, String source) throws InvalidInputException {
     return with(toml.set(path(key), source));
   }
 
-  /** Copies a setting from another environment into the corresponding table. */
+  /**
+   * Returns a copy that has another environment's value for this setting, in the same table (global
+   * or deploy) as in that environment.
+   */
   SamConfig withCopyOf(String key, SamConfig other) throws InvalidInputException {
     return with(toml.set(path(other.commandOf(key), key), other.source(key).orElseThrow()));
   }
@@ -260,7 +290,10 @@ public final class SamConfig {
         : with(toml.replace(0, 0, "version = 0.1" + toml.lineBreak()));
   }
 
-  /** Sets a parameter, whose value has no spaces and no double quotes. */
+  /**
+   * Returns a copy in which a template parameter has this value. The value must not contain spaces
+   * or double quotes.
+   */
   SamConfig withParameter(String name, String value) throws InvalidInputException {
     if (value.equals(parameters().get(name))) {
       return this;

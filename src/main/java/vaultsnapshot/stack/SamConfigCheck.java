@@ -9,7 +9,11 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.stack.StackCheck.Finding;
 import vaultsnapshot.stack.StackCheck.Result;
 
-/** Finds settings in samconfig.toml with which SAM loses saved answers or a stack's package. */
+/**
+ * Finds two risky settings in samconfig.toml: a {@code template_file} that makes SAM save its
+ * settings in the build directory, and an {@code s3_prefix} that is shared with another stack, so
+ * that {@code sam delete} removes the deployment package of both.
+ */
 record SamConfigCheck(SamConfig config) {
   List<Finding> run() {
     return Stream.concat(checkSavedAnswers().stream(), checkPrefix().stream()).toList();

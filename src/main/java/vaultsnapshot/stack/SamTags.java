@@ -18,7 +18,8 @@ final class SamTags {
   private SamTags() {}
 
   static Map<String, String> of(SamConfig config) throws InvalidInputException {
-    // SAM can't read the table that its own --save-params writes for tags.
+    // Reject tags that are a TOML table. SAM can't read them either, although its own --save-params
+    // writes them that way.
     if (config.isTable(KEY)) {
       throw unreadable(config);
     }
@@ -34,7 +35,8 @@ final class SamTags {
   }
 
   private static Optional<Map<String, String>> parse(String text) {
-    // In SAM, a string with a single tag may contain spaces without quotes.
+    // Treat a string with exactly one "=" as a single tag. As in SAM, it may then contain spaces
+    // without quotes.
     String[] single = text.split("=", -1);
     if (single.length == 2) {
       return Optional.of(Map.of(plain(single[0]), plain(single[1])));

@@ -12,7 +12,10 @@ public record Schedule(String expression) {
   private static final Pattern RATE = Pattern.compile("rate\\((\\d{1,9}) (minute|hour|day)s?\\)");
   private static final Pattern CRON = Pattern.compile("cron\\((.*)\\)");
 
-  /** Returns words such as "every 6 hours". A cron expression stays as it is. */
+  /**
+   * Describes a rate expression in words, such as "every 6 hours". A cron expression is returned
+   * unchanged.
+   */
   public String describe() {
     if (!RATE.matcher(expression).matches()) {
       return expression;

@@ -29,24 +29,28 @@ import vaultsnapshot.core.vault.login.RevocationResult;
 import vaultsnapshot.stack.SetupPlan.Part;
 
 /**
- * Creates the function's Vault credentials, and writes the stack's values into {@code
+ * Creates the backup function's Vault credentials, and writes the stack's parameters into {@code
  * samconfig.toml}. It only creates what is missing, so a run that failed can be repeated.
  *
- * @param vault how the user reaches the cluster
+ * @param vault the user's connection settings for the cluster, such as its addresses and CA
+ *     certificates
  */
 public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aws) {
-  /** The template's limit for VaultAddr. */
+  /** The maximum length that template.yaml allows for the VaultAddr parameter. */
   private static final int MAX_ADDRESSES_LENGTH = 1_000;
 
-  /** Compares the request with Vault, AWS and the file. Changes nothing. */
+  /**
+   * Works out what setup must create or change in Vault, AWS and samconfig.toml. Changes nothing.
+   */
   public SetupPlan plan(SetupRequest request) throws IOException, InterruptedException {
     SamConfig config = request.readConfig();
     DeployTarget target = DeployTarget.find(aws, config, request.parameters().keySet());
     Optional<String> secret = findSecret(config, target);
     Map<String, String> present = config.parameters();
     Map<String, String> wanted = new LinkedHashMap<>(Map.of("ClusterName", request.cluster()));
-    // An existing cluster's VaultAddr can differ from the user's VAULT_ADDR on purpose. Only the
-    // stored credentials prove that both are the same cluster.
+    // Keep an existing environment's VaultAddr, which can differ from the user's VAULT_ADDR on
+    // purpose. This requires an existing secret, because only its credentials, which are verified
+    // below, prove that both addresses lead to the same cluster.
     boolean keepsAddresses =
         config.isUsed() && secret.isPresent() && present.containsKey("VaultAddr");
     wanted.put("VaultAddr", keepsAddresses ? present.get("VaultAddr") : functionAddresses());
@@ -149,7 +153,11 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
     }
   }
 
-  /** A new environment finds its secret only by name, so the secret may be another cluster's. */
+  /**
+   * Returns the error for an existing Secrets Manager secret that setup can't use. A new SAM
+   * environment finds its secret only by name, so in that case the error warns that the secret may
+   * belong to another cluster.
+   */
   private static InvalidInputException unusableSecret(
       SamConfig config, String arn, String problem, String adviceIfOwn)
       throws InvalidInputException {
@@ -177,7 +185,10 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
     return shared;
   }
 
-  /** Returns the nodes' own addresses that a function can use. Vault lists them since 1.10. */
+  /**
+   * Returns the API addresses of the cluster's individual nodes that the Lambda function could use
+   * in addition to {@code VAULT_ADDR}. Vault lists its nodes since version 1.10.
+   */
   private List<URI> findNodes() throws IOException, InterruptedException {
     boolean local = VaultAddressParser.isLoopback(vault.addresses().getFirst());
     List<URI> nodes =
@@ -208,7 +219,9 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
     return config.withParameter(SamConfig.SECRET, secretArn);
   }
 
-  /** Applies the plan, and returns the secret's ARN. */
+  /**
+   * Applies the plan, and returns the ARN of the Secrets Manager secret with the Vault credentials.
+   */
   public String write(SetupPlan plan) throws IOException, InterruptedException {
     // Plan again: things may have changed while the prompt was open, and Vault overwrites a policy
     // or role without warning.
@@ -250,15 +263,16 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
               plan.request().cluster(),
               plan.target().tags());
     } catch (IOException failure) {
-      // Destroy the secret ID only if AWS certainly didn't store it. Otherwise, the next run may
-      // need it.
+      // Destroy the new AppRole secret ID only if it certainly wasn't stored in Secrets Manager. If
+      // it was stored, the next run will use it.
       if (!sent
           || (failure.getCause() instanceof AwsServiceException error
               && error.statusCode() < 500)) {
         try {
           role.destroy(login);
         } catch (IOException stays) {
-          // The leftover credentials do no harm, because they were stored nowhere.
+          // Report the original failure. The secret ID that couldn't be destroyed does no harm,
+          // because it wasn't stored anywhere.
           failure.addSuppressed(stays);
         }
       }

@@ -10,18 +10,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What {@link Setup} will do. The plan contains no secret.
+ * What {@link Setup} will do. The plan contains no credentials.
  *
- * @param config the file as it is now
- * @param missing the parts to create; the others are there, with the right content
- * @param secretArn empty if the secret is missing
- * @param parameters the template's values that change, without the ARN of a new secret
- * @param addresses the addresses that the function will use
- * @param nodes the addresses of individual nodes, which the user can add
- * @param shared the addresses of a new stack that another environment also uses, mapped to that
- *     environment's name
- * @param hasSubnets whether the function will run in subnets
- * @param hasHeaders whether the secret has headers for a gateway, or will get the user's
+ * @param config the cluster's environment in samconfig.toml, before setup changes it
+ * @param missing the resources to create. The other resources already exist with the right content
+ * @param secretArn the ARN of the existing Secrets Manager secret, or empty if it must be created
+ * @param parameters the template parameters to add or change in samconfig.toml, except for the ARN
+ *     of a secret that doesn't exist yet
+ * @param addresses the Vault addresses that the function will use
+ * @param nodes the addresses of individual Vault nodes, which the user can choose to add
+ * @param shared the Vault addresses of a new stack that another SAM environment also uses, mapped
+ *     to that environment's name
+ * @param hasSubnets whether the function will run in VPC subnets
+ * @param hasHeaders whether the secret has HTTP headers for a gateway in front of Vault, or will be
+ *     created with the user's headers
  */
 public record SetupPlan(
     SetupRequest request,
@@ -35,7 +37,10 @@ public record SetupPlan(
     Map<URI, String> shared,
     boolean hasSubnets,
     boolean hasHeaders) {
-  /** The resources that the function needs to authenticate to Vault. */
+  /**
+   * The resources that the backup function needs to authenticate to Vault: an ACL policy, the
+   * AppRole auth method, a role, and the Secrets Manager secret with the role's credentials.
+   */
   public enum Part {
     POLICY,
     LOGIN_METHOD,
@@ -43,7 +48,7 @@ public record SetupPlan(
     SECRET
   }
 
-  /** Returns the name of the stack, which is also that of a new secret. */
+  /** Returns the name of the stack. A new Secrets Manager secret gets the same name. */
   public String stack() {
     return SetupRequest.stack(config);
   }
@@ -52,7 +57,10 @@ public record SetupPlan(
     return target.account();
   }
 
-  /** Returns whether this run decides which AWS account holds the cluster's credentials. */
+  /**
+   * Returns whether this run ties the cluster to an AWS account, by creating the Secrets Manager
+   * secret or by writing a new secret ARN to samconfig.toml.
+   */
   public boolean choosesAccount() {
     return secretArn.isEmpty() || parameters.containsKey(SamConfig.SECRET);
   }
@@ -61,7 +69,10 @@ public record SetupPlan(
     return missing.isEmpty() && parameters.isEmpty();
   }
 
-  /** Returns the same plan with the addresses of the nodes after the others. */
+  /**
+   * Returns a copy of this plan that appends the individual nodes' addresses to the VaultAddr
+   * parameter.
+   */
   public SetupPlan withNodes() {
     List<URI> all = Stream.concat(addresses.stream(), nodes.stream()).toList();
     Map<String, String> changed = new LinkedHashMap<>(parameters);
@@ -80,7 +91,9 @@ public record SetupPlan(
         hasHeaders);
   }
 
-  /** Returns the same plan, whose new secret also gets the user's headers. */
+  /**
+   * Returns a copy of this plan that also stores the user's custom HTTP headers in the new secret.
+   */
   public SetupPlan withHeaders() {
     return new SetupPlan(
         request,

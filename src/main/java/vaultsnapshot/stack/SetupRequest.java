@@ -9,10 +9,10 @@ import java.util.Optional;
 import vaultsnapshot.core.errors.InvalidInputException;
 
 /**
- * What the user wants to set up.
+ * The user's arguments to {@code setup}.
  *
  * @param role the name of the AppRole and of its policy
- * @param parameters more values for the template
+ * @param parameters additional template parameters to write to samconfig.toml
  */
 public record SetupRequest(
     String cluster,
@@ -20,7 +20,10 @@ public record SetupRequest(
     Path file,
     Optional<String> environment,
     Map<String, String> parameters) {
-  /** Reads the file, and returns the cluster's environment. It is never that of another cluster. */
+  /**
+   * Reads samconfig.toml, and returns this cluster's existing SAM environment, or a new one for it.
+   * Fails rather than return an environment that belongs to another cluster.
+   */
   SamConfig readConfig() throws IOException {
     SamConfig first = SamConfig.read(file);
     List<String> own = new ArrayList<>();
@@ -53,7 +56,10 @@ public record SetupRequest(
     return config;
   }
 
-  /** Returns whether a cluster uses this environment or its stack name. */
+  /**
+   * Returns whether this SAM environment, or another one with the same stack name, is already set
+   * up for a cluster.
+   */
   private static boolean isTaken(SamConfig config) throws InvalidInputException {
     return config.used().stream().anyMatch(used -> stack(used).equals(stack(config)));
   }

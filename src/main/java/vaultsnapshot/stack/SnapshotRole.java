@@ -23,7 +23,10 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.stack.SetupPlan.Part;
 
-/** The function's AppRole and its policy. Snapshots exist only in the root namespace. */
+/**
+ * Checks and creates the backup function's AppRole and its ACL policy. Both are in the root
+ * namespace, because only that namespace serves snapshots.
+ */
 record SnapshotRole(VaultSession admin, String name) {
   static final String POLICY =
       """
@@ -34,14 +37,17 @@ record SnapshotRole(VaultSession admin, String name) {
 
   private static final String MOUNT = "approle";
 
-  /** Kept low, because five failed logins would lock out the role. */
+  /**
+   * How often to retry a request that Vault refused. This is low because five failed logins would
+   * lock out the AppRole.
+   */
   private static final int RETRIES = 2;
 
   private static final Duration STANDBY_DELAY = Duration.ofSeconds(1);
 
   /**
-   * The role settings with which the function's credentials expire, or only work from some
-   * addresses.
+   * The AppRole settings that must be unset, because they would make the function's credentials
+   * expire or work only from certain IP addresses.
    */
   private static final List<String> LIMITS =
       List.of(
@@ -66,7 +72,10 @@ record SnapshotRole(VaultSession admin, String name) {
         true);
   }
 
-  /** Returns the parts that are missing in Vault. Fails if one exists with different settings. */
+  /**
+   * Returns which of the ACL policy, the AppRole auth method and the role are missing in Vault.
+   * Fails if one of them exists with different settings.
+   */
   Set<Part> findMissing() throws IOException, InterruptedException {
     require("read", List.of(policyPath(), "sys/auth", rolePath(), rolePath() + "/role-id"));
     Set<Part> missing = EnumSet.noneOf(Part.class);
@@ -125,7 +134,7 @@ record SnapshotRole(VaultSession admin, String name) {
                 .formatted(problem));
   }
 
-  /** Fails unless the user's token can create all missing parts. */
+  /** Fails unless the user's Vault token has the capabilities to create all missing resources. */
   void requirePermissions(Set<Part> missing) throws IOException, InterruptedException {
     require("create|update", missing.stream().map(this::path).toList());
     if (missing.contains(Part.LOGIN_METHOD)) {
@@ -152,7 +161,8 @@ record SnapshotRole(VaultSession admin, String name) {
     try {
       return admin.capabilities(path);
     } catch (VaultException failure) {
-      // No earlier request uses the token, so an expired token fails here.
+      // This is the first request that uses the user's token, so an expired token fails here.
+      // Unless the failure is temporary, tell the user to log in.
       throw failure.canRetry()
           ? failure
           : new ExplainedException(
@@ -163,8 +173,8 @@ record SnapshotRole(VaultSession admin, String name) {
   }
 
   /**
-   * Checks the credentials with a secret ID lookup instead of a login, because five failed logins
-   * would lock out the role.
+   * Returns whether these are valid credentials for this AppRole. It looks up the secret ID instead
+   * of logging in, because five failed logins would lock out the role.
    */
   boolean accepts(Login login) throws IOException, InterruptedException {
     return login instanceof Login.AppRole(String mount, String roleId, Optional<Secret> secretId)
@@ -193,15 +203,17 @@ record SnapshotRole(VaultSession admin, String name) {
   }
 
   /**
-   * A load balancer can choose an OpenBao standby that doesn't have the new mount, role or
-   * credentials yet. Only a refused request is repeated, because it can't have changed anything.
+   * Runs a request, and retries it if Vault refuses it. A load balancer can choose an OpenBao
+   * standby that doesn't have the new mount, role or credentials yet. Other failures aren't
+   * retried, because only a refused request is certain to have changed nothing.
    */
   static <T> T retryIfRefused(Task<T> request) throws IOException, InterruptedException {
     for (int attempt = 0; attempt < RETRIES; attempt++) {
       try {
         return request.run();
       } catch (ExplainedException failure) {
-        // canRetry() marks an outage, in which Vault may have processed the request.
+        // Don't retry if canRetry() is true: it indicates an outage, during which Vault may have
+        // processed the request.
         boolean isRefused =
             !failure.canRetry() && !(failure instanceof VaultException.AwaitsApproval);
         if (!isRefused) {

@@ -12,9 +12,9 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.stack.DeployedFunction.Answer;
 
 /**
- * Takes a backup by invoking a stack's function.
+ * Takes a backup by invoking a stack's backup function.
  *
- * @param notes receives messages that explain a delay
+ * @param notes receives progress messages for the user that explain a delay
  */
 public record StackBackup(BackupStack stack, Consumer<String> notes) {
   /** Takes one backup, and returns its receipt. */
@@ -52,14 +52,18 @@ public record StackBackup(BackupStack stack, Consumer<String> notes) {
   }
 
   /**
-   * Returns whether alarms can be waiting for the first audit of a snapshot. The daily audit may
-   * not have run yet, or it ran before there was any snapshot.
+   * Returns whether to run the backup audit right after this backup, because the stack's alarms may
+   * still be waiting for its first result. That is the case if the daily audit may not have run
+   * yet, or if there was no snapshot for it to check until now.
    */
   public boolean needsFirstAudit(Receipt receipt, Instant now) {
     return receipt.previousKey().isEmpty() || stack.isInFirstDay(now);
   }
 
-  /** Runs the age check and the audit, which report the alarms' metrics. Returns the problems. */
+  /**
+   * Invokes the audit function to run the age check and the backup audit, which publish the metrics
+   * for the alarms. Returns the problems that the audit found.
+   */
   public List<String> audit() throws ExplainedException, InterruptedException {
     DeployedFunction function = new DeployedFunction(stack, stack.auditFunction(), notes);
     run(function, "age");

@@ -14,16 +14,18 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 
 /**
- * Runs the setup check in a stack's function, which alone has the function's network and role. Then
- * checks the stack's parameters, and that alarms reach somebody.
+ * Checks a deployed stack for the {@code check} command. The setup check runs inside the backup
+ * function, because only there does it have the function's network and IAM role. This class then
+ * checks the stack's parameters, and that its alarms reach somebody.
  *
- * @param config the settings from which the stack should have been deployed
- * @param pathStyle whether S3 URLs contain the bucket in their path
+ * @param config the environment in samconfig.toml from which the stack should have been deployed,
+ *     if there is one
+ * @param pathStyle whether to use path-style S3 URLs
  */
 public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean pathStyle) {
   public static final String MAIL = "alarm mail";
 
-  /** The results, the worst first. */
+  /** The possible outcomes of a single check, ordered from worst to best. */
   public enum Result {
     FAILED,
     WARNING,
@@ -44,7 +46,7 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
      * Returns the finding for a check that couldn't run. A missing permission is only a note, so
      * that an IAM policy written for an earlier version keeps working.
      *
-     * @param question completes "Couldn't check whether"
+     * @param question the text that completes the sentence "Couldn't check whether ..."
      */
     public static Finding unchecked(String check, String question, ExplainedException failure) {
       boolean denied =
@@ -58,13 +60,17 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
   }
 
   /**
-   * What the check found.
+   * The results of all checks of a stack.
    *
-   * @param passed whether the function expects a backup to work
-   * @param findings the problems first
+   * @param passed whether the setup check inside the function concluded that a backup would work
+   * @param findings the results of the individual checks, worst first
    */
   public record Report(boolean passed, List<Finding> findings, StackVersion version) {
-    /** Notes, and checks that only await the first backup, are no problem. */
+    /**
+     * Returns whether the function's setup check passed and no finding is a failure or a warning.
+     * Notes and skipped checks, such as those that wait for the first backup, don't count as
+     * problems.
+     */
     public boolean allIsWell() {
       return passed
           && findings.stream().allMatch(one -> one.result().compareTo(Result.WARNING) > 0);
@@ -74,7 +80,7 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
   /**
    * Runs all checks.
    *
-   * @param notes receives messages that explain a delay
+   * @param notes receives progress messages for the user that explain a delay
    */
   public Report run(Consumer<String> notes) throws ExplainedException, InterruptedException {
     DeployedFunction function = new DeployedFunction(stack, stack.function(), notes);
@@ -96,7 +102,10 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
     return new Report(Json.flag(answer, "passed").orElse(false), findings, version);
   }
 
-  /** Returns whether a finding of the status comes from a check that this class runs too. */
+  /**
+   * Returns whether a finding in a cluster's status comes from one of the alarm delivery checks
+   * that this class also runs, so that {@code check} would otherwise show it twice.
+   */
   public static boolean isOwn(Finding finding) {
     return finding.check().equals(MAIL) || finding.check().equals(AlarmTopicCheck.TOPIC);
   }

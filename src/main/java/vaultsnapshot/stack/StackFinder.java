@@ -17,7 +17,10 @@ import vaultsnapshot.core.errors.InvalidInputException;
  * @param clusters the environments of samconfig.toml that {@code setup} or a person has filled in
  */
 public record StackFinder(AwsProfileChoice aws, List<SamConfig> clusters) {
-  /** Reads samconfig.toml, if this file exists. */
+  /**
+   * Creates a finder for the clusters in this samconfig.toml. If the file doesn't exist, the finder
+   * has no configured clusters.
+   */
   public static StackFinder of(AwsProfileChoice aws, Path file) throws IOException {
     List<SamConfig> clusters = new ArrayList<>();
     if (Files.exists(file)) {
@@ -31,8 +34,9 @@ public record StackFinder(AwsProfileChoice aws, List<SamConfig> clusters) {
   }
 
   /**
-   * Returns the stack that samconfig.toml has for this cluster, or for its only one. Sends no
-   * request if the file has no such stack.
+   * Returns the deployed stack that samconfig.toml names for this cluster, or for the file's only
+   * cluster if none is given. Returns empty, without calling AWS, if the file has no matching
+   * environment.
    */
   public Optional<BackupStack> inSamConfig(Optional<String> cluster) throws ExplainedException {
     Optional<SamConfig> config = environmentOf(cluster);
@@ -51,7 +55,10 @@ public record StackFinder(AwsProfileChoice aws, List<SamConfig> clusters) {
     return Optional.of(stack);
   }
 
-  /** Returns the environment of this cluster, or the only environment. */
+  /**
+   * Returns the environment in samconfig.toml for this cluster, or the only environment if no
+   * cluster is given. Fails if several environments match.
+   */
   public Optional<SamConfig> environmentOf(Optional<String> cluster) throws InvalidInputException {
     List<SamConfig> matching = new ArrayList<>();
     List<String> names = new ArrayList<>();
@@ -67,7 +74,10 @@ public record StackFinder(AwsProfileChoice aws, List<SamConfig> clusters) {
     return matching.stream().findFirst();
   }
 
-  /** Like {@link #inSamConfig}, but otherwise searches all stacks of the Region. */
+  /**
+   * Returns the stack that backs up this cluster, or the only stack if no cluster is given. It
+   * first tries {@link #inSamConfig}, and then searches all stacks in the Region.
+   */
   public BackupStack find(Optional<String> cluster) throws ExplainedException {
     Optional<BackupStack> configured = inSamConfig(cluster);
     if (configured.isPresent()) {

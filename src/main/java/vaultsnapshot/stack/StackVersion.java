@@ -6,22 +6,28 @@ import java.util.regex.Pattern;
 import vaultsnapshot.core.config.Version;
 
 /**
- * The version of this project that a stack runs. The number is defined only in pom.xml, so the
- * template doesn't have it, and the functions report it.
+ * The version of vault-snapshot that a stack runs. The number is defined only in pom.xml and isn't
+ * in the template, so the stack's functions have to report it.
  *
- * @param number absent if no function has reported it since the last deployment
+ * @param number the version number, or empty if no function has reported it since the last
+ *     deployment
  */
 public record StackVersion(Optional<String> number) {
   public static final StackVersion UNKNOWN = new StackVersion(Optional.empty());
 
-  /** The version of all releases whose functions didn't report one. */
+  /** The version number shared by all early releases, whose functions didn't report a version. */
   private static final String FIRST = "0.1.0";
 
   private static final Pattern NUMBER = Pattern.compile("\\d{1,9}(\\.\\d{1,9}){2}(-[\\w.]+)?");
 
-  /** Returns the version, given what one of the stack's current functions has reported. */
+  /**
+   * Determines a stack's version.
+   *
+   * @param reported the version that one of the stack's functions has reported since the last
+   *     deployment, if any
+   */
   public static StackVersion of(BackupStack stack, Optional<String> reported) {
-    // Every template after 0.1.0 has this parameter.
+    // A stack without this parameter must be version 0.1.0, because every later template has it.
     if (!stack.parameters().containsKey("RestoreTestDays")) {
       return new StackVersion(Optional.of(FIRST));
     }
@@ -32,7 +38,7 @@ public record StackVersion(Optional<String> number) {
     return number.equals(Optional.of(FIRST));
   }
 
-  /** Returns what to do if the stack and the CLI have different versions. */
+  /** Returns advice on what to upgrade if the stack and the CLI have different versions. */
   public Optional<String> advice() {
     return number.flatMap(stack -> advice(stack, Version.NUMBER));
   }

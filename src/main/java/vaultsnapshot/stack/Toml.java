@@ -41,7 +41,9 @@ final class Toml {
       return source.substring(0, 1).replaceAll("[\\w+:-]", "w").replaceAll("[\"']", "s");
     }
 
-    /** Returns a string without its quotes and escapes. */
+    /**
+     * Returns the token's text. For a string, the quotes are removed and the escapes are resolved.
+     */
     String text() {
       if (!kind().equals("s")) {
         return source;
@@ -60,10 +62,15 @@ final class Toml {
   private final String text;
   private final Map<List<String>, List<Token>> values = new LinkedHashMap<>();
 
-  /** The end of each table's last line, before the line break. */
+  /**
+   * The offset in the text at which each table's last line ends, before the line break, by the
+   * table's path. New keys are inserted there.
+   */
   private final Map<List<String>, Integer> tableEnds = new HashMap<>();
 
   /**
+   * Parses a TOML document.
+   *
    * @param name the file's name, for error messages
    */
   Toml(String name, String text) throws InvalidInputException {
@@ -92,7 +99,10 @@ final class Toml {
     }
   }
 
-  /** Records a statement, and returns the table that the next statement belongs to. */
+  /**
+   * Parses one table header or key-value pair, and returns the table that the next statement
+   * belongs to.
+   */
   private List<String> add(List<String> table, List<Token> statement) throws InvalidInputException {
     int start = statement.getFirst().start();
     String kinds = statement.stream().map(Token::kind).collect(Collectors.joining());

@@ -27,11 +27,17 @@ import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
 import vaultsnapshot.recovery.write.Repairs;
 import vaultsnapshot.recovery.write.api.SecretLimits;
 
-/** Describes the writes that the API always makes exactly: KV secrets, settings and quotas. */
+/**
+ * Plans the writes of an undo that never need a pause, because the API can always make them
+ * exactly: KV secrets, settings, quotas and follow-up requests.
+ */
 final class ApiRoute {
   private final SnapshotMounts fresh;
 
-  /** The settings that KV engines have when they get their secrets, by their UUIDs. */
+  /**
+   * The settings that each KV engine will have when its secrets are written, by mount UUID. These
+   * are the reverted settings if the undo reverts them, and otherwise the current ones.
+   */
   private final Map<String, JsonObject> engineSettings = new HashMap<>();
 
   ApiRoute(SnapshotMounts fresh, List<Revert> all) {
@@ -153,7 +159,8 @@ final class ApiRoute {
   }
 
   /**
-   * Normalizes a quota's path and default {@code group_by}, which servers store in several ways.
+   * Returns a stored quota's fields in a normalized form for comparison. Servers store the same
+   * path, and the default of {@code group_by}, in several ways.
    */
   private static JsonObject withOnePath(StoredItem quota) {
     JsonObject fields = quota.fields().deepCopy();

@@ -19,13 +19,17 @@ import vaultsnapshot.recovery.write.api.LiveMounts;
 import vaultsnapshot.recovery.write.api.StoredIssuers;
 
 /**
- * Finds the follow-up requests that recovered CAs, static roles and LDAP libraries need, and the
- * CAs that were revoked.
+ * Finds the requests that items still need after an undo has recovered them: CRL rebuilds for CAs,
+ * password rotations for static roles, and check-ins for LDAP libraries. Also finds the deleted CAs
+ * that have since been revoked.
  */
 record FollowUpFinder(
     SnapshotMounts older, ThreeStates states, CurrentCluster cluster, UndoSelection selection) {
 
-  /** Returns the deleted CAs that their parent CA has revoked. No write can change that. */
+  /**
+   * Returns the selected CAs that the incident deleted and that their parent CA has since revoked.
+   * They are only reported, because a revocation can't be undone.
+   */
   List<Leftover> findRevokedCas() throws IOException, InterruptedException {
     LiveMounts live = new LiveMounts(cluster.session().data(""));
     Set<ItemRef> revoked =
@@ -46,10 +50,12 @@ record FollowUpFinder(
   }
 
   /**
-   * Returns the CRL rebuilds, rotations and check-ins that recovered items still need.
+   * Returns the CRL rebuilds, password rotations and library check-ins that recovered items still
+   * need.
    *
-   * @param endsNow whether the incident runs up to now. If so, an item that an interrupted run has
-   *     recreated no longer looks touched
+   * @param endsNow whether the incident extends to the present. If so, all selected items are
+   *     checked, because an item that an interrupted undo has already recreated no longer shows up
+   *     as changed
    */
   Merge findFollowUps(boolean endsNow) throws IOException, InterruptedException {
     Repairs repairs =
@@ -69,12 +75,18 @@ record FollowUpFinder(
     return isChosenAndDeleted(mount, item) || (selection.wants(item) && isTouched(item.id()));
   }
 
-  /** The states hold only the items that the incident has touched. */
+  /**
+   * Returns whether the item with this ID takes part in the merge. That is true of the items that
+   * the incident changed or deleted, and of related ones, such as the other CAs of the same engine.
+   */
   private boolean isTouched(String id) {
     return states.from.items().containsKey(id);
   }
 
-  /** Returns whether the second snapshot no longer has the password of a touched role. */
+  /**
+   * Returns whether the incident deleted this static role or rotated its password, which means that
+   * the role's password from before the incident is no longer valid.
+   */
   private boolean hasLostPassword(StoredItem role, boolean endsNow) {
     if (endsNow && !isTouched(role.id())) {
       return false;

@@ -52,8 +52,8 @@ import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /**
- * What has changed between two snapshots. It keeps what it needs of the second one, so only the
- * first one must stay open.
+ * The changes between a snapshot from before an incident and one from after it. The constructor
+ * copies what it needs from the later snapshot, so only the earlier one must stay open.
  */
 public final class Incident {
   private final SnapshotMounts older;
@@ -71,16 +71,17 @@ public final class Incident {
   private final Map<FullPath, WriteTimes> writeTimes;
 
   /**
-   * Compares the snapshots.
+   * Compares the snapshots from before and after the incident.
    *
-   * @param namespace the one in which the user types paths. What lies outside it doesn't count
-   * @param endsNow whether the second snapshot is one of the running cluster
-   * @param window the times that the user has typed
+   * @param namespace the Vault namespace to which the user's paths are relative. Changes outside it
+   *     are ignored
+   * @param endsNow whether the later snapshot was just taken from the running cluster
+   * @param window the incident's start and end times, as the user specified them
    */
   public Incident(
       OpenSnapshot from, OpenSnapshot to, String namespace, boolean endsNow, TimeWindow window)
       throws IOException, InterruptedException {
-    from.namespace(namespace); // Explains if it doesn't exist.
+    from.namespace(namespace); // Throws if the namespace doesn't exist.
     if (to.takenAt().isBefore(from.takenAt())) {
       throw new InvalidInputException(
           "Invalid arguments",
@@ -99,12 +100,14 @@ public final class Incident {
     this.revokedTokens = RevokedTokens.between(from, to, namespace);
     this.writeTimes = SecretTimes.find(changes, from, to, window);
     this.touched = new TouchedItems(older, names);
-    // A snapshot from a pause has that pause's quotas.
+    // Skip the quotas if either snapshot was taken during a pause, because that snapshot has the
+    // pause's temporary quotas instead of the cluster's own.
     if (!diff.paused()) {
       touched.addQuotas();
     }
     for (ChangedItem item : changes) {
-      // An added entity or group can have taken the place of an old one.
+      // Added items aren't reverted, so they aren't tracked. Added entities and groups are the
+      // exception, because they may have replaced one that the incident deleted.
       boolean isIdentity = item.source().type().form() == RecordType.Form.IDENTITIES;
       if ((item.change().kind() != Change.Kind.ADDED || isIdentity)
           && item.change().subject() != Change.Subject.LOCKED_NAMESPACE
@@ -125,12 +128,14 @@ public final class Incident {
     }
   }
 
-  /** Returns the snapshot before the incident. */
   public SnapshotMounts older() {
     return older;
   }
 
-  /** Returns the server's version, or both if it was upgraded between the snapshots. */
+  /**
+   * Returns the server versions that wrote the two snapshots: one element if they are the same, or
+   * two if the server was upgraded in between.
+   */
   public List<ServerVersion> versions() {
     return versions;
   }
@@ -139,22 +144,30 @@ public final class Incident {
     return writeTimes.getOrDefault(path, WriteTimes.UNKNOWN);
   }
 
-  /** Returns how many tokens disappeared before they had expired. */
+  /**
+   * Returns the number of Vault tokens that disappeared during the incident before they had
+   * expired.
+   */
   public long revokedTokens() {
     return revokedTokens;
   }
 
-  /** Returns what {@code diff} shows for the two snapshots. */
+  /** Returns the items that differ between the snapshots from before and after the incident. */
   public List<ChangedItem> changes() {
     return changes;
   }
 
-  /** Returns what {@code diff} shows from the first snapshot to a fresh one. */
+  /**
+   * Compares the snapshot from before the incident with a fresh snapshot of the running cluster.
+   */
   public SnapshotDiff changesUntil(OpenSnapshot fresh) throws IOException {
     return SnapshotDiff.between(older.snapshot(), fresh, scope);
   }
 
-  /** Returns the entities and groups that the incident's memberships and aliases can refer to. */
+  /**
+   * Returns the Vault paths of all entities and groups, changed or not, in the namespaces where the
+   * incident changed an entity or group.
+   */
   Stream<FullPath> identityPaths() {
     List<FullPath> paths = new ArrayList<>();
     for (ClusterState state : List.of(before, after)) {
@@ -167,7 +180,10 @@ public final class Incident {
     return paths.stream();
   }
 
-  /** Reads the touched items from a fresh snapshot of the cluster, so that they can be merged. */
+  /**
+   * Returns the three states to merge: the items that the incident changed, as they were before it,
+   * after it, and as they are in the running cluster.
+   */
   public ThreeStates with(CurrentCluster cluster) throws IOException, InterruptedException {
     return with(cluster.mounts(), cluster.limits());
   }
@@ -183,15 +199,20 @@ public final class Incident {
             quotaPaths.put(path, new FullPath(Json.text(quota, "path").orElse(""))));
     ClusterState now =
         touched.readFrom(fresh, quotaPaths).withSecrets(touched.readSecrets(fresh, _ -> true));
-    // A secret that is still deleted has no value to compare with, so its old value isn't read.
+    // To save time, read a secret's old value only if there is something to compare it with: the
+    // secret must exist after the incident or in the running cluster.
     Predicate<String> needsValue =
         id -> after.secrets().containsKey(id) || now.secrets().containsKey(id);
     return new ThreeStates(old.withSecrets(touched.readSecrets(older, needsValue)), after, now);
   }
 
   /**
-   * {@code diff} doesn't look into a mount that the incident has deleted, or moved to another
-   * namespace. Once that is back, the items that it lacks or has with other content count too.
+   * Handles mounts that the incident deleted or moved to another namespace, and that have since
+   * been recovered or moved back. {@code diff} reports such a mount as one change and doesn't list
+   * its items. This method adds each item that is now missing from the mount, or has different
+   * content, to the items that are merged.
+   *
+   * @return whether any item was added
    */
   private boolean addLostRecords(SnapshotMounts fresh) throws IOException {
     boolean hasAny = false;
@@ -224,7 +245,7 @@ public final class Incident {
     return hasAny;
   }
 
-  /** Plans the undo for a fresh snapshot of the cluster. */
+  /** Plans the writes that undo this incident in the running cluster. */
   public WritePlan plan(CurrentCluster cluster, UndoSelection selection, boolean exact)
       throws IOException, InterruptedException {
     ThreeStates states = with(cluster);
@@ -241,14 +262,17 @@ public final class Incident {
     return plan;
   }
 
-  /** Returns the items that are damaged in one of the two snapshots. */
+  /**
+   * Returns the items whose storage records are damaged in the snapshot from before the incident or
+   * in the one from after it.
+   */
   List<UnreadableItems.Unreadable> unreadable() {
     return unreadable;
   }
 
   /**
-   * Returns the paths that the merge has compared. It can't compare inside a mount that is
-   * disabled, or in another namespace.
+   * Returns a test for whether the merge has compared a Vault path with the running cluster. The
+   * merge can't compare the contents of a mount that is now disabled or in another namespace.
    */
   public ComparedPaths coverage(SnapshotMounts fresh, UndoSelection selection) {
     Set<FullPath> hidden = new HashSet<>();
@@ -262,8 +286,10 @@ public final class Incident {
   }
 
   /**
-   * In an undo up to now, a deleted mount's line from {@code diff} no longer selects its items once
-   * the mount is recovered. Returns whether that leaves a deleted item unselected.
+   * Returns whether the user selected this mount with {@code --paths}, but a deleted item in it
+   * isn't selected. This can happen if the incident extends to the present: while the mount is
+   * missing, its line in the output of {@code diff} selects all its items, but once the mount is
+   * recovered, each missing item is a separate change.
    */
   private boolean lacksUnchosenItems(NamespacedMount mount, UndoSelection selection) {
     return endsNow
@@ -279,8 +305,9 @@ public final class Incident {
   }
 
   /**
-   * Returns what is left to do, for the plan and for the verdict. It depends only on the snapshots
-   * and on the cluster's state, so that a second run finishes what a first one has begun.
+   * Returns the writes that the undo still needs, and the changes that it can't revert. This runs
+   * before the writes to make the plan, and again afterwards to verify them. The result depends
+   * only on the snapshots and on the cluster's state, so a second run finishes an interrupted one.
    */
   public Merge merge(ThreeStates states, CurrentCluster cluster, UndoSelection selection)
       throws IOException, InterruptedException {
@@ -309,7 +336,11 @@ public final class Incident {
         .plus(findUnwritten(selection));
   }
 
-  /** Returns the deleted items that had expired, such as CAs that tidy has removed. */
+  /**
+   * Returns the selected items that were deleted during the incident but had expired by its end,
+   * such as CAs that PKI tidy removed. These aren't recovered, unless the user specified the item's
+   * exact path.
+   */
   private List<Leftover> findTidied(UndoSelection selection) {
     return before.items().values().stream()
         .filter(item ->
@@ -320,7 +351,10 @@ public final class Incident {
         .toList();
   }
 
-  /** Returns the changes that no merge sees: expiries, and namespaces with their own keys. */
+  /**
+   * Returns the selected changes that bypass the merge and are only reported: KV secrets that
+   * expired, and namespaces that can't be read because they have their own unseal keys.
+   */
   private List<Leftover> findUnwritten(UndoSelection selection) {
     List<Leftover> found = new ArrayList<>();
     for (ChangedItem item : changes) {
@@ -341,7 +375,9 @@ public final class Incident {
     return found;
   }
 
-  /** Returns the paths of the chosen items that the incident has added, and that stay. */
+  /**
+   * Returns the paths of the selected items that the incident created. An undo doesn't delete them.
+   */
   private List<FullPath> added(UndoSelection selection) {
     return changes.stream()
         .filter(item -> item.change().kind() == Change.Kind.ADDED && !item.change().createdAgain())

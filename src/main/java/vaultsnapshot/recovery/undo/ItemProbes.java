@@ -21,13 +21,17 @@ import vaultsnapshot.recovery.write.api.Products;
 import vaultsnapshot.recovery.write.api.SystemComparer;
 
 /**
- * Compares settings, items and quotas with their wanted state, and with the one that the merge saw.
+ * Reads settings, items and quotas from the running cluster to decide whether to write them. Each
+ * {@code read} method reports whether the target is already reverted, is still as the plan saw it,
+ * or has been changed by someone else.
  */
 record ItemProbes(Task<DataApi> api, SnapshotMounts older, boolean isOpenBao) {
 
   Probe.Reading read(Revert.Item item) throws IOException, InterruptedException {
     RecordName record = item.inEitherState().source();
-    // A merged item has the form of the current product, but a deleted one that of the snapshot.
+    // Determine whether the wanted item is in Vault's or OpenBao's format. If the item still
+    // exists, it was merged into the running cluster's format. If it was deleted, it comes
+    // unchanged from the snapshot.
     boolean fromOpenBao =
         item.expected().isPresent() ? isOpenBao : older.namespace("").orElseThrow().isOfOpenBao();
     ApiComparer comparer =
@@ -51,8 +55,9 @@ record ItemProbes(Task<DataApi> api, SnapshotMounts older, boolean isOpenBao) {
   }
 
   /**
-   * A quota's stored path can be outdated, so the path comes from its mount's current location, or
-   * from the live quota.
+   * Checks whether a rate limit quota still needs to be reverted. The path in a quota's storage
+   * record can be outdated, so the wanted path is derived from the current location of the quota's
+   * mount, or taken from the live quota if the path isn't being reverted.
    */
   Probe.Reading read(Revert.Quota quota) throws IOException, InterruptedException {
     LiveMount system = liveMount(older.system(""));
@@ -99,7 +104,10 @@ record ItemProbes(Task<DataApi> api, SnapshotMounts older, boolean isOpenBao) {
     return comparison.difference().state() == Difference.State.MISSING;
   }
 
-  /** Fails if a different mount now has this path, because it may have different readers. */
+  /**
+   * Returns the running cluster's mount. Fails if a different mount has taken its path since
+   * planning, because other people may be able to read that mount.
+   */
   LiveMount liveMount(NamespacedMount mount) throws IOException, InterruptedException {
     LiveMount live = LiveMount.of(api.run(), mount);
     if (!mount.entry().isPermanent()) {

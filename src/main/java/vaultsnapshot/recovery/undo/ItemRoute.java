@@ -28,16 +28,16 @@ import vaultsnapshot.recovery.write.api.ApiComparer;
 import vaultsnapshot.recovery.write.api.Policies;
 
 /**
- * Plans roles, users, keys, CAs and policies. The API writes those that it can write exactly, and
- * the pause all others.
+ * Plans the writes that revert roles, users, keys, CAs and policies. An item is written through the
+ * API if that reproduces it exactly, and otherwise as storage records during a pause.
  */
 final class ItemRoute {
   private final SnapshotMounts fresh;
   private final CaRecords cas;
 
   /**
-   * The paths of the keys that an earlier undo renamed with {@code -replaced}, by their mount's
-   * storage prefix.
+   * A cache of the Vault paths of the keys (such as transit keys) that an earlier undo renamed with
+   * the suffix {@code -replaced}, by the storage prefix of their mount.
    */
   private final Map<String, Set<String>> replacedKeys = new HashMap<>();
 
@@ -47,7 +47,10 @@ final class ItemRoute {
   }
 
   /**
-   * @param policiesInPause whether ACL policies go into a pause that happens anyway
+   * Describes the write that reverts an item, and decides whether it needs a pause.
+   *
+   * @param policiesInPause whether to write an ACL policy during the pause although the API could
+   *     write it, because the run pauses anyway
    */
   PlannedWrite plan(Revert.Item wanted, boolean policiesInPause) throws IOException {
     StoredItem item = wanted.inEitherState();
@@ -61,7 +64,8 @@ final class ItemRoute {
     }
     Difference difference = records.difference();
     if (difference.state() != Difference.State.MISSING) {
-      // The merge reports the credentials that stay, and knows which of them the incident changed.
+      // Drop the notes about what isn't reverted, such as credentials. The merge reports those
+      // itself, because only the merge knows which credentials the incident changed.
       difference = difference.withoutLosses();
     }
     if (item.source().type().form() == RecordType.Form.APP_ROLE
@@ -69,8 +73,8 @@ final class ItemRoute {
       difference = difference.failing(List.of(Problem.ROLE_ID_TAKEN.note()));
     }
 
-    // Writing an expired policy would fail, and block the other access changes. Leaving it out is
-    // safe, because a missing policy grants nothing.
+    // Refuse to recreate an expired ACL policy. Writing it would fail and block the other access
+    // changes. Leaving it out is safe, because a missing policy grants nothing.
     if (wanted.expected().isEmpty()
         && Policies.isPolicy(wanted.namespace(), wanted.item().path())
         && !isValidPolicy(wanted)) {
@@ -90,8 +94,8 @@ final class ItemRoute {
   }
 
   /**
-   * Returns whether the item is an ACL policy that hasn't expired. An expired one is left to the
-   * API route, which reports the expiry.
+   * Returns whether the item is an ACL policy that hasn't expired. An expired policy is never
+   * written during a pause: it is left to the API write, which reports the expiry.
    */
   private static boolean isValidPolicy(Revert.Item wanted) {
     return Policies.isPolicy(wanted.namespace(), wanted.item().path())
@@ -121,8 +125,9 @@ final class ItemRoute {
   }
 
   /**
-   * Returns whether the current key must be renamed instead of overwritten. It may have encrypted
-   * or signed data, so it is kept unless it has the same key material.
+   * Returns whether reverting a key, such as a transit key, requires renaming the key that now has
+   * its name. The current key may have encrypted or signed data, so it is only overwritten if it
+   * has the same key material as the old one.
    */
   private static boolean displacesKey(Revert.Item wanted) {
 

@@ -30,9 +30,9 @@ import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
 import vaultsnapshot.recovery.write.api.SecretLimits;
 
 /**
- * Finds what the incident's {@code delete_version_after} and {@code max_versions} have done to the
- * versions of KV secrets. Vault applies both at each write, so they also affect writes after the
- * incident.
+ * Finds the KV v2 secret versions that were scheduled for deletion or removed because the incident
+ * lowered {@code delete_version_after} or {@code max_versions}. Vault applies both limits at each
+ * write, so they also affect writes made after the incident.
  */
 final class LimitedVersions {
 
@@ -41,10 +41,16 @@ final class LimitedVersions {
   private final SnapshotMounts fresh;
   private final UndoSelection selection;
 
-  /** The IDs of the items whose settings aren't reverted. */
+  /**
+   * The IDs of the KV configurations and secrets whose version limits aren't reverted, because
+   * someone edited them again after the incident.
+   */
   private final Set<String> conflicts;
 
-  /** The settings of an engine or a secret without the incident, and with it. */
+  /**
+   * The settings of a KV engine or secret before the incident ({@code old}) and after it ({@code
+   * damaged}).
+   */
   private record Limits(JsonObject old, JsonObject damaged) {
     static Limits unchanged(JsonObject settings) {
       return new Limits(settings, settings);
@@ -54,7 +60,7 @@ final class LimitedVersions {
       return !SecretState.FIELDS.differing(SecretLimits.NAMES, old, damaged).isEmpty();
     }
 
-    /** Leaves out the cluster's data. */
+    /** Omits the settings, so that data from the cluster can't end up in logs or error messages. */
     @Override
     public String toString() {
       return "limits";
@@ -62,13 +68,16 @@ final class LimitedVersions {
   }
 
   /**
-   * The versions from {@code start} up to, but excluding, {@code end}, which the old {@code
-   * max_versions} would have kept but the secret no longer has.
+   * A range of a secret's versions that the incident's {@code max_versions} has removed, and that
+   * the old value would have kept. It includes {@code start} and excludes {@code end}.
    */
   private record Gap(ItemRef item, long start, long end) {}
 
   /**
-   * @param records the merge of the settings themselves
+   * Creates a search for the affected versions.
+   *
+   * @param records the result of the main merge, which shows the version limits that can't be
+   *     reverted because of a conflict
    */
   LimitedVersions(
       SnapshotMounts older,
@@ -113,7 +122,10 @@ final class LimitedVersions {
     return Merge.join(found.stream());
   }
 
-  /** Returns the limits that are reverted, by the UUIDs of engines and the names of secrets. */
+  /**
+   * Returns the per-secret version limits that the incident changed and the undo reverts, by mount
+   * UUID and then by secret name.
+   */
   private Map<String, Map<String, Limits>> findChangedSecrets() {
     Map<String, Map<String, Limits>> found = new HashMap<>();
     states
@@ -158,7 +170,7 @@ final class LimitedVersions {
       Limits engine,
       Map<String, Limits> secrets)
       throws IOException {
-    // The snapshot's time is rounded to seconds.
+    // Start one second early, because the snapshot's time is rounded to seconds.
     Instant since = older.snapshot().takenAt().minusSeconds(1);
     Instant now = fresh.snapshot().takenAt();
     List<Revert> kept = new ArrayList<>();
@@ -176,7 +188,8 @@ final class LimitedVersions {
                 return;
               }
               Limits own = secrets.getOrDefault(secret.name(), Limits.unchanged(secret.settings()));
-              // Older versions would have expired under the old setting too.
+              // Ignore versions that are so old that they would also have expired under the
+              // delete_version_after from before the incident.
               Instant oldest =
                   SecretLimits.lifetime(own.old(), engine.old())
                       .map(now::minus)
@@ -203,7 +216,11 @@ final class LimitedVersions {
         .filter(damaged -> old.isEmpty() || damaged.compareTo(old.get()) < 0);
   }
 
-  /** Reports the removed versions that are still readable in the first snapshot. */
+  /**
+   * Reports the removed versions that are still readable in the snapshot from before the incident.
+   *
+   * @param gaps the ranges of removed versions, by the storage key of each secret's metadata
+   */
   private List<Leftover> findInFirstSnapshot(Map<String, Gap> gaps) throws IOException {
     List<Leftover> removed = new ArrayList<>();
     older

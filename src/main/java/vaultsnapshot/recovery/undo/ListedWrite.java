@@ -3,5 +3,5 @@ package vaultsnapshot.recovery.undo;
 import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.plan.PlannedChange;
 
-/** A write, and the change that shows it in the plan. */
+/** A write that the merge wants, paired with the entry that describes it in the user's plan. */
 public record ListedWrite<T extends Revert>(T wanted, PlannedChange change) {}

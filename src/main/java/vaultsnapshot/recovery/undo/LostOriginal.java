@@ -20,13 +20,14 @@ import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 
 /**
- * A mount or transit key that was deleted after the first snapshot. A later snapshot that still
- * contains it has newer data or key versions.
+ * A mount or transit key that the incident deleted, or deleted and recreated. The undo recovers it
+ * from the snapshot from before the incident, but a snapshot taken during the incident may still
+ * contain it, with newer data or key versions.
  */
 public final class LostOriginal {
   private final ChangedItem item;
 
-  /** The lost key as the first snapshot has it. Empty if the original is a mount. */
+  /** The transit key as stored in the snapshot from before the incident. Empty for a mount. */
   private final Optional<ItemPart> key;
 
   private LostOriginal(ChangedItem item, Optional<ItemPart> key) {
@@ -34,7 +35,7 @@ public final class LostOriginal {
     this.key = key;
   }
 
-  /** Returns the mounts and transit keys that a plan brings back. */
+  /** Returns the deleted mounts and transit keys that a plan recovers. */
   public static List<LostOriginal> in(Plan plan, Incident incident) throws IOException {
     Set<String> paths =
         plan.changes().stream().map(change -> change.path().text()).collect(Collectors.toSet());
@@ -70,7 +71,10 @@ public final class LostOriginal {
     return RecordReader.read(item.source(), record, Instant.EPOCH).getFirst();
   }
 
-  /** Opens one of the snapshots after the first, and returns which of some originals it has. */
+  /**
+   * Opens a snapshot that was taken during the incident, given its index, and returns those of the
+   * given mounts and transit keys that it still contains.
+   */
   @FunctionalInterface
   public interface Snapshots {
     List<LostOriginal> read(int index, List<LostOriginal> originals)
@@ -78,11 +82,13 @@ public final class LostOriginal {
   }
 
   /**
-   * Finds the last snapshot that contains each original. A deleted one never reappears, so this is
-   * a binary search.
+   * Finds the last snapshot that still contains each deleted mount or transit key. Once deleted,
+   * they never reappear, so this is a binary search.
    *
-   * @param count the number of snapshots between the first and the second, which are sorted by time
-   * @return the snapshot's index by the original's path, for the originals that were found
+   * @param count the number of snapshots that were taken during the incident. Their indexes are in
+   *     chronological order
+   * @return the index of that snapshot, by the path of the mount or key. Paths that no snapshot
+   *     contains are omitted
    */
   public static Map<String, Integer> findLast(
       List<LostOriginal> originals, int count, Snapshots snapshots)
@@ -114,7 +120,10 @@ public final class LostOriginal {
         last);
   }
 
-  /** Returns the originals that a snapshot contains. */
+  /**
+   * Returns those of the given mounts and transit keys that a snapshot still contains. A recreated
+   * one with the same name doesn't count.
+   */
   public static List<LostOriginal> presentIn(OpenSnapshot snapshot, List<LostOriginal> originals)
       throws IOException {
     SnapshotMounts mounts = new SnapshotMounts(snapshot);

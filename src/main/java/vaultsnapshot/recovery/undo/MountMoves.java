@@ -23,7 +23,9 @@ import vaultsnapshot.recovery.write.api.Remount;
 
 /** Moves mounts back to their old paths, even if they have swapped paths. */
 public record MountMoves(Task<DataApi> api, CurrentCluster planned, PauseContent pause) {
-  /** A mount at its current path, and at the one that it is to get. */
+  /**
+   * A pending move of a mount from its current path ({@code now}) to the path of {@code target}.
+   */
   private record Move(NamespacedMount now, NamespacedMount target, PlannedChange change) {}
 
   public List<WriteStep> steps(List<ListedWrite<Revert>> all) {
@@ -85,8 +87,9 @@ public record MountMoves(Task<DataApi> api, CurrentCluster planned, PauseContent
   }
 
   /**
-   * Updates the quotas of a replacement mount that the pause moved aside, because they still have
-   * its old path.
+   * Returns the step that updates the rate limit quotas of a mount that the pause renamed to make
+   * room for a recovered mount. The pause changes only the mount table, so the quotas still have
+   * the path from before the rename.
    */
   private WriteStep repointQuotas(NamespacedMount successor, PlannedChange change) {
     FullPath aside =

@@ -23,13 +23,14 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.write.MountItem;
 
 /**
- * Plans mounts. A deleted one is recovered in the pause, with its records as they were. A moved one
- * is moved back through the API, because that also revokes its leases.
+ * Plans the writes that recover deleted mounts and move renamed mounts back. A deleted mount is
+ * recovered during a pause, with its original storage records. A moved mount is moved back through
+ * the API, because that also revokes its leases.
  */
 final class MountRoute {
   /**
-   * The engine types that can be moved aside. They can hold new data, and do nothing by themselves
-   * at another path.
+   * The engine types that may be renamed to free their path for a recovered mount. Such a mount can
+   * hold new data that is worth keeping, and does nothing on its own at the new path.
    */
   private static final Set<String> MOVABLE =
       Set.of("kv", "generic", "transit", "pki", "ssh", "totp");
@@ -88,8 +89,8 @@ final class MountRoute {
   }
 
   /**
-   * Returns the unselected items of a deleted mount. A partial selection recovers the whole mount
-   * without them.
+   * Returns the items to omit when a deleted mount is recovered, because the user excluded them or
+   * selected only other items in the mount.
    */
   private List<MountItem> findLeftOut(Revert.WholeMount wanted) throws IOException {
     FullPath path = wanted.original().path();
@@ -105,8 +106,9 @@ final class MountRoute {
   }
 
   /**
-   * The pause moves a mount only in the mount table, so it must have no leases: they would end up
-   * with the recovered mount.
+   * Returns whether the mount that now occupies a deleted mount's path can be renamed to make room.
+   * The pause renames it only in the mount table, so it must have no leases: they would stay at the
+   * old path and end up with the recovered mount.
    */
   private boolean mayMoveAside(NamespacedMount successor) throws IOException {
     return MOVABLE.contains(successor.entry().type())
@@ -114,7 +116,10 @@ final class MountRoute {
         && fresh.countLeases(successor) == 0;
   }
 
-  /** Returns a path in the mount's namespace that neither the cluster nor the snapshot uses. */
+  /**
+   * Returns a new path, such as {@code kv-replaced/}, for a mount that must make room. Neither the
+   * running cluster nor the snapshot from before the incident uses that path.
+   */
   private String freePath(NamespacedMount mount) throws IOException {
     List<String> used = new ArrayList<>(fresh.snapshot().namespaces());
     Stream.concat(fresh.all().stream(), older.all().stream())

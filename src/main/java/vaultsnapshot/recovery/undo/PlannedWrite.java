@@ -7,14 +7,20 @@ import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * A write from the merge, with its route: the API or the pause.
+ * A write that the merge wants, with the decision whether to make it through the API or during a
+ * pause.
  *
- * @param difference what changes. Its problems are why the cluster can't take the write
- * @param inPause what a pause would write. If that is empty, the API writes the item
+ * @param difference a description of what the write changes. If it has problems, the write is
+ *     refused
+ * @param inPause the storage records to write during the pause, or empty content if the API makes
+ *     the write
  */
 record PlannedWrite(
     Revert wanted, Difference difference, PauseContent inPause, ReferenceChange references) {
-  /** Returns a write through the API that refers to no IDs. */
+  /**
+   * Returns a write that goes through the API, and that neither adds nor removes references to
+   * other items' IDs.
+   */
   static PlannedWrite simple(Revert wanted, Difference difference) {
     return new PlannedWrite(wanted, difference, PauseContent.NOTHING, ReferenceChange.NONE);
   }

@@ -2,7 +2,10 @@ package vaultsnapshot.recovery.undo;
 
 import java.util.function.Predicate;
 
-/** The new name of a mount or key that is kept, but renamed to make room for the original. */
+/**
+ * Chooses a new name, such as {@code NAME-replaced}, for a mount or key that has taken the name of
+ * a deleted one. Renaming it lets the undo recover the original without destroying anything.
+ */
 final class ReplacedName {
   static final String END = "-replaced";
 

@@ -18,9 +18,15 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 
-/** Finds the fields in which KV secrets differ, for {@code diff --patch}. It returns no values. */
+/**
+ * Finds the fields in which KV secrets differ between two snapshots, for {@code diff --patch}. The
+ * results never contain secret values.
+ */
 public final class SecretFields {
-  /** How {@link SecretReader} reports a version whose record is missing. Its fields are unknown. */
+  /**
+   * The value hash that {@link SecretReader} reports for a secret version whose storage record is
+   * missing. Such a version's fields are unknown, so it isn't compared.
+   */
   private static final Optional<String> LOST =
       Optional.of(SecretState.hashOf(new JsonPrimitive("")));
 

@@ -24,9 +24,15 @@ import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvVersions;
 
-/** Reads the states of some secrets in a KV engine. */
+/**
+ * Reads the settings, version information and value hashes of selected secrets in one KV engine of
+ * a snapshot.
+ */
 final class SecretReader {
-  /** With at least this many secrets, scanning all names is faster than seeking to each. */
+  /**
+   * With at least this many secrets to read, scanning the metadata of all secrets in the engine is
+   * faster than seeking to each secret.
+   */
   private static final int MANY = 10_000;
 
   private final OpenSnapshot snapshot;
@@ -37,12 +43,16 @@ final class SecretReader {
   private final Map<String, SecretState> states = new LinkedHashMap<>();
 
   /**
-   * Deduplicates settings, which are the same for nearly all secrets and would dominate memory use.
+   * A pool of distinct secret settings, so that equal settings share one object. Nearly all secrets
+   * have the same settings, and a copy for each would dominate memory use.
    */
   private final Map<JsonObject, JsonObject> sharedSettings = new HashMap<>();
 
   /**
-   * @param needsValue gets the ID of each secret. Reading a value takes longer than all the rest
+   * Creates a reader for one KV engine.
+   *
+   * @param needsValue tests, by secret ID, whether to read a KV v2 secret's value as well as its
+   *     metadata. Reading the values takes longer than everything else
    */
   SecretReader(SnapshotMounts mounts, NamespacedMount engine, Predicate<String> needsValue) {
     this.needsValue = needsValue;
@@ -53,9 +63,10 @@ final class SecretReader {
   }
 
   /**
-   * Returns the secrets that exist in this snapshot, by ID.
+   * Returns those of the given secrets that exist in this reader's snapshot, by secret ID.
    *
-   * @param secrets the secrets' main records in another snapshot, by name
+   * @param secrets the secrets to read, as a map from each name to its storage record. The records
+   *     may come from another snapshot
    */
   Map<String, SecretState> read(Map<String, RecordName> secrets)
       throws IOException, InterruptedException {
@@ -90,7 +101,8 @@ final class SecretReader {
   private void readVersioned(KvMount mount, Map<String, RecordName> secrets)
       throws IOException, InterruptedException {
     List<String> keys = secrets.values().stream().map(RecordName::key).toList();
-    // After an upgrade from KV v1, the keys of the other snapshot don't help.
+    // Seek directly to the given storage keys only if they are few and all are KV v2 metadata keys.
+    // Keys from a snapshot taken before an upgrade from KV v1 don't exist in this snapshot.
     boolean hasKeys =
         keys.size() < MANY && keys.stream().allMatch(key -> key.startsWith(mount.namePrefix()));
     Instant takenAt = snapshot.takenAt();
@@ -133,7 +145,11 @@ final class SecretReader {
     states.put(folder + state.name(), state);
   }
 
-  /** A value that can't be parsed must not stop the others. Writing it fails with the reason. */
+  /**
+   * Parses a secret's value, or wraps it as a string if it isn't a JSON object, so that one bad
+   * value doesn't abort the reading of the other secrets. A later attempt to write that secret
+   * fails with the reason.
+   */
   private static JsonElement parse(byte[] value) {
     String text = new String(value, UTF_8);
     return Json.object(text).map(JsonElement.class::cast).orElseGet(() -> new JsonPrimitive(text));

@@ -14,11 +14,16 @@ import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 
-/** Finds out when the secrets of an incident were written. Only KV v2 dates every write. */
+/**
+ * Finds out when the secrets that an incident changed were written or deleted. This covers only KV
+ * v2, because no other engine records the time of every write.
+ */
 final class SecretTimes {
   private SecretTimes() {}
 
-  /** Returns the times by the paths of the secrets. */
+  /**
+   * Returns the times at which each changed KV v2 secret was written or deleted, by its Vault path.
+   */
   static Map<FullPath, WriteTimes> find(
       List<ChangedItem> changes, OpenSnapshot from, OpenSnapshot to, TimeWindow window)
       throws IOException {
@@ -27,7 +32,8 @@ final class SecretTimes {
     for (ChangedItem item : changes) {
       if (item.source().type().form() == RecordType.Form.KV_METADATA
           && item.change().at().isPresent()) {
-        // If not every change has a date, the plan still shows the last one.
+        // Start with only the time of the last change, so that the plan can show it even if the
+        // scan below can't determine the times of all changes.
         WriteTimes last = new WriteTimes(List.of(item.change().at().get()), false);
         item.paths().forEach(path -> found.put(new FullPath(path), last));
         if (!item.change().createdAgain()) {

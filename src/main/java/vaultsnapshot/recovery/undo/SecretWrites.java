@@ -24,10 +24,14 @@ import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
 import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveSecret;
 
-/** Writes the secrets of one KV engine. It reads their old values from the snapshot as it goes. */
+/**
+ * Reverts the secrets of one KV engine through the API. The old values are streamed from the
+ * snapshot from before the incident while they are written.
+ */
 record SecretWrites(LiveMount live, StepWriter writer) {
   /**
-   * With at least this many secrets, scanning all names is faster than computing each storage key.
+   * With at least this many secrets to write, scanning all of the engine's secrets in the snapshot
+   * is faster than computing the storage key of each one.
    */
   private static final int MANY = 1_000;
 
@@ -97,14 +101,16 @@ record SecretWrites(LiveMount live, StepWriter writer) {
   }
 
   /**
-   * Cancels scheduled deletions by undeleting the versions, which makes Vault recompute their
+   * Checks which secret versions are still scheduled for deletion, and returns the write that
+   * cancels those deletions. The write undeletes the versions, which makes Vault recompute their
    * deletion time from the current settings.
    */
   static Probe.Reading keep(LiveMount live, Revert.KeptVersions kept)
       throws IOException, InterruptedException {
     JsonObject versions =
         Json.objectOrEmpty(live.read("metadata/" + kept.secret()).orElse(Json.of()), "versions");
-    // Skip versions that someone deleted since planning, which have a different deletion time.
+    // Only undelete versions whose deletion time is still the one in the plan. A different time
+    // means that someone has deleted the version on purpose since planning.
     List<Long> unchanged =
         kept.ends().keySet().stream()
             .filter(number ->
@@ -119,7 +125,7 @@ record SecretWrites(LiveMount live, StepWriter writer) {
             () -> live.write("undelete/" + kept.secret(), Json.of("versions", unchanged)));
   }
 
-  /** Chooses the newest versions of some secrets. */
+  /** A filter that selects the newest version of each of the named secrets. */
   private record Newest(Set<String> names) implements KvSecrets.SecretFilter {
     @Override
     public boolean wants(String name) {

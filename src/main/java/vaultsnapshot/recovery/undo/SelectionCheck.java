@@ -17,8 +17,9 @@ import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 import vaultsnapshot.recovery.write.MountItem;
 
 /**
- * Checks that each path from the user matches a change. With a typo, the command would revert too
- * little, or revert what the user wants to keep.
+ * Checks that each path that the user passed to {@code undo} matches something that the incident
+ * changed. With a typo in a path, the command would revert too little, or revert what the user
+ * wants to keep.
  */
 public final class SelectionCheck {
   private SelectionCheck() {}
@@ -35,7 +36,8 @@ public final class SelectionCheck {
       if (item.change().subject() == Change.Subject.LOCKED_NAMESPACE) {
         changed.add(new FullPath(item.source().mountPath()));
       }
-      // A mount that was deleted is one change, whatever it contained.
+      // A deleted mount is reported as a single change, without its items. If the user named a path
+      // inside the mount, add the mount's items so that the path can match.
       if (item.change().isMount() && item.change().kind() == Change.Kind.DELETED) {
         NamespacedMount mount =
             incident.older().owning(item.paths().iterator().next()).orElseThrow();
@@ -60,7 +62,9 @@ public final class SelectionCheck {
     require("--path", selection.paths(), typeable, selection);
     require("--paths", selection.lines(), changed, selection);
     require("--old-credentials", selection.oldCredentials(), typeable, selection);
-    // An unchanged entity can be excluded too, to keep its intended removal from a group.
+    // --exclude also accepts entities and groups that didn't change themselves. For example,
+    // excluding an entity keeps the undo from adding it back to a group that it was removed from on
+    // purpose.
     typeable.addAll(waysToType(incident.identityPaths()));
     require("--exclude", selection.excluded(), typeable, selection);
   }

@@ -27,7 +27,10 @@ import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
-/** The items that an incident has touched. It reads the same ones from each snapshot. */
+/**
+ * Collects the items that an incident changed or deleted, and reads that same set of items from
+ * each of the three snapshots that are merged.
+ */
 final class TouchedItems {
   private static final Set<Form> PARTS =
       EnumSet.of(Form.KV_SETTINGS, Form.AUTOPILOT, Form.AUDIT_DEVICES, Form.NAMESPACE);
@@ -35,7 +38,10 @@ final class TouchedItems {
   private final SnapshotMounts older;
   private final RecordNames olderNames;
 
-  /** The IDs and the keys of the items that have records of their own. */
+  /**
+   * The item IDs and storage keys of the changed items that have their own storage records, such as
+   * roles and policies. KV secrets, entities and groups are tracked separately.
+   */
   private final Set<String> items = new HashSet<>();
 
   private final Set<String> itemFolders = new HashSet<>();
@@ -43,11 +49,16 @@ final class TouchedItems {
   private final Set<String> identityFolders = new HashSet<>();
   private boolean hasQuotas;
 
-  /** For the folder of each KV engine, the main records of secrets by their names. */
+  /**
+   * The changed KV secrets, by their engine's storage prefix and then by name. Each value
+   * identifies the secret's main storage record, which in KV v2 is its metadata.
+   */
   private final Map<String, Map<String, RecordName>> secrets = new HashMap<>();
 
   /**
-   * @param older the snapshot before the incident
+   * Creates an empty set of items.
+   *
+   * @param older the snapshot from before the incident
    */
   TouchedItems(SnapshotMounts older, RecordNames olderNames) {
     this.older = older;
@@ -55,8 +66,8 @@ final class TouchedItems {
   }
 
   /**
-   * Includes all quotas, even unchanged ones: after its mount is replaced, a quota with the same
-   * fields applies to a different mount.
+   * Adds all rate limit quotas to the set, even unchanged ones. If a quota's mount was replaced,
+   * the quota has the same fields but applies to a different mount.
    */
   void addQuotas() {
     hasQuotas = true;
@@ -73,12 +84,14 @@ final class TouchedItems {
     } else if (olderNames.canGoBack(source) && !PARTS.contains(form)) {
       items.addAll(ids);
       items.add(source.key());
-      // The other folders of sys/ can have millions of tokens and leases.
+      // In sys/, scan only the storage prefix of this kind of item, because other prefixes there
+      // can hold millions of tokens and leases.
       boolean isSystem = source.folder().endsWith("sys/");
       itemFolders.add(
           source.storageFolder() + (isSystem ? source.name().replaceFirst("(?s)[/_].*", "") : ""));
     } else if (form == Form.AUDIT_DEVICES) {
-      // OpenBao stores a device that was enabled again under another key.
+      // Scan the records of all audit devices, because OpenBao stores a device under a new storage
+      // key when it is enabled again.
       partKeys.add(source.key().replaceFirst("audit/.*", "audit"));
     } else if (form != Form.MOUNTS) {
       partKeys.add(source.key());
@@ -86,9 +99,10 @@ final class TouchedItems {
   }
 
   /**
-   * Reads the KV secrets.
+   * Reads the changed KV secrets from a snapshot, and returns them by secret ID.
    *
-   * @param needsValue gets the ID of each
+   * @param needsValue tests, by secret ID, whether to read a KV v2 secret's value as well as its
+   *     metadata
    */
   Map<String, SecretState> readSecrets(SnapshotMounts mounts, Predicate<String> needsValue)
       throws IOException, InterruptedException {
@@ -102,7 +116,7 @@ final class TouchedItems {
     return states;
   }
 
-  /** Reads everything except the KV secrets. */
+  /** Reads a snapshot's mounts, namespaces and changed items, except for KV secrets. */
   ClusterState readFrom(SnapshotMounts mounts, Map<String, FullPath> quotaPaths)
       throws IOException {
     OpenSnapshot snapshot = mounts.snapshot();
@@ -142,7 +156,9 @@ final class TouchedItems {
   }
 
   /**
-   * An item that is stored by ID can be recreated under any storage key, and a CA needs its key.
+   * Returns whether to read a storage record for the merge. Besides the records of changed items,
+   * this includes all items that are stored under their ID, because a recreated one has a new
+   * storage key, and all PKI issuers and their private keys, because a CA needs its key.
    */
   private boolean isTouched(String path, RecordName name) {
     return items.contains(name.key())

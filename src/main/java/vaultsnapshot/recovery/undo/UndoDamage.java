@@ -18,13 +18,19 @@ import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems.Unreadable;
 
-/** Keeps unreadable items out of the merge, which would take them for deleted ones. */
+/**
+ * Keeps items with damaged storage records out of the merge, which would otherwise treat them as
+ * deleted.
+ */
 final class UndoDamage {
   private final Set<Unreadable> ofIncident;
   private final Set<Unreadable> all;
 
   /**
-   * @param ofSnapshots what is unreadable before or after the incident
+   * Collects the damaged items in the incident's two snapshots and in the running cluster.
+   *
+   * @param ofSnapshots the items that are unreadable in the snapshot from before the incident or in
+   *     the one from after it
    */
   UndoDamage(
       List<Unreadable> ofSnapshots,
@@ -53,7 +59,8 @@ final class UndoDamage {
     Set<FullPath> items = new HashSet<>();
     for (Unreadable item : all) {
       FullPath path = new FullPath(item.path());
-      // Excluding an item would also exclude the prefix with the same name.
+      // Leave out a single item by its exact path. An ordinary exclusion of "a/b" would also
+      // exclude everything under "a/b/".
       (path.isFolder() ? prefixes : items).add(path);
     }
     return new UndoSelection(
@@ -66,7 +73,10 @@ final class UndoDamage {
         selection.withheld().and(PathsLeftOut.excluding(items)));
   }
 
-  /** Returns the chosen items that the incident has changed, or may have changed. */
+  /**
+   * Returns the selected items that the incident changed, or may have changed, but that can't be
+   * reverted because they are damaged.
+   */
   List<Leftover> leftovers(UndoSelection selection) {
     List<Leftover> leftovers = new ArrayList<>();
     for (Unreadable each : ofIncident) {

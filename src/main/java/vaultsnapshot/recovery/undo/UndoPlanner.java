@@ -46,7 +46,10 @@ import vaultsnapshot.recovery.write.Obstacles;
 import vaultsnapshot.recovery.write.OwnToken;
 import vaultsnapshot.recovery.write.roles.RoleWrites;
 
-/** Plans an undo: merges, routes each write, and checks the result. Start at {@link #plan}. */
+/**
+ * Plans an undo: runs the three-way merge, chooses the API or a pause for each write, and refuses
+ * the writes that can't work. Start reading at {@link #plan}.
+ */
 public final class UndoPlanner {
   private final Merger merger;
   private final SnapshotMounts older;
@@ -55,16 +58,19 @@ public final class UndoPlanner {
   private final UndoSelection selection;
   private final boolean exact;
 
-  /** Runs the merge for a selection. */
+  /** Runs the three-way merge for the items that a selection includes. */
   @FunctionalInterface
   public interface Merger {
     Merge merge(UndoSelection selection) throws IOException, InterruptedException;
   }
 
   /**
-   * @param older the snapshot before the incident
-   * @param cluster with the snapshot that is "now" in the three states
-   * @param exact whether roles are written in a pause even if the API could write them
+   * Creates a planner for one undo.
+   *
+   * @param older the snapshot from before the incident
+   * @param cluster the running cluster, with the fresh snapshot from which the current state in
+   *     {@code states} was read
+   * @param exact whether to write roles during a pause even if the API could write them
    */
   public UndoPlanner(
       SnapshotMounts older,
@@ -82,15 +88,20 @@ public final class UndoPlanner {
   }
 
   /**
-   * Merges and checks the changes, and writes nothing.
+   * Returns the plan for the undo, without writing anything.
    *
-   * @param added the items that the incident has created, and that stay
+   * @param added the paths of the items that the incident created. The plan lists them but doesn't
+   *     delete them
    */
   public WritePlan plan(List<FullPath> added) throws IOException, InterruptedException {
     return planWithout(Map.of(), added, new IdIndexes(older, cluster::mounts));
   }
 
-  /** Other writes can depend on a refused one, so each refusal starts a new merge. */
+  /**
+   * Plans the undo without the writes that were already refused, which are given by item ID. If
+   * more writes are refused, it merges again without those too, because other writes can depend on
+   * them.
+   */
   private WritePlan planWithout(Map<String, Skip> refused, List<FullPath> added, IdIndexes ids)
       throws IOException, InterruptedException {
     Merge merge = merger.merge(selection.refusing(refused.keySet()));
@@ -203,7 +214,10 @@ public final class UndoPlanner {
     return steps;
   }
 
-  /** The plan lists an item under its old path, but writes it wherever its mount is now. */
+  /**
+   * Returns a note with the current path of the item's mount, if the mount has moved. The plan
+   * lists the item under its old path, but the write goes to the mount's current path.
+   */
   private List<Note> movedMount(Revert write) {
     Optional<NamespacedMount> mount =
         switch (write) {
@@ -238,7 +252,10 @@ public final class UndoPlanner {
     return Obstacles.find(cluster, pause, token, replaced::contains);
   }
 
-  /** Checks references. The result is keyed by item ID instead of by path. */
+  /**
+   * Checks whether the writes would break references between items. Unlike in {@code recover}, the
+   * result is keyed by item ID instead of by path.
+   */
   private ReferenceCheck.Result checkReferences(List<PlannedWrite> writes, IdIndexes ids)
       throws IOException, InterruptedException {
     Map<String, ReferenceChange> changes = new LinkedHashMap<>();
@@ -249,7 +266,10 @@ public final class UndoPlanner {
     return ReferenceCheck.run(changes, ids, Optional.empty());
   }
 
-  /** Returns the writes that the cluster can't take, by item ID. */
+  /**
+   * Returns the writes that must be refused, with the reasons, by item ID. A write is refused if
+   * its namespace is locked, if planning it found a problem, or if it fails the reference check.
+   */
   private Map<String, Skip> findRefusals(
       List<PlannedWrite> writes, ReferenceCheck.Result references) throws IOException {
     List<String> locked = Namespace.lockedIn(cluster.snapshot());

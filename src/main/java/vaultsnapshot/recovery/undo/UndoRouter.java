@@ -15,14 +15,19 @@ import vaultsnapshot.recovery.write.IdentityRecords;
 import vaultsnapshot.recovery.write.IdentityRemarks;
 
 /**
- * Chooses the API or the pause for each write of an undo. Routing reads only snapshots.
+ * Decides for each write of an undo whether it goes through the API or is made during a pause. The
+ * decision is based only on snapshots, and sends no requests.
  *
- * @param older the snapshot before the incident
- * @param fresh the snapshot that is "now" in the three states
+ * @param older the snapshot from before the incident
+ * @param fresh the snapshot of the running cluster from which the current state in {@code states}
+ *     was read
  */
 record UndoRouter(
     SnapshotMounts older, SnapshotMounts fresh, ThreeStates states, UndoSelection selection) {
-  /** Returns each wanted write with its route, in the same order. */
+  /**
+   * Describes each write and chooses the API or a pause for it. The result has the same order as
+   * {@code wanted}.
+   */
   List<PlannedWrite> route(List<Revert> wanted, IdIndexes ids, ApiRoute api)
       throws IOException, InterruptedException {
     MountRoute mounts = new MountRoute(older, fresh, selection, ids);
@@ -63,7 +68,9 @@ record UndoRouter(
   }
 
   /**
-   * Moves policies and identities into a pause that happens anyway, where they change atomically.
+   * Changes the writes of ACL policies, entities and groups in this list so that they are made
+   * during the pause instead of through the API. This is for runs that pause anyway, because a
+   * pause applies all access changes atomically.
    */
   void moveAccessIntoPause(List<PlannedWrite> writes) throws IOException {
     ItemRoute items = new ItemRoute(fresh, states);

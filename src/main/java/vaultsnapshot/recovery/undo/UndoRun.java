@@ -32,7 +32,10 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
-/** A plan of {@code undo}. Planning changes nothing. */
+/**
+ * One planned run of {@code undo}: the plan, and the state of the cluster that it is based on.
+ * Creating it changes nothing in the cluster.
+ */
 public final class UndoRun implements PlannedRun<UndoRun> {
   private final Inputs inputs;
   private final UndoSelection selection;
@@ -43,9 +46,11 @@ public final class UndoRun implements PlannedRun<UndoRun> {
   private Optional<List<FullPath>> differing = Optional.empty();
 
   /**
-   * What stays the same when the run is planned again.
+   * The inputs of an undo that stay the same when it is planned again, for example with another
+   * selection.
    *
-   * @param isWiderThanRequested whether the snapshots span more time than the user has asked for
+   * @param isWiderThanRequested whether the two snapshots span a longer period than the user asked
+   *     for
    */
   public record Inputs(
       Incident incident,
@@ -55,10 +60,16 @@ public final class UndoRun implements PlannedRun<UndoRun> {
       CurrentClusterReader reader,
       OriginalSearch later) {}
 
-  /** Searches the snapshots that were taken during the incident. */
+  /**
+   * Searches the snapshots that were taken during the incident for newer copies of deleted mounts
+   * and transit keys.
+   */
   @FunctionalInterface
   public interface OriginalSearch {
-    /** Returns the location of the last snapshot that still has each original, by its path. */
+    /**
+     * Returns the location of the last snapshot that still contains each deleted mount or transit
+     * key, by the path of that mount or key.
+     */
     Map<String, String> findLast(List<LostOriginal> originals)
         throws IOException, InterruptedException;
   }
@@ -72,7 +83,7 @@ public final class UndoRun implements PlannedRun<UndoRun> {
     this.plan = plan;
   }
 
-  /** Merges the incident with a fresh snapshot of the cluster. */
+  /** Plans the undo of the selected changes against a fresh snapshot of the running cluster. */
   public static UndoRun planFor(Inputs inputs, UndoSelection selection)
       throws IOException, InterruptedException {
     CurrentCluster cluster = inputs.reader().readWithAnyToken();
@@ -144,8 +155,10 @@ public final class UndoRun implements PlannedRun<UndoRun> {
   }
 
   /**
-   * Returns the paths that differ from the first snapshot, so that a suggested command for
-   * overriding a conflict reverts nothing else.
+   * Returns the paths that were changed or deleted in the cluster since the snapshot from before
+   * the incident. The CLI uses them to suggest a command that overrides a conflict without
+   * reverting anything else. Before the writes, the list is only computed if the plan has a
+   * conflict, and is otherwise empty.
    */
   public List<FullPath> differingPaths() throws IOException {
     if (differing.isEmpty()
@@ -180,8 +193,8 @@ public final class UndoRun implements PlannedRun<UndoRun> {
   }
 
   /**
-   * Returns whether {@code --exclude} accepts these paths, and would drop no other change with
-   * them.
+   * Returns whether {@code --exclude} would accept these paths and remove only them from the plan.
+   * An exclusion also covers everything below the path, which could remove other changes.
    */
   public boolean canExclude(Set<FullPath> paths) throws IOException {
     Set<FullPath> folders = paths.stream().map(FullPath::asFolder).collect(Collectors.toSet());
@@ -200,7 +213,10 @@ public final class UndoRun implements PlannedRun<UndoRun> {
     }
   }
 
-  /** Checks another selection, and plans again for it. Withheld paths stay withheld. */
+  /**
+   * Validates a different selection, and returns a new plan for it. Paths that were taken out of
+   * this plan, by the user or by a saved plan, are left out of the new one too.
+   */
   public UndoRun selecting(UndoSelection other) throws IOException, InterruptedException {
     SelectionCheck.require(other, inputs.incident());
     return planFor(inputs, other.withholding(selection.withheld()));

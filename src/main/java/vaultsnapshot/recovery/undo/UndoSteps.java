@@ -33,7 +33,8 @@ import vaultsnapshot.recovery.write.api.SecretLimits;
 import vaultsnapshot.recovery.write.identity.IdentitySteps;
 
 /**
- * Builds the steps for the writes of an undo that need no pause. The verdict checks their results.
+ * Builds the steps for the writes of an undo that go through the API. Most data writes aren't read
+ * back here, because {@code Verdict} verifies all results afterwards.
  */
 public final class UndoSteps {
   private final List<ListedWrite<Revert>> writes;
@@ -45,12 +46,16 @@ public final class UndoSteps {
   private final List<WriteStep> steps = new ArrayList<>();
 
   /**
-   * The paths of the KV configurations whose version limits change, by the UUIDs of their mounts.
+   * The Vault paths of the KV engine configurations in which the run changes {@code max_versions}
+   * or {@code delete_version_after}, by mount UUID.
    */
   private final Map<String, FullPath> changedLimits = new HashMap<>();
 
   /**
-   * @param api reaches the active node, because a standby of OpenBao can respond with stale data
+   * Creates a builder for the given writes.
+   *
+   * @param api supplies the API of the active node, because an OpenBao standby can respond with
+   *     stale data
    */
   public UndoSteps(
       List<ListedWrite<Revert>> writes,
@@ -67,13 +72,15 @@ public final class UndoSteps {
   }
 
   /**
-   * Returns the steps of everything but moves.
+   * Returns the steps for all writes except mount moves.
    *
-   * @param kvSettings what the plan expects of each mount when it gets its secrets, by UUID
+   * @param kvSettings the settings that the plan expects each KV engine to have when its secrets
+   *     are written, by mount UUID
    */
   public List<WriteStep> build(Map<String, JsonObject> kvSettings)
       throws IOException, InterruptedException {
-    // The settings of KV limit new versions, so they come before the secrets.
+    // Write settings before secrets, because a KV engine's max_versions and delete_version_after
+    // apply to each new version.
     all(Revert.Settings.class).forEach(this::addSettings);
     grouped(Revert.KvSecret.class, secret -> secret.mount().uuid())
         .forEach(
@@ -125,8 +132,9 @@ public final class UndoSteps {
   }
 
   /**
-   * Skips the undelete if reverting {@code delete_version_after} failed, because it would then only
-   * schedule a deletion that no later run recognizes.
+   * Adds the steps that cancel the scheduled deletion of a secret's versions by undeleting them.
+   * The undelete is skipped if reverting {@code delete_version_after} failed, because it would then
+   * only schedule a new deletion, which no later run would recognize as caused by the incident.
    */
   private void addKeptVersions(ListedWrite<Revert.KeptVersions> listed) {
     Revert.KeptVersions kept = listed.wanted();
@@ -146,8 +154,9 @@ public final class UndoSteps {
                   }
                 })
             .separating(Set.of(listed.change().path())));
-    // Register the manual fix before any write, because the run can stop at any time. Once the
-    // limit is reverted, an undo up to now no longer finds these versions.
+    // Register the instructions for a manual undelete before any write, because the run can be
+    // interrupted at any time. Once delete_version_after is reverted, a second undo whose period
+    // extends to the present no longer finds these versions.
     Note remedy =
         Problem.UNDELETE_MANUALLY.about(
             kept.mount().path().resolve("undelete/" + kept.secret()),

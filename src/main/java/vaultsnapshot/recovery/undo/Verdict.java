@@ -24,10 +24,13 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * The state of the cluster after an undo, from repeating the merge on a fresh snapshot.
+ * The verified outcome of an undo, found by repeating the merge on a snapshot taken after the
+ * writes.
  *
- * @param merge what the same merge as in the plan still wants, and what it leaves
- * @param since all that differs from the first snapshot, also later work
+ * @param merge the result of that merge: the writes that are still needed, and the changes that
+ *     can't be reverted
+ * @param since all differences between the snapshot from before the incident and the cluster after
+ *     the undo, including work done after the incident
  */
 public record Verdict(Merge merge, SnapshotDiff since) {
   /** Repeats the merge with a snapshot that was taken after the writes. */
@@ -37,26 +40,32 @@ public record Verdict(Merge merge, SnapshotDiff since) {
     return new Verdict(merge, incident.changesUntil(afterwards.snapshot()));
   }
 
-  /** Corrects the runner's result with what the fresh snapshot shows. */
+  /**
+   * Returns the final result of the undo: what the writes reported, corrected by what the snapshot
+   * taken after them shows.
+   */
   public RunResult resultOf(Plan plan, RunResult run) {
     List<Skip> remaining = new ArrayList<>();
     merge.leftovers().forEach(leftover -> remaining.add(leftover.asSkip()));
     Set<FullPath> wanted =
         merge.wanted().stream().map(write -> write.item().path()).collect(Collectors.toSet());
-    // The merge still wants what the plan has refused, and only the plan knows why.
+    // Copy the plan's reasons for the writes that it refused. The repeated merge still wants those
+    // writes, but doesn't know why they weren't made.
     plan.failures().stream()
         .filter(
             skip -> wanted.contains(skip.path()) || skip.category() == Skip.Category.NEEDS_REPAIR)
         .forEach(remaining::add);
     Set<FullPath> differing = failedPaths(remaining);
     differing.addAll(wanted);
-    // An item that now matches counts as written, even if its requests failed.
+    // Drop reported failures of items that now have the wanted state, because a request can take
+    // effect although it returned an error.
     List<Skip> failures =
         run.remaining().stream()
             .filter(
                 skip -> skip.category() != Skip.Category.FAILED || differing.contains(skip.path()))
             .toList();
-    // The merge takes a partly written item for somebody's later work.
+    // Drop new conflicts on items that this run wrote only partly. The repeated merge mistakes such
+    // an item for someone else's later edit.
     Set<FullPath> partial =
         failedPaths(failures.stream().filter(skip -> skip.has(Problem.PARTLY_WRITTEN)).toList());
     Set<Skip> planned = Set.copyOf(plan.skipped());
@@ -82,8 +91,9 @@ public record Verdict(Merge merge, SnapshotDiff since) {
   }
 
   /**
-   * Returns notices about what an attacker could still use: added items, changed credentials, and
-   * new secret IDs and tokens.
+   * Returns notices about what an attacker could still use after the undo: items that were added,
+   * credentials that were changed, and secret IDs and tokens that were issued since the snapshot
+   * from before the incident.
    */
   private List<Note> whatStays() {
     List<Note> notices = new ArrayList<>();

@@ -1,5 +1,6 @@
 /**
- * Reverts an incident, and keeps later work. Start reading at {@code UndoRun}.
+ * Reverts the changes made during an incident, and keeps the work done since. Start reading at
+ * {@code UndoRun}.
  *
  * <ol>
  *   <li>{@code Incident} reads what has changed between two snapshots, and the same items from a

@@ -18,23 +18,33 @@ import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 
 /**
- * Routes entities and groups to the API or the pause, and computes their records. They refer to
- * each other, so all in a namespace take the same route: the API if that keeps every ID, and
- * otherwise the pause.
+ * Decides whether entities and groups are written through the API or during a pause, and computes
+ * the storage records for a pause. Entities and groups refer to each other, so all of them in a
+ * namespace are written the same way: through the API if that preserves every ID, and otherwise
+ * during the pause.
  */
 public final class IdentityRecords {
   private final SnapshotMounts older;
 
-  /** The folders of the mounts whose identities are written in the pause. */
+  /**
+   * The storage prefixes of the {@code identity/} mounts whose entities and groups are written
+   * during the pause.
+   */
   private final Set<String> paused = new HashSet<>();
 
-  /** The keys from which MFA codes are computed. They are stored apart from their entities. */
+  /**
+   * The entities' TOTP keys for login MFA in the snapshot being recovered from, by storage key.
+   * Vault stores them separately from the entities.
+   */
   private final Map<String, byte[]> oldTotpKeys;
 
   private final Map<String, byte[]> currentTotpKeys;
 
   /**
-   * @param pausesAnyway whether all entities and groups go into the pause
+   * Decides which namespaces need a pause for their entities and groups.
+   *
+   * @param pausesAnyway whether to write all entities and groups during the pause, because the run
+   *     pauses for other items anyway
    */
   public IdentityRecords(
       SnapshotMounts older, SnapshotMounts fresh, List<Revert> all, boolean pausesAnyway)
@@ -53,7 +63,10 @@ public final class IdentityRecords {
     this.currentTotpKeys = fresh.snapshot().getAll(totpKeys);
   }
 
-  /** Returns whether the API would lose an ID or an MFA secret. */
+  /**
+   * Returns whether a write needs a pause. The API can't recreate an entity, group or alias with
+   * its original ID, or restore MFA secrets. Removing an entity or group needs a pause too.
+   */
   public static boolean needsPause(Revert.EntityOrGroup write) {
     if (write.expected().isEmpty() || write.wanted().isEmpty() || write.oldMfaSecrets()) {
       return true;
@@ -63,7 +76,10 @@ public final class IdentityRecords {
         .allMatch(alias -> current.stream().anyMatch(alias::isSame));
   }
 
-  /** Returns what the pause writes, which is nothing if the API makes the write. */
+  /**
+   * Returns what the pause must write for this entity or group, or empty content if it is written
+   * through the API.
+   */
   public PauseContent inPause(Revert.EntityOrGroup write) {
     if (!paused.contains(write.mount().folder())) {
       return PauseContent.NOTHING;
@@ -105,7 +121,10 @@ public final class IdentityRecords {
         .toList();
   }
 
-  /** Returns the combined effect of these writes on IDs and references. */
+  /**
+   * Returns the entity and group IDs, and the references to IDs, that these writes together add and
+   * remove.
+   */
   public static ReferenceChange referencesOf(List<Revert.EntityOrGroup> writes) {
     List<Identity> now = writes.stream().flatMap(write -> write.expected().stream()).toList();
     List<Identity> afterwards = writes.stream().flatMap(write -> write.wanted().stream()).toList();

@@ -18,14 +18,20 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 
-/** Describes what the merge does to entities and groups, for both commands. */
+/**
+ * Describes the writes to entities and groups for the plans of {@code recover} and {@code undo}:
+ * the fields that change, and the side effects.
+ */
 public final class IdentityRemarks {
   private final ThreeStates states;
   private final RecordNames oldNames;
   private final RecordNames currentNames;
 
   /**
-   * @param currentNames the record names of a fresh snapshot, or {@code oldNames} without one
+   * Creates a describer for the writes that result from merging these states.
+   *
+   * @param currentNames the record names of a fresh snapshot of the cluster, or {@code oldNames} if
+   *     the run took no such snapshot
    */
   public IdentityRemarks(ThreeStates states, RecordNames oldNames, RecordNames currentNames) {
     this.states = states;
@@ -34,8 +40,8 @@ public final class IdentityRemarks {
   }
 
   /**
-   * Describes a write. For a recreated entity or group, this includes its policies, memberships and
-   * aliases.
+   * Describes the write to one entity or group for the plan. If it is recreated, the description
+   * includes its policies, memberships and aliases.
    */
   public Difference of(Revert.EntityOrGroup write) {
     if (write.wanted().isEmpty()) {
@@ -54,7 +60,9 @@ public final class IdentityRemarks {
                   ? List.of(SideEffect.RECREATED_DISABLED.note())
                   : List.of());
     }
-    // Logins change the members of external groups. The fields show every link that is written.
+    // Record the current values of only the changed sensitive fields, so that a saved plan detects
+    // later edits to them. Leave out the members: logins change the members of external groups at
+    // any time, and the plan already shows every membership that is written.
     JsonObject replaced = write.expected().get().fields();
     replaced
         .keySet()
@@ -70,7 +78,10 @@ public final class IdentityRemarks {
         .seeing(write.expected().get().id(), replaced);
   }
 
-  /** Names the entities that join or leave an external group if a pause gives it another alias. */
+  /**
+   * Returns notes that list the entities that join or leave an external group because a pause
+   * changes the group's alias.
+   */
   public List<Note> ofAliasMembers(Revert.EntityOrGroup write) {
     if (write
         .wanted()
@@ -112,7 +123,7 @@ public final class IdentityRemarks {
         : SideEffect.DELETES_ENTITY.note();
   }
 
-  /** Returns the fields that a write changes, with names in the place of IDs. */
+  /** Returns the fields that a write changes, with IDs replaced by readable names. */
   public List<FieldChange> changesOf(Revert.EntityOrGroup write) {
     if (write.wanted().isEmpty()) {
       return List.of();

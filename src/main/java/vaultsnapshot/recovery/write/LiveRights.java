@@ -28,17 +28,24 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.write.api.OwnAccess;
 
 /**
- * Asks {@code sys/capabilities-self} about the main endpoint of each planned change. The answers
- * only affect the order of writes, and never refuse one.
+ * Finds out which planned writes the operator's token isn't yet allowed to make, by querying {@code
+ * sys/capabilities-self} for the main endpoint of each change. The result only affects the order of
+ * the writes, and never causes one to be refused.
  *
- * @param older the snapshot that the data comes from
+ * @param older the snapshot that the data is recovered from
  */
 public record LiveRights(DataApi api, SnapshotMounts older) implements OperatorRights {
-  /** OpenBao limits the number of strings in a request. */
+  /**
+   * The maximum number of paths in one capabilities request. OpenBao limits the number of JSON
+   * strings in a request.
+   */
   private static final int PATHS_PER_REQUEST = 500;
 
   /**
-   * @param writes the capabilities of which a write needs one, or none if it only reads there
+   * An API path that a planned change uses.
+   *
+   * @param writes the capabilities that allow the write, of which the token needs any one. Empty if
+   *     the change only reads this path
    */
   private record Endpoint(String path, Set<String> writes) {}
 
@@ -77,16 +84,18 @@ public record LiveRights(DataApi api, SnapshotMounts older) implements OperatorR
       List<PlannedChange> denied = byWaiting.getOrDefault(true, List.of());
       List<FullPath> deniedPaths = denied.stream().map(PlannedChange::path).toList();
       if (moving.stream().anyMatch(path -> path.contains(mount))) {
-        // A mount's steps use the path that it has before its move.
+        // Never defer the steps in a mount that is being moved, because they use the path that the
+        // mount has before the move.
         marked.add(step);
       } else if (waitingMounts.contains(mount) || !step.separable().containsAll(deniedPaths)) {
-        // The later steps of a mount build on this one.
+        // Defer the whole step, and all later steps in the same mount, because they may depend on
+        // it.
         waitingMounts.add(mount);
         lacksMount |= first.isFolder();
         marked.add(step.denied());
       } else {
-        // Split the step: the operator may lose the right to the allowed writes while regaining it
-        // for the denied ones.
+        // Split the step and defer only its denied writes. Reverting the operator's policies may
+        // grant the denied writes, but take away the ones that are allowed now.
         waitingItems.addAll(deniedPaths);
         if (!allowed.isEmpty()) {
           marked.add(step.only(allowed));
@@ -97,13 +106,14 @@ public record LiveRights(DataApi api, SnapshotMounts older) implements OperatorR
       }
     }
     if (lacksMount) {
-      // Vault rejects a quota for a mount that isn't enabled yet.
+      // The step for a mount itself was deferred, so also defer the steps under sys/: Vault rejects
+      // a quota for a mount that isn't enabled yet.
       marked.replaceAll(step -> step.phase() == Phase.SYSTEM ? step.denied() : step);
     }
     return marked;
   }
 
-  /** Returns both paths of each mount that the plan moves. */
+  /** Returns the current path and the target path of each mount that the plan moves. */
   private static List<FullPath> movingMounts(List<WriteStep> steps) {
     List<FullPath> paths = new ArrayList<>();
     for (WriteStep step : steps) {
@@ -137,7 +147,8 @@ public record LiveRights(DataApi api, SnapshotMounts older) implements OperatorR
 
   private Stream<Endpoint> endpointsOf(PlannedChange change) {
     String path = change.path().text();
-    // Whether a missing item takes 'create' or 'update' depends on its endpoint.
+    // Accept either capability for a new item, because some endpoints require 'create' and others
+    // 'update'.
     Set<String> writes =
         change.action() == PlannedChange.Action.CREATE
             ? Set.of("create", "update")
@@ -159,7 +170,8 @@ public record LiveRights(DataApi api, SnapshotMounts older) implements OperatorR
               writes));
     }
     if (mount.entry().path().equals("identity/")) {
-      // A plan lists entities and groups by name, but writes them by ID.
+      // Check the path by ID, because entities and groups are written by ID although the plan lists
+      // them by name.
       return Stream.of(
           new Endpoint(mountPath + name.replaceFirst("/name/.*", "/id/*"), Set.of("update")));
     }
@@ -175,8 +187,8 @@ public record LiveRights(DataApi api, SnapshotMounts older) implements OperatorR
   }
 
   /**
-   * Reads the token's capabilities by path. If the token may not query them, each list is empty,
-   * without even {@code deny}.
+   * Returns the token's capabilities on each path. If the token isn't allowed to query them, each
+   * list is empty, which means unknown: a denied path would have {@code deny}.
    */
   private Map<String, List<String>> readCapabilities(List<String> paths)
       throws IOException, InterruptedException {

@@ -25,14 +25,17 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 
 /**
- * One item of a mount in a snapshot, for a selection that wants only a part of a deleted mount.
+ * One item of a mount in a snapshot. It is used to recover a deleted mount without the items that
+ * the user didn't select.
  *
- * @param keys the keys of all the item's records
- * @param isMountsOwn whether the mount's other items need it, as they need its settings or its CA
+ * @param keys the storage keys of all the item's records
+ * @param isMountsOwn whether the item belongs to the mount as a whole, like its configuration or
+ *     its CA, so that the other items need it
  */
 public record MountItem(ItemRef item, Set<String> keys, boolean isMountsOwn) {
   /**
-   * Lists the items of a mount that can be left out. Salts and certificate revocations never can.
+   * Lists the items that can be omitted when a mount is recovered. Salts and certificate
+   * revocations aren't listed, because they are always recovered.
    */
   public static List<MountItem> allOf(SnapshotMounts snapshot, NamespacedMount mount)
       throws IOException {
@@ -60,8 +63,8 @@ public record MountItem(ItemRef item, Set<String> keys, boolean isMountsOwn) {
   }
 
   /**
-   * Describes a mount that is recovered as a whole. For an auth method, it lists who can log in
-   * again.
+   * Describes the recovery of a whole mount for the plan. For an auth method, the description lists
+   * the users and roles that can log in again.
    */
   public static Difference describeMount(
       SnapshotMounts snapshot, NamespacedMount mount, List<MountItem> leftOut) throws IOException {
@@ -105,7 +108,7 @@ public record MountItem(ItemRef item, Set<String> keys, boolean isMountsOwn) {
     return secrets;
   }
 
-  /** Leaves out the keys, which can contain the hashes of secrets. */
+  /** Omits the storage keys, because they can contain hashes of secrets. */
   @Override
   public String toString() {
     return item.toString();

@@ -25,17 +25,19 @@ import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
 import vaultsnapshot.recovery.write.api.OwnAccess;
 
 /**
- * Finds what keeps a whole run from finishing. Then nothing is written, because half a recovery can
- * be worse than none.
+ * Finds the problems that would keep a {@code recover} or {@code undo} run from finishing. If there
+ * is one, the run writes nothing, because half a recovery can be worse than none.
  */
 public final class Obstacles {
 
   private Obstacles() {}
 
   /**
-   * Returns the blockers.
+   * Returns the problems that block the whole run: mounts that can't be recovered, LDAP accounts
+   * that another library has taken, and threats to the operator's own token.
    *
-   * @param isReplaced whether the run changes the item at a complete path
+   * @param isReplaced tests whether the run overwrites the item at a Vault path, which includes its
+   *     namespace
    */
   public static List<Skip> find(
       CurrentCluster cluster, PauseContent pause, OwnToken token, Predicate<String> isReplaced)
@@ -44,7 +46,8 @@ public final class Obstacles {
     BiConsumer<FullPath, Note> add =
         (path, reason) -> obstacles.add(new Skip(path, Skip.Category.BLOCKER, reason));
     for (NamespacedMount mount : pause.mounts()) {
-      // Merging the snapshots would fail with the same errors.
+      // Report conflicts with existing mounts now. Otherwise, the same errors would only occur when
+      // the pause merges the snapshots.
       MountConflicts.find(cluster.mounts(), mount, pause.movedAside().keySet())
           .obstacles()
           .forEach(error -> add.accept(mount.path(), Problem.ERROR.note(error)));
@@ -60,7 +63,10 @@ public final class Obstacles {
     return obstacles;
   }
 
-  /** Returns the blockers among identities that the API writes. This needs no fresh snapshot. */
+  /**
+   * Returns a blocking problem if one of these API writes would disable the entity of the
+   * operator's own token. Unlike {@code find}, this needs no fresh snapshot of the cluster.
+   */
   public static List<Skip> among(List<Revert.EntityOrGroup> writes, OwnAccess own) {
     return OwnToken.findDisabling(own, writes).stream()
         .map(reason -> new Skip(WritePlan.OWN_TOKEN, Skip.Category.BLOCKER, reason))

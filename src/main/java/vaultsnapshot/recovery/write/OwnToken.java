@@ -26,8 +26,8 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 import vaultsnapshot.recovery.write.api.OwnAccess;
 
 /**
- * Detects whether a plan could revoke the command's own token, or remove permissions that it needs
- * to finish.
+ * Detects whether a plan could revoke the Vault token that the CLI itself uses, or remove
+ * permissions that the token needs to finish the run.
  */
 public final class OwnToken {
 
@@ -37,10 +37,11 @@ public final class OwnToken {
   private final Predicate<NamespacedMount> losesTokens;
 
   /**
-   * Looks the token up.
+   * Looks up the CLI's own token in the running cluster.
    *
-   * @param changes all that the run does to entities and groups
-   * @param losesTokens whether the run moves or replaces a current auth method
+   * @param changes all changes that the run makes to entities and groups
+   * @param losesTokens tests whether the run moves or replaces an auth method of the running
+   *     cluster, which invalidates the tokens that it issued
    */
   public OwnToken(
       CurrentCluster cluster, List<IdentityChange> changes, Predicate<NamespacedMount> losesTokens)
@@ -57,16 +58,19 @@ public final class OwnToken {
     this.losesTokens = losesTokens;
   }
 
-  /** Returns why the token would stop working in the middle of the run. */
+  /**
+   * Returns the reasons why the token would stop working in the middle of the run, or an empty list
+   * if it stays valid.
+   */
   List<Note> findRevocation() throws IOException {
     return explain(revocations());
   }
 
   /**
-   * Returns why the command must not begin a pause with this token. The token must not only stay
-   * valid, but also keep its permissions.
+   * Returns the reasons why it is unsafe to begin a pause with this token, or an empty list if it
+   * is safe. The token must stay valid and also keep its permissions.
    *
-   * @param isReplaced whether the run changes the policy with this name
+   * @param isReplaced tests whether the run overwrites the ACL policy with a given name
    */
   List<Note> findDanger(Predicate<String> isReplaced) throws IOException {
     List<Note> dangers = new ArrayList<>(revocations());
@@ -118,7 +122,10 @@ public final class OwnToken {
         .toList();
   }
 
-  /** Like {@link #findRevocation}, for writes through the API, which never delete an entity. */
+  /**
+   * Returns the reasons why the token would stop working if these writes were made through the API.
+   * Such writes never delete an entity, so the only reason is that they disable the token's entity.
+   */
   static List<Note> findDisabling(OwnAccess own, List<Revert.EntityOrGroup> writes) {
     return explain(
         lossOf(
@@ -129,7 +136,10 @@ public final class OwnToken {
                 .toList()));
   }
 
-  /** Returns where the token and its parents were issued. Revoking a token revokes its children. */
+  /**
+   * Returns the auth paths, such as {@code auth/userpass/login/alice}, that issued the token and
+   * its ancestors. The ancestors matter because revoking a token also revokes its children.
+   */
   private Set<String> loginsOfAncestors() throws IOException {
     Set<String> logins = new TreeSet<>(List.of(token.path()));
     if (token.isOrphan()) {
@@ -158,7 +168,7 @@ public final class OwnToken {
 
   private record StoredToken(
       String id, Optional<String> accessor, Optional<String> parent, Optional<String> path) {
-    /** The ID is the token itself. */
+    /** Omits all fields, because a stored token's ID is the secret token itself. */
     @Override
     public String toString() {
       return "token";
@@ -175,7 +185,8 @@ public final class OwnToken {
       Identity entity, IdentityStore before, IdentityStore after, Map<String, JsonObject> texts) {
 
     Identity changed = after.get(entity.id()).orElseThrow();
-    // Templates in policies can use each of its fields.
+    // Treat any change to the entity as a danger, because policy templates can refer to each of its
+    // fields.
     if (!changed.compareWithLater(entity).settings().isEmpty()) {
       return List.of(Problem.TOKEN_ENTITY_CHANGES.note(entity.name()));
     }

@@ -38,9 +38,10 @@ import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveMounts;
 
 /**
- * Finds and makes the requests that recovered items still need: a CRL for a CA, a rotation for a
- * static role, a check-in for an LDAP library. It decides from the cluster's current state, so
- * {@code recover} and {@code undo} both finish what an interrupted run began.
+ * Finds and sends the requests that recovered items still need in order to work: a CRL rebuild for
+ * a CA, a password rotation for a static role, and a check-in for an LDAP library. The need is
+ * determined from the cluster's current state, so {@code recover} and {@code undo} both finish what
+ * an interrupted run began.
  */
 public final class Repairs {
   private static final String ISSUERS = "config/issuer/";
@@ -52,10 +53,14 @@ public final class Repairs {
   private final Predicate<StoredItem> wasLost;
 
   /**
-   * @param fresh a snapshot of the cluster. Any run that can recover static roles or libraries has
-   *     one
-   * @param isChosen whether the command covers an item of the older snapshot
-   * @param wasLost whether a static role is known to have been recovered, even without its mark
+   * Creates a search for the repairs that items from the snapshot {@code older} need.
+   *
+   * @param fresh a fresh snapshot of the running cluster, if the run took one. Every run that can
+   *     recover static roles or LDAP libraries does
+   * @param isChosen tests whether the user's selection includes an item of the snapshot
+   * @param wasLost tests whether a static role's password in the snapshot is known to be outdated.
+   *     Such a role is rotated even if its record lacks the marker that a pause adds to recovered
+   *     static roles
    */
   public Repairs(
       SnapshotMounts older,
@@ -70,7 +75,11 @@ public final class Repairs {
     this.wasLost = wasLost;
   }
 
-  /** Searches these mounts of the older snapshot. */
+  /**
+   * Returns the repairs that the selected items in these mounts need.
+   *
+   * @param mounts the mounts to search, as they are in the snapshot being recovered from
+   */
   public List<Revert.Repair> find(Collection<NamespacedMount> mounts)
       throws IOException, InterruptedException {
     RecordNames names = new RecordNames(older.snapshot());
@@ -94,7 +103,7 @@ public final class Repairs {
     return repairs;
   }
 
-  /** Returns what a plan says about a repair. */
+  /** Describes a repair for the plan that the user reviews. */
   public static Difference describe(Revert.Repair repair) {
     SideEffect effect =
         switch (repair) {
@@ -133,7 +142,11 @@ public final class Repairs {
     return Json.text(role.fields(), field).equals(Json.text(later.fields(), field));
   }
 
-  /** Asks the API, because {@code recover} compares CAs without a snapshot of the cluster. */
+  /**
+   * Returns a CRL rebuild for each of these issuers that had a CRL in the snapshot, and that exists
+   * in the running cluster without one. This queries the API, because {@code recover} may have no
+   * fresh snapshot of the cluster.
+   */
   private List<Revert.Repair> findMissingCrls(NamespacedMount old, Map<String, StoredItem> issuers)
       throws IOException, InterruptedException {
     Optional<LiveMount> mount = issuers.isEmpty() ? Optional.empty() : live.find(old);
@@ -155,8 +168,8 @@ public final class Repairs {
   }
 
   /**
-   * Returns whether a PKI endpoint that needs no permission serves a field. A missing issuer or CRL
-   * gives status 500 or an empty field.
+   * Returns whether the response of an unauthenticated PKI endpoint has a value for a field. For a
+   * missing issuer or CRL, Vault responds with status 500 or an empty field.
    */
   private static boolean serves(LiveMount mount, String path, String field)
       throws IOException, InterruptedException {
@@ -213,7 +226,10 @@ public final class Repairs {
     return items;
   }
 
-  /** Returns a mount's items under a storage prefix, by the rest of their keys. */
+  /**
+   * Returns a mount's items under a storage prefix, keyed by the part of the storage key that
+   * follows the prefix.
+   */
   private static Map<String, StoredItem> read(
       SnapshotMounts snapshot, RecordNames names, NamespacedMount mount, String prefix)
       throws IOException {

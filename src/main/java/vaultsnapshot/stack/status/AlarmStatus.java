@@ -24,12 +24,16 @@ import vaultsnapshot.stack.status.Problem.Severity;
 
 /** Finds the alarms of a stack that are firing, or that can't alert anybody. */
 record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
-  /** The alarm that only shows a state. NewAuditProblemsAlarm sends the email. */
+  /**
+   * The one alarm that intentionally has no alarm action, and so isn't reported as muted.
+   * NewAuditProblemsAlarm sends the email about audit problems instead.
+   */
   private static final String WITHOUT_MAIL = "AuditProblemsAlarm";
 
   Health read() throws ExplainedException {
     Map<String, String> names = new LinkedHashMap<>();
-    // The alerts and the docs use the shorter name.
+    // Show the alarm with the logical ID ClusterTooOldAlarm as TooOldAlarm, which is its name in
+    // the alerts and the docs.
     stack
         .resources("AWS::CloudWatch::Alarm")
         .forEach((id, name) -> names.put(id.replace("ClusterTooOldAlarm", "TooOldAlarm"), name));
@@ -125,10 +129,11 @@ record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
     boolean failing =
         switch (title) {
           case "FailedEventsAlarm" -> true;
-          // The first audit of a new stack can come before its first backup.
+          // For a new stack, this alarm is only a warning, because the first backup audit can run
+          // before the first backup.
           case "NewAuditProblemsAlarm" -> !stack.isNew(now);
-          // Rely on this alarm only if the bucket's state is unknown, because the alarm lags by up
-          // to an hour.
+          // This alarm lags by up to an hour, so treat it as a failure only if the age of the last
+          // backup couldn't be read from the bucket itself.
           case "TooOldAlarm" ->
               lastBackup.state().equals(Health.UNKNOWN) && stack.hasSchedule() && !stack.isNew(now);
           default -> false;

@@ -26,14 +26,17 @@ import vaultsnapshot.stack.status.ClusterMetrics.Point;
 import vaultsnapshot.stack.status.Problem.Severity;
 
 /**
- * Reads the status columns that come from the bucket. The listing and the audit's record are
- * enough, so the caller needs no permission to read snapshots.
+ * Reads the columns of {@code status} that come from the S3 bucket: the last backup, the last audit
+ * and replication. It uses only the bucket's listing and the backup audit's stored record, so the
+ * caller needs no permission to read snapshots.
  */
 final class BucketStatus {
   /** The state shown until the first backup or audit has run. */
   static final String NONE_YET = "none yet";
 
-  /** The same threshold as AuditMissingAlarm's. */
+  /**
+   * The age at which the last backup audit is overdue. AuditMissingAlarm uses the same threshold.
+   */
   private static final Duration MAX_AUDIT_AGE = Duration.ofHours(26);
 
   private final BackupStack stack;
@@ -48,7 +51,10 @@ final class BucketStatus {
     this.now = now;
   }
 
-  /** As for TooOldAlarm, manual backups count only until there is a scheduled one. */
+  /**
+   * Returns the status of the newest usable backup. As in TooOldAlarm, manual snapshots count only
+   * if the bucket has no scheduled snapshot.
+   */
   Health lastBackup() throws IOException, InterruptedException {
     List<ListedSnapshot> snapshots = usable(folder().scheduled());
     boolean scheduleHadTime =
@@ -71,7 +77,8 @@ final class BucketStatus {
     if (!time.plus(stack.maxAge()).isBefore(now)) {
       return Health.good(Health.OK).at(time);
     }
-    // A new stack's schedule hasn't had its chance yet, and manual backups may have no schedule.
+    // An overdue backup is only a warning if the stack is new, because its schedule may not have
+    // run yet, or if there are only manual backups, because the stack may have no schedule.
     boolean excused = stack.isNew(now) || newest.manual();
     return Health.bad(
             "overdue",
@@ -84,7 +91,8 @@ final class BucketStatus {
   /** Filters out snapshots that are empty, or that the backup audit found damaged or unreadable. */
   private List<ListedSnapshot> usable(List<ListedSnapshot> snapshots)
       throws IOException, InterruptedException {
-    // If the record can't be read, the audit's column says so.
+    // Ignore a failure to read the backup audit's record here, because the audit's status column
+    // reports it.
     Optional<LastAudit> record = Task.unlessRefused(this::audit).flatMap(read -> read);
     return snapshots.stream()
         .filter(snapshot -> snapshot.sizeBytes() > 0)
@@ -103,8 +111,8 @@ final class BucketStatus {
   }
 
   /**
-   * Returns the stack's version. Ignores an audit from before the last deployment, which may have
-   * run another version.
+   * Returns the stack's version, as reported by the last backup audit. An audit from before the
+   * last deployment is ignored, because it may have run another version.
    */
   StackVersion version() throws InterruptedException {
     Optional<String> reported;
@@ -113,7 +121,7 @@ final class BucketStatus {
           audit()
               .filter(last -> last.finishedAt().isAfter(stack.deployedAt()))
               .flatMap(LastAudit::toolVersion);
-    } catch (IOException unreadable) { // The audit's column says so.
+    } catch (IOException unreadable) { // The audit's status column reports this failure.
       reported = Optional.empty();
     }
     return StackVersion.of(stack, reported);
@@ -128,7 +136,8 @@ final class BucketStatus {
           problems.size(),
           problems.stream().map("The backup audit found a problem: "::concat).toList());
     }
-    // The audit of an older stack stores no record, but reports the number of its problems.
+    // Fall back to the CloudWatch metric. In older stacks, the audit stores no record in the
+    // bucket, but does publish its number of problems.
     Optional<Point> last = ClusterMetrics.of(stack).last(Metrics.AUDIT_PROBLEMS, now);
     if (last.isEmpty()) {
       return Health.bad(
@@ -162,7 +171,8 @@ final class BucketStatus {
                   .formatted(MAX_AUDIT_AGE.toHours())));
     }
     messages.forEach(message -> problems.add(new Problem(Severity.WARNING, message)));
-    // The advice is a separate note, because a problem can end with a command that users copy.
+    // Make the advice a separate note instead of appending it to a problem, because a problem's
+    // text can end with a command that users copy.
     List<Finding> advice =
         messages.isEmpty() ? List.of() : List.of(new Finding(Result.NOTE, "audit", howToAudit()));
     return new Health(state, Optional.of(time), problems, advice);
@@ -194,7 +204,8 @@ final class BucketStatus {
             .filter(copy -> copy.replica().equals(replica))
             .filter(copy -> copy.state() != ReplicaCopy.State.WAITING);
     if (audited.isPresent()) {
-      // The column of the audit already has this problem and its remedy.
+      // Show only the replication state. If it is a problem, the audit's status column already
+      // reports it with its remedy.
       return Health.good(RecordJson.label(audited.get().state()));
     }
     ReplicaCopy copy = ReplicaCopy.check(catalog, folder(), replica, stack.deployedAt(), now);

@@ -27,19 +27,25 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
   /** CloudWatch keeps hourly points for this many days. */
   public static final int KEPT_DAYS = 455;
 
-  /** 0 for a test that passed, and 1 for one that failed. */
+  /**
+   * The name of the metric for restore tests. Its value is 0 for a test that passed, and 1 for one
+   * that failed.
+   */
   static final String RESTORE_TEST_FAILED = "RestoreTestFailed";
 
   static final Duration HOUR = Duration.ofHours(1);
   static final Duration DAY = Duration.ofDays(1);
 
-  /** CloudWatch keeps points for single minutes for 15 days. */
+  /**
+   * How far back to query with a period of one minute. CloudWatch keeps such data points for 15
+   * days, so this leaves a margin of one day.
+   */
   private static final Duration MINUTES_KEPT = Duration.ofDays(14);
 
   /**
-   * The highest value of a period.
+   * A metric's maximum value during one period.
    *
-   * @param time when the period began
+   * @param time the start of the period
    */
   record Point(Instant time, double value) {}
 
@@ -63,8 +69,8 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
   }
 
   /**
-   * Returns the newest point. It finds the last week with data, then narrows that down to the day,
-   * hour and minute.
+   * Returns a metric's newest data point. It finds the last week with data, and then narrows that
+   * down to the day, the hour and the minute.
    */
   Optional<Point> last(String metric, Instant now) throws ExplainedException {
     Instant end = now.truncatedTo(ChronoUnit.DAYS).plus(DAY);

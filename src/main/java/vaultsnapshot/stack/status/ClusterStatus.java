@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import vaultsnapshot.stack.StackVersion;
 
-/** Whether the backups of a cluster are healthy now. */
+/**
+ * The current health of a cluster's backups, with one component for each column that {@code status}
+ * shows.
+ */
 public record ClusterStatus(
     String cluster,
     String stack,
@@ -36,7 +39,10 @@ public record ClusterStatus(
         unknown);
   }
 
-  /** Returns this status with a version from a better source than the last audit. */
+  /**
+   * Returns a copy with this stack version, such as one that the function has just reported. It
+   * replaces the version from the last backup audit.
+   */
   public ClusterStatus with(StackVersion reported) {
     return new ClusterStatus(
         cluster,
@@ -51,7 +57,10 @@ public record ClusterStatus(
         alarms);
   }
 
-  /** Omits the findings that the {@code check} command reports itself. */
+  /**
+   * Returns a copy without the alarm delivery findings that the {@code check} command also reports
+   * itself, so that they aren't shown twice.
+   */
   public ClusterStatus withoutStackChecks() {
     return new ClusterStatus(
         cluster,
@@ -70,7 +79,10 @@ public record ClusterStatus(
     return List.of(lastBackup, schedule, lastAudit, copy, restoreTest, alarms);
   }
 
-  /** Returns the worst problems first. One that affects several columns appears once. */
+  /**
+   * Returns the problems of all columns, worst first. A problem that affects several columns
+   * appears only once.
+   */
   public List<Problem> problems() {
     return columns().stream()
         .flatMap(column -> column.problems().stream())

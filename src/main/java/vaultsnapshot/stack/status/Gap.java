@@ -9,32 +9,35 @@ import java.util.List;
 import vaultsnapshot.stack.status.ClusterMetrics.Point;
 
 /**
- * A period without backups, or without metrics that prove them. Its start and end are accurate to
- * about an hour.
+ * A period in which backups were overdue, or in which no metrics show whether they were. Its start
+ * and end are accurate to about an hour.
  */
 public record Gap(Kind kind, Instant from, Instant to) {
   private static final Duration HOUR = ClusterMetrics.HOUR;
 
   /**
-   * One missing hour is tolerated, because the hourly age check can run just before one hour starts
-   * and just after it ends.
+   * The longest time without a data point that doesn't count as a gap. One hour can be empty,
+   * because the hourly age check can run just before that hour starts and again just after it ends.
    */
   private static final Duration MAX_SILENCE = Duration.ofHours(1);
 
-  /** The age check reports ten years if the bucket has no snapshot. */
+  /**
+   * The snapshot age that the hourly age check reports if the bucket has no snapshot: ten years.
+   */
   private static final Duration NO_SNAPSHOT = Duration.ofDays(3_650);
 
   public enum Kind {
-    /** The time between two backups was longer than MaxAgeHours. */
+    /** The newest snapshot was older than MaxAgeHours plus the function's timeout. */
     NO_BACKUP,
-    /** The age check didn't report. */
+    /** The hourly age check published no metric, so it is unknown whether backups ran. */
     NO_DATA
   }
 
   /**
-   * Finds the gaps from {@code start} until now, the oldest first.
+   * Finds the gaps from {@code start} until now, oldest first.
    *
-   * @param ages the age of the newest snapshot in seconds, for each hour that has one
+   * @param ages the age of the newest snapshot in seconds, with one data point for each hour in
+   *     which the age check ran
    */
   static List<Gap> find(List<Point> ages, Duration maxAge, Instant start, Instant now) {
     List<Gap> withoutBackup = withoutBackup(ages, maxAge, now);
@@ -56,11 +59,13 @@ public record Gap(Kind kind, Instant from, Instant to) {
       boolean overdue = age.compareTo(maxAge) > 0;
       if (overdue) {
         Instant from = age.compareTo(NO_SNAPSHOT) < 0 ? point.time().minus(age) : point.time();
-        // After hours without data, the age can show that there was a backup in between.
+        // Extend the previous gap, unless the snapshot's age shows that a backup succeeded after
+        // that gap's end. This can happen during hours without data.
         if (wasOverdue && !from.isAfter(gaps.getLast().to())) {
           from = gaps.removeLast().from();
         } else if (!gaps.isEmpty() && from.isBefore(gaps.getLast().to())) {
-          // The check ran later than the full hour, so the calculated time is too early.
+          // Don't let the gaps overlap. A data point carries the start of its hour, but the age
+          // check ran later in that hour, so the calculated start of the gap is too early.
           from = gaps.getLast().to();
         }
         Instant hourEnd = point.time().plus(HOUR);
@@ -80,7 +85,7 @@ public record Gap(Kind kind, Instant from, Instant to) {
       }
       silentSince = point.time().plus(HOUR);
     }
-    // The current hour's age check may not have run yet.
+    // Don't count the current hour as missing, because its age check may not have run yet.
     if (silentSince.plus(MAX_SILENCE).isBefore(now.truncatedTo(ChronoUnit.HOURS))) {
       gaps.add(new Gap(Kind.NO_DATA, silentSince, now));
     }

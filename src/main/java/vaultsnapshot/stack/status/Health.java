@@ -16,8 +16,8 @@ import vaultsnapshot.stack.status.Problem.Severity;
 /**
  * One column of a cluster's status, such as its last backup.
  *
- * @param state a few words, such as "switched off"
- * @param time when the backup, the audit or the test ran
+ * @param state the short text to show in the column, such as "switched off"
+ * @param time when the backup, audit or restore test ran, if the column is about one
  * @param findings the results of extra checks, such as whether the alarms reach somebody
  */
 public record Health(
@@ -41,12 +41,18 @@ public record Health(
     return bad(UNKNOWN, Severity.UNKNOWN, withoutRequestId(Failures.message(failure)));
   }
 
-  /** Removes the request ID, so that an error that affects several columns is shown only once. */
+  /**
+   * Removes AWS's request ID from an error message, so that the same error in several columns has
+   * identical text and is shown only once.
+   */
   private static String withoutRequestId(String message) {
     return message.replaceAll(", " + AwsAnswer.REQUEST_ID_PATTERN, "");
   }
 
-  /** A failure makes only this column unknown, so that people still see the others. */
+  /**
+   * Reads one status column. If that fails, returns the state "unknown" instead of throwing, so
+   * that the other columns are still shown.
+   */
   static Health read(Task<Health> reader) throws InterruptedException {
     try {
       return reader.run();
@@ -73,7 +79,8 @@ public record Health(
   }
 
   /**
-   * Returns advice, and what wasn't checked because of a missing permission. Neither is a problem.
+   * Returns the messages that are informational rather than problems: advice, and checks that were
+   * skipped for lack of a permission.
    */
   List<String> notes() {
     return findings.stream()
@@ -82,7 +89,10 @@ public record Health(
         .toList();
   }
 
-  /** Omits the findings that the {@code check} command reports itself. */
+  /**
+   * Returns a copy without the alarm delivery findings that the {@code check} command also reports
+   * itself, so that they aren't shown twice.
+   */
   Health withoutStackChecks() {
     return new Health(
         state,

@@ -13,11 +13,11 @@ import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.status.ClusterMetrics.Point;
 
 /**
- * A cluster's backups, audits and restore tests on each day. It comes from the metrics, so it also
- * shows days whose snapshots have expired.
+ * The daily results of a cluster's backups, audits and restore tests. They come from CloudWatch
+ * metrics, so they also cover days whose snapshots have expired.
  *
- * @param maxAgeHours the current setting, which is applied to past days too
- * @param days the oldest first, in UTC
+ * @param maxAgeHours the stack's current MaxAgeHours parameter, by which past days are judged too
+ * @param days the results for each UTC day, oldest first
  */
 public record History(String cluster, String maxAgeHours, List<Day> days, List<Gap> gaps) {
   public enum Result {
@@ -26,10 +26,10 @@ public record History(String cluster, String maxAgeHours, List<Day> days, List<G
     NO_DATA
   }
 
-  /** A day's worst results. */
+  /** The worst result of one day's backups, of its audits and of its restore tests. */
   public record Day(LocalDate date, Result backups, Result audits, Result restoreTests) {}
 
-  /** Reads the days from {@code first} until today. */
+  /** Reads the history from the day {@code first} through today. */
   public static History read(BackupStack stack, LocalDate first, Instant now)
       throws ExplainedException {
     stack.requireFunction();
@@ -37,7 +37,7 @@ public record History(String cluster, String maxAgeHours, List<Day> days, List<G
     Instant start = startOf(first);
     LocalDate tomorrow = LocalDate.ofInstant(now, ZoneOffset.UTC).plusDays(1);
     Instant end = startOf(tomorrow);
-    // After 63 days, CloudWatch has no finer points than these.
+    // Read hourly data points, because CloudWatch keeps no finer resolution beyond 63 days.
     List<Point> ages = metrics.read(Metrics.AGE, start, end, ClusterMetrics.HOUR);
     List<Gap> gaps = Gap.find(ages, stack.maxAge(), start, now);
     List<Gap> silences = Gap.withoutData(ages, start, now);

@@ -15,17 +15,24 @@ import vaultsnapshot.stack.AwsAccount;
 import vaultsnapshot.stack.StackCheck.Finding;
 import vaultsnapshot.stack.StackCheck.Result;
 
-/** Finds the rules that mute a stack's alarms now. An alarm itself doesn't show them. */
+/**
+ * Finds the CloudWatch mute rules that currently silence a stack's alarms. They need a separate
+ * request, because an alarm's description doesn't show them.
+ */
 record MuteRules(AwsAccount account) {
   private static final String CHECK = "mute rules";
 
-  /** AWS has the code UnknownOperationException. LocalStack says it only in its message. */
+  /**
+   * Matches the error for an API operation that the endpoint doesn't support. AWS uses the error
+   * code UnknownOperationException, while LocalStack says so only in the message.
+   */
   private static final Pattern UNKNOWN_REQUEST = Pattern.compile("(?i)unknown ?operation");
 
   /**
-   * Returns a finding for each rule.
+   * Returns a finding for each active mute rule that applies to one of the alarms.
    *
-   * @param alarms the names of the alarms, by their titles
+   * @param alarms the alarms' CloudWatch names, by the short names shown to the user, such as
+   *     TooOldAlarm
    */
   List<Finding> check(Map<String, String> alarms) {
     try {

@@ -11,7 +11,7 @@ public record Problem(Severity severity, String message) {
     FAILED,
     /** Something needs attention or is still to come, but the next backup can succeed. */
     WARNING,
-    /** Something couldn't be read. */
+    /** Part of the status couldn't be read, so it is unknown whether backups are healthy. */
     UNKNOWN
   }
 }

@@ -18,14 +18,17 @@ import vaultsnapshot.stack.Schedule;
 import vaultsnapshot.stack.status.Problem.Severity;
 
 /**
- * Reads the stack's EventBridge rules themselves, because people change them without
- * CloudFormation.
+ * Checks the stack's schedules for backups, age checks and audits. It reads the EventBridge rules
+ * rather than the stack's parameters, because people change the rules outside CloudFormation.
  */
 record ScheduleStatus(BackupStack stack) {
   private static final String RULE = "AWS::Events::Rule";
   private static final String BACKUP = "SnapshotFunctionBackup";
 
-  /** The audit function's rules by their logical IDs. An old template can lack one. */
+  /**
+   * The names to show for the audit function's two EventBridge rules, by their logical IDs. A stack
+   * with an old template may lack one of the rules.
+   */
   private static final Map<String, String> OTHERS =
       new TreeMap<>(
           Map.of(
@@ -49,8 +52,9 @@ record ScheduleStatus(BackupStack stack) {
   }
 
   /**
-   * Checks the backup rule. A schedule that is too infrequent is reported only if it has drifted
-   * from the stack parameter, because {@code check} reports the parameter itself.
+   * Checks the EventBridge rule that starts backups. A schedule that is too infrequent is reported
+   * only if it has drifted from the stack's Schedule parameter, because {@code check} already
+   * reports a parameter that is too infrequent.
    */
   private Health backupRule(String name) throws ExplainedException {
     Health rule = rule("The schedule", name, Severity.FAILED);
@@ -75,8 +79,8 @@ record ScheduleStatus(BackupStack stack) {
   }
 
   /**
-   * Reports a rule that is deleted, disabled or has no target. For a working rule, the state is its
-   * schedule expression.
+   * Checks that an EventBridge rule exists, is enabled and has a target. For a working rule, the
+   * result's state is the rule's schedule expression.
    */
   private Health rule(String title, String name, Severity severity) throws ExplainedException {
     DescribeRuleResponse rule;

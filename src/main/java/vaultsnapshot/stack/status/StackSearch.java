@@ -16,23 +16,25 @@ import vaultsnapshot.stack.StackFinder;
 /**
  * The stacks that the {@code status} command reports on.
  *
- * @param missing the clusters of samconfig.toml that have no stack. Without them, a deleted stack
- *     would look like good news
- * @param regions where the search looked
+ * @param missing a status for each cluster in samconfig.toml whose stack doesn't exist. These are
+ *     reported so that a deleted stack doesn't go unnoticed
+ * @param regions the AWS Regions that were searched
  */
 public record StackSearch(
     List<BackupStack> stacks, List<ClusterStatus> missing, List<String> regions) {
   /**
-   * Searches the Regions of samconfig.toml, and otherwise that of the shell.
+   * Finds the backup stacks in the Regions that samconfig.toml uses, or in the shell's Region if
+   * the file has no matching clusters.
    *
-   * @param shellRegion a Region that the user specified, which is always searched
+   * @param shellRegion the Region that the user specified explicitly, if any. It is always searched
    */
   public static StackSearch run(StackFinder finder, Optional<String> shellRegion)
       throws ExplainedException {
     Map<AwsAccount, List<SamConfig>> accounts = new LinkedHashMap<>();
     for (SamConfig config : finder.clusters()) {
       AwsAccount account = AwsAccount.of(finder.aws(), config);
-      // With --region, the stack of another Region isn't missing.
+      // If --region selects another Region than this environment's, skip the environment, so that
+      // its stack isn't reported as missing.
       if (config.setting("region").orElse(account.region()).equals(account.region())) {
         accounts.computeIfAbsent(account, _ -> new ArrayList<>()).add(config);
       }
@@ -42,7 +44,7 @@ public record StackSearch(
         || (shellRegion.isPresent() && !configured.contains(shellRegion.get()))) {
       accounts.putIfAbsent(AwsAccount.ofShell(finder.aws()), List.of());
     }
-    // Two profiles can lead to the same account.
+    // Deduplicate the stacks by ID, because two profiles can lead to the same account.
     Map<String, BackupStack> stacks = new TreeMap<>();
     List<ClusterStatus> missing = new ArrayList<>();
     for (Map.Entry<AwsAccount, List<SamConfig>> account : accounts.entrySet()) {

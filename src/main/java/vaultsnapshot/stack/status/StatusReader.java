@@ -13,9 +13,9 @@ import vaultsnapshot.stack.status.ClusterMetrics.Point;
 import vaultsnapshot.stack.status.Problem.Severity;
 
 /**
- * Reads the status of a stack's cluster. It changes nothing.
+ * Reads the backup status of the cluster that a stack backs up. It changes nothing.
  *
- * @param pathStyle whether S3 URLs contain the bucket in their path
+ * @param pathStyle whether to use path-style S3 URLs
  */
 public record StatusReader(BackupStack stack, boolean pathStyle, Instant now) {
   private static final Duration S3_LIMIT = Duration.ofMinutes(3);
@@ -50,7 +50,10 @@ public record StatusReader(BackupStack stack, boolean pathStyle, Instant now) {
     }
   }
 
-  /** Without RestoreTestDays, restore tests are optional, so only a failed one is a problem. */
+  /**
+   * Returns the status of the last restore test. If the stack doesn't set RestoreTestDays, tests
+   * are optional, so a missing or old test is no problem, but a failed one is.
+   */
   private Health restoreTest() throws ExplainedException {
     Optional<Duration> maxAge = stack.maxRestoreTestAge();
     Optional<Point> last = ClusterMetrics.of(stack).last(ClusterMetrics.RESTORE_TEST_FAILED, now);

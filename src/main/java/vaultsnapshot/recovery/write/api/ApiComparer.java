@@ -18,10 +18,10 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.products.TransitBackups;
 
 /**
- * Compares single stored items of the cluster's own snapshots with the running cluster. Each
- * comparison can also write its item through the API.
+ * Compares single items from a snapshot with the running cluster that the snapshot was taken from.
+ * Each comparison includes an action that writes the item through the API.
  *
- * @param live the mount of the items
+ * @param live the running cluster's mount that contains the items
  */
 public record ApiComparer(LiveMount live, Products products) {
   private static final Map<String, Pattern> RECORDS =
@@ -30,16 +30,19 @@ public record ApiComparer(LiveMount live, Products products) {
           "transit", Pattern.compile("(?s)policy/.+"),
           "pki", Pattern.compile("(?s)role/.+|urls|config/(crl|cluster)"));
 
-  /** Returns whether {@link #compare} supports the item with this main record. */
+  /**
+   * Returns whether {@link #compare} supports an item, given its mount and its main storage record.
+   */
   public static boolean hasFormFor(Mount mount, RecordName record) {
     Pattern names = RECORDS.get(ItemTable.kindOf(mount));
     return names != null && names.matcher(record.name()).matches();
   }
 
   /**
-   * Compares an item.
+   * Compares an item from a snapshot with the same item in the running cluster.
    *
-   * @param item nothing for settings with their defaults
+   * @param item the stored item, or empty for settings that have no storage record and so have
+   *     their default values
    */
   public LiveComparison compare(RecordName record, Optional<StoredItem> item)
       throws IOException, InterruptedException {
@@ -62,7 +65,12 @@ public record ApiComparer(LiveMount live, Products products) {
         key.path(), key.json(), versions, products.fromOpenBao(), products.toOpenBao());
   }
 
-  /** Compares settings whose fields are those that {@code diff} compares. */
+  /**
+   * Compares the wanted settings of a mount, a KV v2 engine or autopilot with those in the running
+   * cluster.
+   *
+   * @param fields the wanted settings, in the form in which {@code diff} compares them
+   */
   public LiveComparison compareSettings(RecordType type, NamespacedMount mount, JsonObject fields)
       throws IOException, InterruptedException {
     if (type.form() == RecordType.Form.TUNING) {

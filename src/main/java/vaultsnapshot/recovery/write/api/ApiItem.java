@@ -8,12 +8,15 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.snapshot.Content;
 
 /**
- * A secret, key, CA, policy or setting of a snapshot. Each of its stored fields is written, or
- * computed by the server, or reported in its {@link Difference}.
+ * A secret, key, CA, policy or setting from a snapshot that can be recovered through the API. No
+ * stored field is lost silently: each is either written, computed by the server, or reported as
+ * lost in the item's {@link Difference}.
  *
- * @param name the item's path below its engine
- * @param inNewEngine the item's difference to an engine that doesn't exist yet
- * @param suffix distinguishes the item from another item with the same path
+ * @param name the item's path, relative to its mount
+ * @param inNewEngine supplies the difference to report if the item's mount doesn't exist yet, so
+ *     that there is nothing to compare with
+ * @param suffix text that is appended to the path in the plan, to tell apart two items with the
+ *     same path. Usually empty
  */
 public record ApiItem(
     String name, Comparer comparer, Content<Difference> inNewEngine, String suffix) {
@@ -28,15 +31,19 @@ public record ApiItem(
   @FunctionalInterface
   public interface Comparer {
     /**
-     * Compares the item with the live cluster.
+     * Compares the item with the running cluster.
      *
-     * @param target the item's path below the live engine. With {@code --to}, it isn't its name
+     * @param target the path to compare with, relative to the mount in the running cluster. It
+     *     differs from the item's name if the user recovers to another path with {@code --to}
      */
     LiveComparison compare(String target) throws IOException, InterruptedException;
   }
 
   /**
-   * Adds notes about the fields that can't be recovered, as far as the snapshot alone shows that.
+   * Returns a copy of this item whose comparisons also report fields that can't be recovered.
+   *
+   * @param fields supplies the notes about those fields, which must be derived from the snapshot
+   *     alone
    */
   public ApiItem losing(Content<List<Note>> fields) {
     return new ApiItem(

@@ -28,8 +28,10 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * A version of a KV v2 secret that Vault still holds, chosen by its date without decrypting a
- * snapshot. After a restore, the snapshot may contain a different version.
+ * An earlier or soft-deleted version of a KV v2 secret that the running cluster still has, so that
+ * it can be recovered without decrypting a snapshot. The version is chosen by comparing its
+ * creation time with the snapshot's time. If the cluster has since been restored, the snapshot may
+ * contain a different version.
  */
 public final class HeldVersion {
   private final LiveMount engine;
@@ -45,9 +47,11 @@ public final class HeldVersion {
   }
 
   /**
-   * Finds the version that was the newest at {@code time}, unless its value is the current one.
+   * Finds the secret's version that was the newest at {@code time}. Returns empty if that version
+   * is destroyed, if the secret already has its value, or if {@code delete_version_after} applies.
    *
-   * @param version the version that the user wants instead
+   * @param version the version number that the user asked for, if any. It is used instead of the
+   *     newest one, but must have existed at that time
    */
   public static Optional<HeldVersion> find(
       LiveMount engine, String name, Instant time, Optional<Long> version)
@@ -58,7 +62,8 @@ public final class HeldVersion {
         version
             .or(() -> versions.newestAt(time))
             .filter(number -> versions.existedAt(number, time) && !versions.isDestroyed(number))
-            // Vault would delete the version again.
+            // Give up if delete_version_after applies, because Vault would delete the recovered
+            // version again.
             .filter(_ -> secret.currentLimits().deletion().isEmpty())
             .map(number -> new HeldVersion(engine, name, secret, number));
     return held.isEmpty() || Task.unlessRefused(held.get()::isLostOrCurrent).orElse(false)
@@ -66,13 +71,16 @@ public final class HeldVersion {
         : held;
   }
 
-  /** Returns which {@code vault kv} commands make it current. */
+  /**
+   * Returns a note that tells the user how to make this version current with {@code vault kv}
+   * commands: an undelete, a rollback, or both.
+   */
   public Note advice() {
     return Problem.VERSION_STILL_HELD.note(
         number, secret.versions().isDeleted(number), number != secret.versions().current());
   }
 
-  /** Returns a warning if making it current reverts more than one write. */
+  /** Returns a warning if the secret has been written more than once since this version. */
   public List<Note> laterWrites() {
     return secret.versions().writesAfter(number);
   }
@@ -82,7 +90,10 @@ public final class HeldVersion {
         number, secret.versions().createdTime(number).truncatedTo(ChronoUnit.SECONDS));
   }
 
-  /** Returns the write that makes it current, or nothing if that needs the snapshot's data. */
+  /**
+   * Returns the plan that makes this version current by undeleting it or rolling back to it.
+   * Returns empty if that isn't possible or safe, so that the value must come from the snapshot.
+   */
   public Optional<WritePlan> plan() throws IOException, InterruptedException {
     long current = secret.versions().current();
     if (number == current) {
@@ -107,7 +118,10 @@ public final class HeldVersion {
     return Optional.of(planOf(difference, () -> rollBack(value.get()), current + 1));
   }
 
-  /** KV v2 rounds long numbers in its responses, so copying them would change the value. */
+  /**
+   * Returns whether a value contains a number that Vault may have rounded. KV v2 rounds long
+   * numbers in its responses, so writing such a value back could change it.
+   */
   private static boolean mayBeRounded(JsonElement value) {
     return switch (value) {
       case JsonObject object ->
@@ -120,7 +134,9 @@ public final class HeldVersion {
   }
 
   /**
-   * @param result the version that is current afterwards
+   * Returns a plan with the single write that makes this version's value current.
+   *
+   * @param result the secret's current version number after the write
    */
   private WritePlan planOf(Difference difference, IoRunnable write, long result)
       throws IOException, InterruptedException {

@@ -20,15 +20,21 @@ import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
-/** An item that is one JSON object in the API, such as a role, a policy or a group of settings. */
+/**
+ * Compares and writes an item that the API represents as one JSON object, such as a role, a policy
+ * or a group of settings.
+ */
 public final class JsonItem {
   private final JsonObject wanted;
   private final Fields fields;
   private final Set<String> omitted = new HashSet<>();
 
   /**
-   * @param wanted the snapshot's item in the form of the API
-   * @param fields must ignore what the server computes
+   * Creates an item with the state to recover.
+   *
+   * @param wanted the item from the snapshot, converted to the API's format
+   * @param fields the rules for comparing fields. They must ignore the fields that the server
+   *     computes
    */
   public JsonItem(JsonObject wanted, Fields fields) {
     this.wanted = wanted;
@@ -36,15 +42,18 @@ public final class JsonItem {
   }
 
   /**
-   * Declares the fields that the API omits while they are unset. Any other field missing from a
-   * response counts as unsupported.
+   * Declares the fields that the API omits from responses while they are unset. If any other field
+   * is missing from a response, the server is assumed not to support it.
    */
   public JsonItem omitting(Collection<String> names) {
     omitted.addAll(names);
     return this;
   }
 
-  /** Returns this item as engine settings, which always exist and start with their defaults. */
+  /**
+   * Returns an {@code ApiItem} that treats this item as an engine's settings. Unlike other items,
+   * settings always exist, and have their default values in a newly enabled engine.
+   */
   public ApiItem asSettings(String name, LiveMount engine) {
     return new ApiItem(
         name,
@@ -58,9 +67,10 @@ public final class JsonItem {
   }
 
   /**
-   * Compares the item with the one that the server has now.
+   * Compares the wanted item with the one that the server has now.
    *
-   * @param write gets a body that also clears the fields that only the live item has set
+   * @param write sends the request that writes the item. The body that it receives also clears the
+   *     fields that are set only in the server's current item
    */
   public LiveComparison compare(
       Optional<JsonObject> live, State whenDifferent, Receiver<JsonObject> write) {
@@ -86,7 +96,10 @@ public final class JsonItem {
         .losing(Omission.UNSUPPORTED_FIELDS.ifAny(fields.differing(wanted, known)));
   }
 
-  /** Returns only the fields that differ, for an API that keeps the others. */
+  /**
+   * Returns a request body with only the wanted fields that differ from {@code live}, for endpoints
+   * that leave omitted fields unchanged.
+   */
   public JsonObject changesTo(JsonObject live) {
     JsonObject body = new JsonObject();
     for (String name : fields.differing(live, knownTo(live))) {

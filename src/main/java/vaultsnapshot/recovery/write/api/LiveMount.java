@@ -14,17 +14,18 @@ import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
 /**
- * A secrets engine or auth method of the live cluster.
+ * A secrets engine or auth method of the running cluster.
  *
- * @param api in its namespace
- * @param path with a slash at its end
- * @param description as the API shows it, or as the snapshot has it
- * @param exists false if it must be enabled first
+ * @param api the API client for the mount's namespace
+ * @param path the mount's path within its namespace, with a trailing slash
+ * @param description the mount's type, UUID and configuration, from an API response or from a
+ *     snapshot's mount table
+ * @param exists whether the mount exists, or false if the run must enable it first
  */
 public record LiveMount(DataApi api, String path, JsonObject description, boolean exists) {
   /**
-   * Finds the mount that has {@code path}. Vault gives the same answer if there is none and if the
-   * token may not use it.
+   * Finds the mount that contains {@code path}. Returns empty if there is no such mount or if the
+   * token may not use it, because Vault's response is the same in both cases.
    */
   public static Optional<LiveMount> find(DataApi api, String path)
       throws IOException, InterruptedException {
@@ -36,19 +37,23 @@ public record LiveMount(DataApi api, String path, JsonObject description, boolea
       if (refused.canRetry()) {
         throw refused;
       }
-      // With an invalid token, this fails too, and says so.
+      // Rule out an invalid token as the cause: in that case, this lookup throws an error that says
+      // so.
       api.read("auth/token/lookup-self");
       return Optional.empty();
     }
   }
 
-  /** Returns a mount of a fresh snapshot. */
+  /**
+   * Creates a live mount from an entry in a snapshot's mount table. This sends no request, so it
+   * doesn't check that the mount is still at that path.
+   */
   public static LiveMount of(DataApi api, NamespacedMount mount) {
     Mount entry = mount.entry();
     return new LiveMount(api.in(mount.namespace()), entry.path(), entry.description(), true);
   }
 
-  /** Returns the mount's path with its namespace. */
+  /** Returns the mount's path, including its namespace. */
   public String fullPath() {
     return FullPath.of(api.namespace(), path).text();
   }
@@ -71,10 +76,12 @@ public record LiveMount(DataApi api, String path, JsonObject description, boolea
   }
 
   /**
-   * Reads an entity or a group. The lookup endpoint needs a permission of its own, so only unusual
-   * names use it.
+   * Reads an entity or a group from this {@code identity/} mount. Names that can't be used in a URL
+   * are read through the lookup endpoint, which is otherwise avoided because it needs a separate
+   * permission.
    *
-   * @param name such as {@code group/name/dev} or {@code entity/id/ID}
+   * @param name the path relative to the mount, such as {@code group/name/dev} or {@code
+   *     entity/id/ID}
    */
   public Optional<JsonObject> readIdentity(String name) throws IOException, InterruptedException {
     if (UrlPaths.worksInRequest(name)) {
@@ -90,20 +97,25 @@ public record LiveMount(DataApi api, String path, JsonObject description, boolea
     return api.write(path + name, body);
   }
 
-  /** Returns the settings of KV v2 that limit versions, as far as the token may read them. */
+  /**
+   * Returns the configuration of this KV v2 engine, which includes its version limits. The result
+   * is empty for other engines, or if the token may not read the configuration.
+   */
   public JsonObject readConfig() throws IOException, InterruptedException {
     return isVersioned() ? api.readIfAllowed(path + "config") : Json.of();
   }
 
   /**
-   * Returns whether this mount accepts another mount's data. KV v2 also accepts data from KV v1.
+   * Returns whether the data of another mount can be recovered into this one. Both must have the
+   * same type, except that KV v2 also accepts data from KV v1.
    */
   public boolean accepts(Mount other) {
     return kind().equals(other.kind()) || (isVersioned() && other.kind().equals(Mount.KV_V1));
   }
 
   /**
-   * Returns whether the same mount is still at this path. A different mount can have other readers.
+   * Returns whether the same mount is still at this path. If another mount has replaced it, other
+   * people might be able to read the data written there.
    */
   private boolean isUnchanged() throws IOException, InterruptedException {
     return find(api, path)
@@ -123,7 +135,10 @@ public record LiveMount(DataApi api, String path, JsonObject description, boolea
             .formatted(Printable.line(fullPath())));
   }
 
-  /** Leaves out the cluster's data. */
+  /**
+   * Returns only the path, so that the mount's configuration can't end up in logs or error
+   * messages.
+   */
   @Override
   public String toString() {
     return path;

@@ -16,8 +16,8 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /**
- * Finds the mounts of a snapshot in the live cluster, as far as the token may see them. It
- * remembers the lists that it has read, so use a new one after a change.
+ * Finds a snapshot's mounts in the running cluster, as far as the token may see them. An instance
+ * caches the mount lists that it has read, so create a new one after changing mounts.
  */
 public final class LiveMounts {
   private final DataApi api;
@@ -35,7 +35,7 @@ public final class LiveMounts {
     if (atOldPath.isPresent()) {
       return atOldPath;
     }
-    // OpenBao can move a mount to another namespace.
+    // Search the other namespaces too, because OpenBao can move a mount to another namespace.
     Set<String> searched = new LinkedHashSet<>(List.of(mount.namespace(), ""));
     searched.addAll(namespaces());
     for (String namespace : searched) {
@@ -48,13 +48,17 @@ public final class LiveMounts {
     return Optional.empty();
   }
 
-  /** Returns the mount that has its old path now. */
+  /** Returns the running cluster's mount at the given mount's path. It may be a different mount. */
   public Optional<LiveMount> atPathOf(NamespacedMount mount)
       throws IOException, InterruptedException {
     return LiveMount.find(api.in(mount.namespace()), mount.entry().path());
   }
 
-  /** A token can be allowed to list and move a mount that it may not use, as after a rename. */
+  /**
+   * Returns whether this mount, identified by its UUID, is at the same path in the running cluster.
+   * The check falls back to the list of mounts, because a token can be allowed to list and move a
+   * mount that it may not use, for example after the mount was renamed.
+   */
   boolean isAtItsPath(NamespacedMount mount) throws IOException, InterruptedException {
     Optional<LiveMount> usable = atPathOf(mount);
     return (usable.isPresent() ? List.of(usable.get()) : list(mount.namespace()))
@@ -63,19 +67,25 @@ public final class LiveMounts {
                 live.uuid().equals(mount.uuid()) && live.path().equals(mount.entry().path()));
   }
 
-  /** Returns the mount itself if it is still mounted, and otherwise the one at its old path. */
+  /**
+   * Returns the running cluster's mount with the same UUID or, if there is none, the mount that now
+   * has the given mount's path.
+   */
   public Optional<LiveMount> findOrSuccessor(NamespacedMount mount)
       throws IOException, InterruptedException {
     Optional<LiveMount> itself = find(mount);
     return itself.isPresent() ? itself : atPathOf(mount);
   }
 
-  /** Returns whether the cluster has a namespace, and the token may use it. */
+  /** Returns whether this namespace exists in the running cluster and the token may use it. */
   public boolean hasNamespace(String namespace) throws IOException, InterruptedException {
     return !list(namespace).isEmpty();
   }
 
-  /** A namespace that was deleted and created again has built-in mounts with new UUIDs. */
+  /**
+   * Returns whether a namespace in the running cluster is the same one as in the snapshot, and not
+   * a recreated one with the same name. A recreated namespace has built-in mounts with new UUIDs.
+   */
   public boolean isOriginalNamespace(SnapshotMounts older, String namespace)
       throws IOException, InterruptedException {
     return namespace.isEmpty()
@@ -84,7 +94,10 @@ public final class LiveMounts {
             .anyMatch(mount -> mount.entry().isPermanent());
   }
 
-  /** Returns whether the cluster has an auth method, or the token can't tell. */
+  /**
+   * Returns whether this auth method may still exist in the running cluster: either it was found,
+   * or the token can't list all auth methods of its namespace.
+   */
   public boolean mayHave(NamespacedMount method) throws IOException, InterruptedException {
     return find(method).isPresent() || !seesAuthMethods(method.namespace());
   }

@@ -24,10 +24,13 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 
-/** A KV secret in the live cluster, as it was when this object was created. */
+/**
+ * A KV secret in the running cluster, which can be compared with a snapshot's secret and
+ * overwritten. Its metadata is read once, when this object is created.
+ */
 public final class LiveSecret {
 
-  /** The settings of a new secret. */
+  /** The default metadata settings that KV v2 gives a new secret. */
   private static final JsonObject NEW_METADATA =
       Json.of(
           "max_versions",
@@ -50,10 +53,11 @@ public final class LiveSecret {
   private final SecretVersions versions;
 
   /**
-   * Reads the secret's settings and versions if it is in KV v2.
+   * Reads the secret's metadata from the running cluster if the engine is KV v2.
    *
-   * @param name the secret's path below the engine
-   * @param engineConfig the live engine's settings that limit versions
+   * @param name the secret's path, relative to the engine
+   * @param engineConfig the engine's current configuration, for its version limits. Empty if
+   *     unknown
    */
   public LiveSecret(LiveMount engine, String name, JsonObject engineConfig)
       throws IOException, InterruptedException {
@@ -65,10 +69,12 @@ public final class LiveSecret {
   }
 
   /**
-   * Compares the live secret with a secret of the snapshot.
+   * Compares this secret with a secret from the snapshot.
    *
-   * @param named whether the user named this secret
-   * @param prefersUndelete whether to undelete the current version if it is the wanted one
+   * @param named whether the user specified this secret's exact path, rather than a prefix. If so,
+   *     the result has more detailed notes
+   * @param prefersUndelete whether to undelete the current version, instead of writing a new one,
+   *     if it is the snapshot's version and has been soft-deleted
    */
   public LiveComparison compare(KvSecret wanted, boolean named, boolean prefersUndelete)
       throws IOException, InterruptedException {
@@ -84,7 +90,8 @@ public final class LiveSecret {
     if (hasMetadata()) {
       difference = difference.seeing(List.of(settings.seen(), versions.current()));
     }
-    // Version numbers are comparable only if the live secret is the one from the snapshot.
+    // Report destroyed older versions only if the live secret's history contains the snapshot's
+    // version. Otherwise, the version numbers of the two secrets are unrelated.
     List<Long> destroyed = versionOf(wanted).map(versions::destroyedBefore).orElse(List.of());
     if (named && !destroyed.isEmpty()) {
       difference =
@@ -93,7 +100,10 @@ public final class LiveSecret {
     return new LiveComparison(difference, undeletes ? this::undelete : () -> write(wanted, value));
   }
 
-  /** With delete_version_after, Vault would delete the version again. */
+  /**
+   * Returns whether the current version is soft-deleted and the token may undelete it. Returns
+   * false if {@code delete_version_after} applies, because Vault would delete the version again.
+   */
   boolean canUndelete() throws IOException, InterruptedException {
     if (!versions.isDeleted(versions.current())
         || versions.isDestroyed(versions.current())
@@ -127,8 +137,8 @@ public final class LiveSecret {
   }
 
   /**
-   * Compares the live secret with a secret that has settings, but never had a version. A current
-   * value stays.
+   * Compares this secret with a snapshot's secret that has metadata but never had a version. Only
+   * the settings are recovered, so any current value is kept.
    */
   public LiveComparison compareWithoutValue(JsonObject settings) {
     List<Note> warning = limitsWith(settings).destruction(versions.count()).stream().toList();
@@ -139,15 +149,17 @@ public final class LiveSecret {
         () -> write(settings, Optional.empty()));
   }
 
-  /** Returns whether KV v2 has its metadata, even if its newest version is deleted. */
+  /** Returns whether the secret exists in a KV v2 engine, even if its newest version is deleted. */
   public boolean hasMetadata() {
     return metadata.isPresent();
   }
 
   /**
-   * Returns whether the secret's newest version is still the same. A version's value never changes.
+   * Returns whether the secret's newest version is still the given one, and hasn't been deleted or
+   * undeleted since. The values aren't compared, because a version's value never changes.
    *
-   * @param writtenAt an empty text if the secret had no version yet
+   * @param writtenAt the given version's creation time, or an empty string if the secret had no
+   *     version yet
    */
   public boolean isAsAt(long version, String writtenAt, boolean wasReadable) {
     return hasMetadata()
@@ -162,8 +174,8 @@ public final class LiveSecret {
   }
 
   /**
-   * Returns whether the secret has the wanted value, and in KV v2 whether that was written after
-   * version {@code previous}.
+   * Returns whether the secret now has the wanted value. In KV v2, its current version number must
+   * also be higher than {@code previous}.
    */
   public boolean hasNewValue(KvSecret wanted, long previous)
       throws IOException, InterruptedException {
@@ -175,7 +187,10 @@ public final class LiveSecret {
     return compareSettings(settings).state() == State.SAME;
   }
 
-  /** Returns whether Vault got this secret only after the wanted version was written. */
+  /**
+   * Returns whether the live secret was created after the snapshot's version was written, which
+   * means that it was recreated and has a different history.
+   */
   public boolean isCreatedAfter(KvSecret wanted) {
     Optional<Instant> created = metadata.flatMap(LiveSecret::createdTime);
     Optional<Instant> written = wanted.metadata().flatMap(LiveSecret::createdTime);
@@ -183,10 +198,10 @@ public final class LiveSecret {
   }
 
   /**
-   * Returns the warning for a secret that was written several times after the wanted version.
+   * Returns a warning if the live secret was written more than once after the snapshot's version.
    *
-   * @param isSameMount whether the version comes from this mount, so that the numbers are
-   *     comparable
+   * @param isSameMount whether the snapshot's version comes from this same mount, so that the
+   *     version numbers are comparable
    */
   public List<Note> writesSince(KvSecret wanted, boolean isSameMount) {
     if (isCreatedAfter(wanted)) {
@@ -252,8 +267,8 @@ public final class LiveSecret {
   }
 
   /**
-   * Returns when Vault will delete the current version, if the snapshot's version had no deletion
-   * time.
+   * Returns the deletion time of the live secret's current version, if it has one although the
+   * snapshot's version had none.
    */
   private Optional<Instant> unwantedEnd(KvSecret wanted) {
     boolean hadEnd =
@@ -266,7 +281,10 @@ public final class LiveSecret {
         : versions.deletionTime(versions.current());
   }
 
-  /** A secret of KV v1 has no settings, so the current ones stay. */
+  /**
+   * Returns the version limits that apply if the secret gets these settings. Empty settings, such
+   * as those of a secret from KV v1, leave the current ones in effect.
+   */
   private SecretLimits limitsWith(JsonObject wanted) {
     JsonObject current = metadata.orElse(NEW_METADATA);
     return new SecretLimits(current, wanted.isEmpty() ? current : wanted, engineConfig);
@@ -284,8 +302,9 @@ public final class LiveSecret {
     if (!versionOf(wanted).filter(versions::isReadable).equals(Optional.of(versions.current()))) {
       return readCurrentData();
     }
-    // A version never changes, but its data can be gone. A token that can't read the data has only
-    // the metadata to go by.
+    // The current version is the snapshot's version, so it has the wanted value, unless its data
+    // has been lost. If the token may not read the data, trust the metadata and assume that it is
+    // there.
     boolean hasData = Task.unlessRefused(() -> readCurrentData().isPresent()).orElse(true);
     return hasData ? Optional.of(wanted.value()) : Optional.empty();
   }
@@ -295,8 +314,9 @@ public final class LiveSecret {
   }
 
   /**
-   * 'kv metadata delete' deletes the versions' data first. If it is cancelled, the metadata still
-   * lists them, and reading one gives status 500.
+   * Runs a read of a secret version, and returns empty if the version's data is missing. This
+   * happens when {@code vault kv metadata delete} is interrupted: it deletes the data first, so the
+   * metadata still lists the versions, and reading one fails with status 500.
    */
   static Optional<JsonObject> unlessDataIsLost(Task<Optional<JsonObject>> read)
       throws IOException, InterruptedException {
@@ -310,7 +330,10 @@ public final class LiveSecret {
     }
   }
 
-  /** Returns the number of the wanted version if Vault has or had the same one. */
+  /**
+   * Returns the number of the snapshot's version, if the live secret's metadata lists a version
+   * with the same number and creation time. That version may be deleted or destroyed.
+   */
   private Optional<Long> versionOf(KvSecret wanted) {
     return wanted
         .metadata()
@@ -325,12 +348,18 @@ public final class LiveSecret {
     return value.isPresent() && isSame(value.get(), wanted.value());
   }
 
-  /** KV v2 rounds large numbers in its answers. KV v1 returns them as they are. */
+  /**
+   * Compares two secret values. KV v2 rounds large numbers in its responses, so the comparison
+   * tolerates rounding. KV v1 returns numbers unchanged, so they must match exactly.
+   */
   private boolean isSame(JsonElement live, JsonElement wanted) {
     return engine.isVersioned() ? live.equals(wanted) : Json.isIdentical(live, wanted);
   }
 
-  /** A secret of KV v1 has no settings, so the current ones stay. */
+  /**
+   * Compares the wanted metadata settings with the live secret's. Empty settings, such as those of
+   * a secret from KV v1, count as equal, so that the current ones are kept.
+   */
   private Difference compareSettings(JsonObject wanted) {
     if (wanted.isEmpty()) {
       return Difference.SAME;
@@ -346,8 +375,8 @@ public final class LiveSecret {
    */
   private void write(KvSecret wanted, Optional<JsonElement> comparedValue)
       throws IOException, InterruptedException {
-    // Vault sets a version's deletion time when it is written, so avoiding that deletion takes a
-    // new version.
+    // Write a new version even for an unchanged value if the current version has an unwanted
+    // deletion time, because Vault sets that time when a version is written.
     boolean needsVersion =
         !engine.isVersioned()
             || !hasValue(comparedValue, wanted)
@@ -357,10 +386,11 @@ public final class LiveSecret {
   }
 
   /**
-   * Writes the settings if they differ, and then the value.
+   * Writes the secret's metadata settings if they differ, and then its value.
    *
-   * @param value becomes the newest version. In KV v2, check-and-set fails if another version was
-   *     written since the read
+   * @param value the value to write as the newest version, or empty to write only the settings. In
+   *     KV v2, check-and-set fails if another version was written since this object read the
+   *     metadata
    */
   public void write(JsonObject settings, Optional<KvSecret> value)
       throws IOException, InterruptedException {
@@ -369,15 +399,16 @@ public final class LiveSecret {
       engine.api().write(engine.path() + name, data, data);
       return;
     }
-    // The settings come first, because they limit how long the new version stays.
+    // Write the settings first, because their limits determine how long the new version is kept.
     Optional<VaultException> refused = Optional.empty();
     try {
       if (!hasSettings(settings) || (metadata.isEmpty() && value.isEmpty())) {
         writeSettings(settings);
       }
     } catch (VaultException.PermissionDenied failure) {
-      // A restricted token can still recover the value, unless the wrong limits would then apply.
-      // Without metadata, there is no history for max_versions to destroy.
+      // If the token may not write the settings, still recover the value, unless it would then be
+      // subject to the wrong version limits. max_versions doesn't matter for a secret that doesn't
+      // exist yet, because there are no older versions to destroy.
       List<FieldDiff> risky =
           compareSettings(settings).fields().stream()
               .filter(field -> hasMetadata() || !field.name().equals("max_versions"))

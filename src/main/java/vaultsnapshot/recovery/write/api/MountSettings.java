@@ -23,9 +23,15 @@ import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.Upgrades;
 import vaultsnapshot.recovery.snapshot.products.StoredFields;
 
-/** The settings of a mount that {@code vault secrets tune} changes. */
+/**
+ * Compares and writes the settings of a mount that {@code vault secrets tune} or {@code vault auth
+ * tune} changes.
+ */
 public final class MountSettings {
-  /** The fields of the mount table that are written, or that the server computes. */
+  /**
+   * The fields of a mount table entry that are either recovered or computed by the server. Any
+   * other field is reported as unsupported.
+   */
   private static final Set<String> KNOWN =
       Set.of(
           "table",
@@ -55,7 +61,10 @@ public final class MountSettings {
 
   private MountSettings() {}
 
-  /** Returns the item for the path of a mount itself. */
+  /**
+   * Returns the item that represents a mount itself, under the mount's own path. Recovering the
+   * item tunes the live mount to the snapshot's settings.
+   */
   public static ApiItem ofMount(Mount stored, LiveMount live) {
     return new ApiItem(
         "",
@@ -69,7 +78,10 @@ public final class MountSettings {
                     StoredFields.otherThan(KNOWN, stored.description()))));
   }
 
-  /** Returns the item below {@code sys/} that {@code diff} shows for a mount's settings. */
+  /**
+   * Returns the item that represents a mount's settings under their path in {@code sys/}, such as
+   * {@code sys/mounts/kv/tune}. That is the path under which {@code diff} lists them.
+   */
   public static ApiItem ofTuning(NamespacedMount mount, DataApi api) {
     return new ApiItem(
         nameOf(mount.entry().path()),
@@ -104,7 +116,10 @@ public final class MountSettings {
                 "Nothing is mounted at %s. Recover that mount first.".formatted(path)));
   }
 
-  /** Compares stored settings with those of a mount that exists. */
+  /**
+   * Compares a mount's settings in the snapshot with those of an existing mount in the running
+   * cluster.
+   */
   static LiveComparison compare(Mount stored, LiveMount mount)
       throws IOException, InterruptedException {
     return compare(stored, mount, State.LOSES_VALUE);
@@ -119,7 +134,7 @@ public final class MountSettings {
             .orElse(Optional.empty());
     JsonObject live = settingsOf(mount, exact, wanted);
     Fields fields = Fields.ofApi().withDefaults(Json.of("token_type", TOKEN_TYPES.getFirst()));
-    // These settings can only be set when a mount is enabled.
+    // Don't compare these settings, because they can only be set when a mount is enabled.
     fields.ignores("force_no_cache plugin_name");
     JsonItem item = new JsonItem(wanted, fields).omitting(wanted.keySet());
     return new LiveComparison(
@@ -128,7 +143,7 @@ public final class MountSettings {
         () -> mount.api().write("sys/" + nameOf(mount.path()), body(item.changesTo(live), live)));
   }
 
-  /** Returns the stored settings as the API shows them. */
+  /** Converts a mount's settings from their stored format to the format of API responses. */
   private static JsonObject wanted(Mount mount) {
     JsonObject settings =
         new Mount(mount.table(), Upgrades.withOwnHeader(mount.description())).settings();
@@ -150,14 +165,19 @@ public final class MountSettings {
   }
 
   /**
-   * @param exact the mount's entry in {@code sys/}, if the token may read that
+   * Returns the current settings of a mount in the running cluster.
+   *
+   * @param exact the mount's entry from {@code sys/mounts} or {@code sys/auth}, or empty if the
+   *     token may not read it. The less precise entry from {@code sys/internal/ui/mounts} is then
+   *     used
    */
   private static JsonObject settingsOf(
       LiveMount mount, Optional<JsonObject> exact, JsonObject wanted) {
     JsonObject description = Upgrades.withOwnHeader(exact.orElse(mount.description()));
     JsonObject settings = Json.objectOrEmpty(description, "config").deepCopy();
     if (exact.isEmpty()) {
-      // In sys/internal/ui/mounts, HashiCorp Vault shows the server's default for an unset TTL.
+      // Ignore the TTLs that the snapshot's mount doesn't set. In sys/internal/ui/mounts, HashiCorp
+      // Vault shows the server's default for an unset TTL, which would look like a difference.
       LIFETIMES.stream().filter(name -> !wanted.has(name)).forEach(settings::remove);
     }
     settings.asMap().remove("token_type", new JsonPrimitive("default"));
@@ -165,8 +185,8 @@ public final class MountSettings {
   }
 
   /**
-   * Adds the mount's options, description and plugin version. Its KV version is left out, because
-   * that can't be reverted.
+   * Adds the mount's options, description and plugin version to {@code settings}. The option for
+   * the KV version is left out, because an upgrade to KV v2 can't be reverted.
    */
   private static JsonObject withOtherSettings(JsonObject settings, JsonObject description) {
     JsonObject options = Json.objectOrEmpty(description, "options").deepCopy();
@@ -181,13 +201,17 @@ public final class MountSettings {
     return settings;
   }
 
-  /** The API takes some settings in another form than it shows them. */
+  /**
+   * Converts changed settings into the body of a tune request. For some settings, requests use
+   * different names or values than responses.
+   */
   private static JsonObject body(JsonObject changes, JsonObject live) {
     for (String name : LIFETIMES) {
       changes.asMap().replace(name, new JsonPrimitive(0), new JsonPrimitive("system"));
     }
     if (changes.get("options") instanceof JsonObject options) {
-      // The server keeps the options that aren't sent, and removes empty ones.
+      // Send an empty string for each option that must be removed. The server keeps the options
+      // that aren't sent, and removes empty ones.
       Json.objectOrEmpty(live, "options")
           .keySet()
           .forEach(name -> options.asMap().putIfAbsent(name, new JsonPrimitive("")));

@@ -15,14 +15,19 @@ import vaultsnapshot.recovery.apply.PolicySources;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 
 /**
- * Where the command's own token gets its rights from.
+ * The Vault token that the CLI itself uses, and the entity and groups from which it gets its
+ * policies.
  *
- * @param groups the IDs of its entity's groups, or empty if the token may not read them
+ * @param groups the IDs of the groups of the token's entity, or empty if the token has no entity or
+ *     may not read it
  */
 public record OwnAccess(TokenStatus token, Optional<List<String>> groups) {
   public static final OwnAccess NONE = new OwnAccess(TokenStatus.UNKNOWN, Optional.empty());
 
-  /** Returns {@link #NONE} for a root token, whose rights no write can change. */
+  /**
+   * Looks up the CLI's own token and its groups. Returns {@link #NONE} for a root token, because no
+   * write can change its permissions.
+   */
   public static OwnAccess read(DataApi api) throws IOException, InterruptedException {
     TokenStatus token = api.ownToken();
     if (token.isRoot()) {
@@ -53,7 +58,11 @@ public record OwnAccess(TokenStatus token, Optional<List<String>> groups) {
     return id.equals(entityId()) || groups.orElse(List.of()).contains(id);
   }
 
-  /** If the token's groups are unknown, a group counts if the token has all of its policies. */
+  /**
+   * Returns whether this is the token's entity or may be one of its groups. If the token's groups
+   * are unknown, a group is assumed to be one of them if it has policies and the token has all of
+   * them.
+   */
   public boolean mayInclude(Identity current) {
     if (groups.isPresent() || current.isEntity()) {
       return includes(current.id());
@@ -62,7 +71,10 @@ public record OwnAccess(TokenStatus token, Optional<List<String>> groups) {
         && Policies.onlyIn(current.policies(), token.identityPolicies()).isEmpty();
   }
 
-  /** Reads the policies and parents of the token's entity and groups, as far as it may. */
+  /**
+   * Reads the policies and direct parent groups of the token's entity and of each of its groups.
+   * Entities and groups that the token may not read are omitted.
+   */
   public PolicySources readSources(DataApi api) throws IOException, InterruptedException {
     Map<String, Set<String>> policies = new HashMap<>();
     Map<String, Set<String>> parents = new HashMap<>();

@@ -17,25 +17,30 @@ import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 
-/** The roles and settings of a PKI engine in the form of the API. */
+/**
+ * Converts a PKI engine's stored roles and settings to the API's format, and compares them with the
+ * running cluster.
+ */
 public final class PkiComparer {
   public static final String ISSUER = "issuer_ref";
 
   private static final String NETWORKS = "allowed_ip_sans_cidr";
 
-  /** The API's names of stored fields. */
+  /**
+   * The API names of the role fields that are stored under a different name, by their stored name.
+   */
   private static final Map<String, String> NAMES =
       Map.of("extended_key_usage_list", "ext_key_usage", "issuer", ISSUER);
 
   /**
-   * Stored fields that aren't sent: the legacy TTL fields, and one whose default only Vault
-   * Enterprise can change.
+   * Matches the stored role fields that aren't sent to the API: the legacy TTL fields, and {@code
+   * no_store_metadata}, whose default only Vault Enterprise can change.
    */
   private static final String NOT_SHOWN = "(max_)?ttl|no_store_metadata";
 
   /**
-   * The defaults for fields that a role from an older version or the other product lacks. They
-   * match how that role behaved.
+   * The values to assume for fields that a role lacks because an older server version or a
+   * different product (Vault or OpenBao) wrote it. They match how the role behaved on that server.
    */
   private static final JsonObject DEFAULTS =
       Json.of(
@@ -52,13 +57,19 @@ public final class PkiComparer {
           "not_before_bound",
           "permit");
 
-  /** The names of settings in the API and in the storage. */
+  /**
+   * Maps the API path of each group of PKI settings to its storage key. Both are relative to the
+   * mount.
+   */
   public static final Map<String, String> SETTINGS =
       Map.of("config/cluster", "config/cluster", "config/crl", "config/crl", "config/urls", "urls");
 
   private PkiComparer() {}
 
-  /** Compares a role or settings in their own engine, where each CA has the same name and ID. */
+  /**
+   * Compares a stored PKI role or group of settings with the same engine in the running cluster.
+   * Because it is the same engine, references to issuers by name or ID need no translation.
+   */
   static LiveComparison compare(LiveMount live, String name, JsonObject stored)
       throws IOException, InterruptedException {
     if (SETTINGS.containsKey(name)) {
@@ -70,12 +81,12 @@ public final class PkiComparer {
         () -> live.write(name, role));
   }
 
-  /** Returns stored settings in the form of the API. */
+  /** Converts stored PKI settings to the API's format. */
   public static JsonObject settingsOf(JsonObject storedSettings) {
     JsonObject settings = storedSettings.deepCopy();
-    // Vault stores unset URLs as empty strings, but rejects those in a request.
+    // Omit empty strings. Vault stores unset URLs that way, but rejects them in a request.
     settings.asMap().values().removeIf(new JsonPrimitive("")::equals);
-    // The server computes this field.
+    // Don't send the version, because the server computes it.
     settings.remove("version");
     return settings;
   }
@@ -86,9 +97,13 @@ public final class PkiComparer {
     return new JsonItem(wanted, Fields.ofApi().withDefaults(defaults)).asSettings(name, live);
   }
 
-  /** Compares a role. Both have the form of the API. */
+  /**
+   * Compares a role in the running cluster ({@code current}) with the wanted role. Both must be in
+   * the API's format.
+   */
   public static Difference differenceOfRole(JsonObject current, JsonObject role) {
-    // 0 leaves the choice to Vault, which shows it as 256 while the role has no CA.
+    // If the wanted signature_bits is 0, which lets Vault choose, treat a live value of 256 as
+    // equal. Vault shows 0 as 256 while the role has no CA.
     if (!Fields.isSet(role.get("signature_bits"))) {
       current.asMap().replace("signature_bits", new JsonPrimitive(256), new JsonPrimitive(0));
     }
@@ -113,7 +128,8 @@ public final class PkiComparer {
         role.add(NAMES.getOrDefault(name, name.replaceFirst("_list$", "")), stored.get(name));
       }
     }
-    // An upgrade leaves new fields empty in the storage, and the server fills them when it reads.
+    // Remove empty fields that have a default, so that the default applies. A server upgrade leaves
+    // new fields empty in storage, and the server fills them in when it reads the role.
     role.entrySet()
         .removeIf(field ->
             DEFAULTS.has(field.getKey())
@@ -122,7 +138,10 @@ public final class PkiComparer {
     return role;
   }
 
-  /** Go stores a network as its address, and the bytes of its mask. */
+  /**
+   * Converts a stored Go {@code net.IPNet}, which has an address and a Base64-encoded mask, to CIDR
+   * notation.
+   */
   private static String cidr(JsonObject network) {
     byte[] mask = Base64.getDecoder().decode(Json.text(network, "Mask").orElse(""));
     return Json.text(network, "IP").orElse("") + "/" + new BigInteger(1, mask).bitCount();

@@ -35,7 +35,10 @@ public record Policies(LiveMount system, Products products) {
   public static final String FOLDER = "policies/acl/";
   private static final String EXPIRATION = "expiration";
 
-  /** The fields of {@link Stored}, and those that the server computes. */
+  /**
+   * The fields of a stored policy that are either recovered (see {@link Stored}) or computed by the
+   * server. Any other field is reported as unsupported.
+   */
   private static final Set<String> KNOWN =
       Set.of(
           "Raw",
@@ -49,7 +52,10 @@ public record Policies(LiveMount system, Products products) {
           "Type",
           "Modified");
 
-  /** Only OpenBao has the fields after the second. */
+  /**
+   * An ACL policy's storage record. Both products store the policy's text and whether it is a
+   * template. Only OpenBao has the other fields.
+   */
   record Stored(
       @SerializedName("Raw") String text,
       @SerializedName("Templated") Optional<Boolean> templated,
@@ -66,7 +72,10 @@ public record Policies(LiveMount system, Products products) {
     return pathOf(namespace, "").contains(path);
   }
 
-  /** Returns the policies that only the first list has. Vault ignores the case of their names. */
+  /**
+   * Returns the policy names that are in {@code names} but not in {@code others}, in lower case.
+   * Vault ignores the case of policy names.
+   */
   public static Set<String> onlyIn(List<String> names, List<String> others) {
     Set<String> rest = new HashSet<>();
     names.forEach(name -> rest.add(name.toLowerCase(Locale.ROOT)));
@@ -74,7 +83,10 @@ public record Policies(LiveMount system, Products products) {
     return rest;
   }
 
-  /** Returns the steps that write one policy. */
+  /**
+   * Returns the two steps for one ACL policy: a check that it is unchanged since planning, and the
+   * write.
+   */
   public static List<WriteStep> steps(
       String namespace, PlannedChange change, Probe probe, OwnAccess own) {
     String name = change.path().text().substring(pathOf(namespace, "").text().length());
@@ -87,7 +99,10 @@ public record Policies(LiveMount system, Products products) {
                 AccessGain.attaching(Set.of(name))));
   }
 
-  /** Converts stored policies, keyed by name, into items. */
+  /**
+   * Converts stored ACL policies, keyed by name, into items and passes each to {@code receiver}.
+   * Skips the policies that the server manages itself.
+   */
   public void read(Map<String, JsonObject> policies, Receiver<ApiItem> receiver)
       throws IOException, InterruptedException {
     for (Map.Entry<String, JsonObject> policy : policies.entrySet()) {
@@ -137,7 +152,7 @@ public record Policies(LiveMount system, Products products) {
         policy.allowsWildcards().orElse(false));
   }
 
-  /** Parses a timestamp. Go's zero time, in the year 1, means that it is unset. */
+  /** Parses a timestamp. Returns empty for Go's zero time (in the year 1), which means unset. */
   private static Optional<Instant> time(String text) {
     return Optional.of(text)
         .filter(time -> !time.startsWith("0001"))
@@ -148,19 +163,21 @@ public record Policies(LiveMount system, Products products) {
       throws IOException, InterruptedException {
     Optional<JsonObject> live = system.read(target);
     if (live.isPresent()) {
-      // The server shows the time in its own zone.
+      // Convert the expiration to UTC for the comparison, because the server shows it in its own
+      // time zone.
       Optional<Instant> end = Json.text(live.get(), EXPIRATION).flatMap(Policies::time);
       live.get().addProperty(EXPIRATION, end.map(Instant::toString).orElse(""));
     }
     JsonObject body = wanted.deepCopy();
     if (products.toOpenBao()) {
-      // OpenBao refuses the write if the policy has another version now. -1 means that there is
-      // none.
+      // Use check-and-set, so that OpenBao refuses the write if the policy has changed since this
+      // read. The value -1 requires that the policy doesn't exist.
       Optional<Long> version =
           live.isEmpty() ? Optional.of(-1L) : Json.wholeNumber(live.get(), "version");
       version.ifPresent(number -> body.addProperty("cas", number));
     }
-    // The API replaces all fields of a policy.
+    // Always send the complete policy, not just the changed fields, because a write replaces all
+    // fields.
     LiveComparison comparison =
         new JsonItem(wanted, Fields.ofApi().withDocument("policy").ignores("name version modified"))
             .compare(live, State.LOSES_VALUE, _ -> system.write(target, body));

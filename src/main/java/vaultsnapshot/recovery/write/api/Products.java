@@ -6,9 +6,15 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.snapshot.products.ProductOptions;
 
-/** The product that wrote a snapshot, and that of the live cluster. */
+/**
+ * Whether a snapshot was written by OpenBao or HashiCorp Vault, and which of the two the running
+ * cluster is.
+ */
 public record Products(boolean fromOpenBao, boolean toOpenBao) {
-  /** Names the options of a stored entry that the live cluster lacks. */
+  /**
+   * Returns a note for each option of a stored item that is lost because the running cluster is the
+   * other product (Vault or OpenBao), which doesn't support it.
+   */
   public List<Note> lostOptions(ProductOptions.Place place, JsonObject stored) {
     return fromOpenBao == toOpenBao
         ? List.of()

@@ -19,7 +19,10 @@ import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
-/** Moves a mount through the API, which revokes its leases and tokens. */
+/**
+ * Moves a mount through {@code sys/remount}. The move revokes the mount's leases and the tokens
+ * that it issued.
+ */
 public final class Remount {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -44,8 +47,8 @@ public final class Remount {
       throw new ExplainedException(
           "Vault failed to move the mount. See the active node's log; the usual cause is a lease that can't be revoked.");
     }
-    // The server changes a quota's path only in its memory, and stores the one from before the
-    // move.
+    // Rewrite the mount's quotas so that their new path is persisted. The server updates a quota's
+    // path only in memory, and keeps the path from before the move in storage.
     try {
       Task.unlessRefused(
           () -> repoint(api, RateLimits.read(api.in("")), target.path(), target.path()));
@@ -54,13 +57,14 @@ public final class Remount {
     }
   }
 
-  /** Returns the ID of the migration, or an empty text if it is unknown. */
+  /** Starts the move, and returns its migration ID, or an empty string if the ID is unknown. */
   private static String start(DataApi api, JsonObject paths, NamespacedMount target)
       throws IOException, InterruptedException {
     try {
       return Json.text(api.write("sys/remount", paths), "migration_id").orElse("");
     } catch (VaultException failure) {
-      // If only the response was lost, the quotas must still be written.
+      // If the mount did move and only the response was lost, continue, because its quotas must
+      // still be rewritten.
       if (failure.canRetry()
           && Polling.REAL_TIME.until(StepWriter.STANDBY_DELAY, () -> isAt(api, target))) {
         return "";
@@ -78,7 +82,10 @@ public final class Remount {
                 Printable.shellWord(mount.text())));
   }
 
-  /** Rewrites the quotas under one mount path, so that they apply to another. */
+  /**
+   * Rewrites each rate limit quota whose path starts with {@code from}, replacing that prefix with
+   * {@code to}. Always returns true.
+   */
   public static boolean repoint(DataApi api, RateLimits quotas, FullPath from, FullPath to)
       throws IOException, InterruptedException {
     for (Map.Entry<String, JsonObject> quota : quotas.limits().entrySet()) {
@@ -93,8 +100,9 @@ public final class Remount {
   }
 
   /**
-   * Returns whether the move has finished. Falls back to the mount's path, because old servers move
-   * synchronously, and not every token may read the status.
+   * Returns whether the move has finished, successfully or not. Without a migration status, it
+   * checks whether the mount is at its new path, because old servers move synchronously and not
+   * every token may read the status.
    */
   private static boolean hasEnded(DataApi api, String id, NamespacedMount target)
       throws IOException, InterruptedException {
@@ -107,7 +115,7 @@ public final class Remount {
     return status.isPresent() ? !status.get().equals("in-progress") : isAt(api, target);
   }
 
-  /** Returns whether this very mount has this path. */
+  /** Returns whether the mount with the UUID of {@code target} is now at that mount's path. */
   public static boolean isAt(DataApi api, NamespacedMount target)
       throws IOException, InterruptedException {
     return new LiveMounts(api).isAtItsPath(target);

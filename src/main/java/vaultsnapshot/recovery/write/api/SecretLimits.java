@@ -17,24 +17,32 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
 
 /**
- * The settings that decide which versions of a KV secret survive a write, for both commands. The
- * secret's wanted settings are written before its value.
+ * The {@code max_versions} and {@code delete_version_after} limits that decide which versions of a
+ * KV secret survive a write by {@code recover} or {@code undo}. The secret's wanted settings are
+ * written before its value, so they apply to the new version.
  *
- * @param current the secret's settings now
- * @param wanted the secret's settings after the write
- * @param engine the settings of its engine at the time of the write
+ * @param current the secret's metadata settings in the running cluster
+ * @param wanted the secret's metadata settings after the write
+ * @param engine the KV engine's configuration at the time of the write, or an empty object if it is
+ *     unknown
  */
 public record SecretLimits(JsonObject current, JsonObject wanted, JsonObject engine) {
 
   public static final List<String> NAMES = List.of("delete_version_after", "max_versions");
   private static final long DEFAULT_VERSIONS = 10;
 
-  /** Returns whether these fields of a secret or mount decide which versions survive a write. */
+  /**
+   * Returns whether these changed fields include {@code max_versions} or {@code
+   * delete_version_after}.
+   */
   public static boolean areAmong(List<FieldDiff> fields) {
     return fields.stream().map(FieldDiff::name).anyMatch(NAMES::contains);
   }
 
-  /** Fails if a mount's limits aren't those from which the plan has computed the lost versions. */
+  /**
+   * Fails if a KV engine's version limits have changed since planning, because the plan's warnings
+   * about lost versions are based on them. Passes if the token may not read the limits.
+   */
   public static void requireAsPlanned(LiveMount mount, JsonObject planned)
       throws IOException, InterruptedException {
     JsonObject live = mount.readConfig();
@@ -49,7 +57,10 @@ public record SecretLimits(JsonObject current, JsonObject wanted, JsonObject eng
     return shorterLifetime(wanted, engine).map(SideEffect.DELETED_AFTER::note);
   }
 
-  /** Returns after which time Vault deletes a new version of a secret with these settings. */
+  /**
+   * Returns how long after its creation Vault deletes a new version, or empty if it never does.
+   * This is the shorter of the secret's and the engine's {@code delete_version_after}.
+   */
   public static Optional<Duration> lifetime(JsonObject own, JsonObject engine) {
     return shorterLifetime(own, engine).map(SecretLimits::parse);
   }
@@ -65,14 +76,17 @@ public record SecretLimits(JsonObject current, JsonObject wanted, JsonObject eng
     return Duration.parse("PT" + time);
   }
 
-  /** Returns whether a new version in KV v2 destroys the current one. */
+  /**
+   * Returns whether the secret keeps only one version under its current or its wanted settings, so
+   * that writing a new version destroys the current one.
+   */
   public boolean keepsOneVersion() {
     return limitWith(current) == 1 || limitWith(wanted) == 1;
   }
 
   /**
-   * Returns a warning if the wanted {@code max_versions} is lower than the secret's number of
-   * versions.
+   * Returns a warning if the write changes the effective {@code max_versions} to less than the
+   * number of versions that the secret has.
    */
   public Optional<Note> destruction(int versions) {
     return limitWith(wanted) != limitWith(current) && versions > limitWith(wanted)
@@ -80,9 +94,13 @@ public record SecretLimits(JsonObject current, JsonObject wanted, JsonObject eng
         : Optional.empty();
   }
 
-  /** Names the versions that a new one pushes out of the history, unless they are destroyed. */
+  /**
+   * Returns a note that lists the old versions that {@code max_versions} removes when a new version
+   * is written. Versions that are already destroyed aren't listed.
+   */
   public List<Note> eviction(long currentVersion, int count, LongPredicate isDestroyed) {
-    // If the token can't read the engine's limit, a truncated history reveals it.
+    // If the token can't read the engine's max_versions, infer it: when older versions are already
+    // missing, the number of remaining versions is taken as the limit.
     long limit =
         engine.isEmpty() && count < currentVersion
             ? Math.min(count, limitWith(wanted))
@@ -95,7 +113,10 @@ public record SecretLimits(JsonObject current, JsonObject wanted, JsonObject eng
             .toList());
   }
 
-  /** Returns whether the limit comes from a mount's configuration that couldn't be read. */
+  /**
+   * Returns whether the real {@code max_versions} may be lower than the assumed default, because
+   * the secret sets no limit of its own and the engine's configuration couldn't be read.
+   */
   boolean mayBeLower() {
     return engine.isEmpty() && Json.wholeNumber(wanted, "max_versions").orElse(0L) == 0;
   }
@@ -104,7 +125,10 @@ public record SecretLimits(JsonObject current, JsonObject wanted, JsonObject eng
     return limit(own, engine);
   }
 
-  /** Returns how many versions a secret keeps. Vault takes the higher one of both settings. */
+  /**
+   * Returns how many versions a secret keeps: the higher of the secret's and the engine's {@code
+   * max_versions}, or Vault's default if neither is set.
+   */
   public static long limit(JsonObject own, JsonObject engine) {
     long limit =
         Stream.of(own, engine)
@@ -114,7 +138,7 @@ public record SecretLimits(JsonObject current, JsonObject wanted, JsonObject eng
     return limit == 0 ? DEFAULT_VERSIONS : limit;
   }
 
-  /** Leaves out the cluster's data. */
+  /** Omits the settings, so that data from the cluster can't end up in logs or error messages. */
   @Override
   public String toString() {
     return "limits of a secret";

@@ -13,9 +13,12 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.SideEffect;
 
-/** The versions of a KV v2 secret that the live cluster still has. */
+/**
+ * The versions that a KV v2 secret's metadata lists in the running cluster, including deleted and
+ * destroyed ones.
+ */
 final class SecretVersions {
-  /** Snapshots round their time to whole seconds. */
+  /** The maximum error in a snapshot's time, which is rounded to whole seconds. */
   private static final Duration ROUNDING = Duration.ofMillis(500);
 
   private static final int MAX_TIMES = 3;
@@ -24,7 +27,10 @@ final class SecretVersions {
   private final JsonObject versions;
 
   /**
-   * @param metadata the secret's {@code metadata}, or empty if it has none
+   * Extracts the versions from a secret's metadata.
+   *
+   * @param metadata the response of the secret's metadata endpoint, or empty if the secret doesn't
+   *     exist
    */
   SecretVersions(Optional<JsonObject> metadata) {
     current = metadata.map(all -> all.get("current_version").getAsLong()).orElse(0L);
@@ -43,7 +49,11 @@ final class SecretVersions {
     return versions.size();
   }
 
-  /** Returns the newest version at {@code time}, or nothing if rounding makes it ambiguous. */
+  /**
+   * Returns the version that was the newest at a snapshot's {@code time}. Returns empty if there
+   * was none, or if a version was written so close to that rounded time that the answer is
+   * ambiguous.
+   */
   Optional<Long> newestAt(Instant time) {
     List<Long> certain = writtenBefore(time.minus(ROUNDING));
     return certain.isEmpty() || !certain.equals(writtenBefore(time.plus(ROUNDING)))
@@ -51,14 +61,18 @@ final class SecretVersions {
         : Optional.of(certain.getLast());
   }
 
-  /** Returns whether the version certainly existed at {@code time}. */
+  /**
+   * Returns whether the version was certainly written before a snapshot's {@code time}, allowing
+   * for the rounding of that time.
+   */
   boolean existedAt(long version, Instant time) {
     return writtenBefore(time.minus(ROUNDING)).contains(version);
   }
 
   /**
-   * Returns whether the version was written at exactly this time. Versions of other clusters and
-   * engines have the same numbers, but not the same times.
+   * Returns whether the secret has a version with this number and exactly this creation time. The
+   * number alone doesn't identify a version, because secrets in other clusters and engines use the
+   * same numbers.
    */
   boolean contains(long version, Instant written) {
     return has(version) && createdTime(version).equals(written);
@@ -83,8 +97,9 @@ final class SecretVersions {
   }
 
   /**
-   * Warns if going back to a version reverts more than one write, because one of them can be a
-   * colleague's. Versions that {@code max_versions} has removed count too, but have no time.
+   * Returns a warning if going back to this version reverts more than one write, because one of
+   * those writes may be a colleague's. Versions that {@code max_versions} has removed are counted
+   * too, but the warning can't show their times.
    */
   List<Note> writesAfter(long version) {
     if (current - version < 2) {

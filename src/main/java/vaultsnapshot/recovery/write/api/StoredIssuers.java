@@ -20,8 +20,8 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
 /**
- * Finds the keys without a certificate and the since-revoked CAs in a snapshot, for both the API
- * and the pause.
+ * Checks a snapshot's PKI engines for private keys that have no CA certificate yet, and for CAs
+ * that have been revoked since the snapshot. The checks apply both to API writes and to pauses.
  */
 public final class StoredIssuers {
   private static final Pattern ISSUERS = Pattern.compile("config/issuer/.+");
@@ -29,7 +29,10 @@ public final class StoredIssuers {
 
   private StoredIssuers() {}
 
-  /** Returns whether a PKI engine has a key with this name or ID that belongs to no CA yet. */
+  /**
+   * Returns whether a PKI engine in the snapshot has a private key with this name that no issuer
+   * uses yet. An unnamed key is matched by its ID.
+   */
   public static boolean isPendingKey(SnapshotMounts snapshot, NamespacedMount engine, String name)
       throws IOException {
     Namespace home = snapshot.home(engine);
@@ -42,10 +45,11 @@ public final class StoredIssuers {
   }
 
   /**
-   * Finds the wanted CAs that their parent CA has revoked since the snapshot.
+   * Finds the CAs in a snapshot that their parent CA has revoked in the running cluster since the
+   * snapshot.
    *
-   * @param isWanted gets each CA with its engine
-   * @return the path of the engine that has revoked each
+   * @param isWanted tests whether to check a CA, given its PKI engine and the CA
+   * @return for each revoked CA, the current path of the PKI engine that revoked it
    */
   public static Map<ItemRef, String> findRevoked(
       SnapshotMounts snapshot,
@@ -68,7 +72,8 @@ public final class StoredIssuers {
             }
           });
     }
-    // The engine that has signed a certificate keeps a copy of it.
+    // Look for each CA's parent among all PKI engines. The engine that signed a certificate keeps a
+    // copy of it under certs/.
     List<NamespacedMount> signers = pkiEngines(snapshot.all());
     Set<String> keys = new HashSet<>();
     for (NamespacedMount signer : signers) {

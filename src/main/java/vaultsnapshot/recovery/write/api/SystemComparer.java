@@ -30,7 +30,8 @@ public final class SystemComparer {
     if (name.startsWith(Quotas.FOLDER)) {
       return compareQuota(system, name, stored, Quotas.pathOf(stored));
     }
-    // Only HashiCorp Vault's password policies have entropy_source.
+    // Only HashiCorp Vault's password policies have entropy_source. There, its absence from a
+    // response means unset. In OpenBao, it means unsupported.
     List<String> optional = products.toOpenBao() ? List.of() : List.of("entropy_source");
     return compare(
         system,
@@ -40,15 +41,17 @@ public final class SystemComparer {
   }
 
   /**
-   * Compares a stored quota.
+   * Compares a stored rate limit quota with the running cluster.
    *
-   * @param path the path that the quota should apply to, in the API's form
+   * @param path the Vault path that the quota should apply to, as the API's {@code path} field
+   *     expects it
    */
   public static LiveComparison compareQuota(
       LiveMount system, String name, JsonObject stored, String path)
       throws IOException, InterruptedException {
     Optional<JsonObject> live = system.read(name);
-    // After a move of its mount, Vault shows this default as an empty text.
+    // Treat an empty group_by as the default. Vault shows the default as an empty string after the
+    // quota's mount has been moved.
     live.ifPresent(quota -> quota.asMap().remove("group_by", new JsonPrimitive("")));
     return compare(system, name, rateLimit(stored, path), live);
   }
@@ -74,7 +77,7 @@ public final class SystemComparer {
     for (String field : List.of("interval", "block_interval")) {
       limit.asMap().computeIfPresent(field, (_, time) -> Mount.seconds(time));
     }
-    // Without a value, the server chooses its default.
+    // Omit these fields if they are unset, so that the server applies its defaults.
     for (String field : List.of("group_by", "secondary_rate")) {
       if (!Fields.isSet(limit.get(field))) {
         limit.remove(field);

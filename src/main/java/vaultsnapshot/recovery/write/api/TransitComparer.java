@@ -46,7 +46,10 @@ public final class TransitComparer {
 
   private TransitComparer() {}
 
-  /** Returns the key in a backup, without its archive. */
+  /**
+   * Returns the {@code policy} object of a transit key backup, which holds the key's settings and
+   * versions, but not its archive of older versions.
+   */
   public static JsonObject policyOf(JsonObject backup) {
     return Json.objectOrEmpty(backup, "policy");
   }
@@ -69,7 +72,8 @@ public final class TransitComparer {
       wanted.addProperty(flag, true);
       problems.add(Problem.NEEDS_EXACT.note(flag));
     }
-    // Products.lostOptions reports the fields that the other product lacks.
+    // Compare only the settings that the running server has. Settings that exist in only one of
+    // Vault and OpenBao are reported separately, by Products.lostOptions.
     wanted.keySet().retainAll(live.keySet());
     JsonItem item = new JsonItem(wanted, Fields.ofApi());
     Difference difference = item.differenceTo(live, State.DIFFERENT).failing(problems);
@@ -94,7 +98,8 @@ public final class TransitComparer {
       return false;
     }
     if (!live.has("keys") && !isExternal(live)) {
-      // Vault shows no versions of keys of the type hmac.
+      // Vault lists no versions for keys of type hmac, so identify the key by having Vault verify
+      // an HMAC computed with the snapshot's key material.
       byte[] key = newestKey(policy, "key");
       return key.length > 0 && acceptsHmac(engine, target, policy, key);
     }
@@ -103,19 +108,27 @@ public final class TransitComparer {
     return looksSame && !hasOtherHmacKey(engine, target, policy);
   }
 
-  /** OpenBao shows no creation times for external keys. */
+  /**
+   * Returns whether this is one of OpenBao's external keys. They must be compared differently,
+   * because OpenBao shows no creation times for their versions.
+   */
   private static boolean isExternal(JsonObject key) {
     return Json.text(key, "type").equals(Optional.of("external-key"));
   }
 
-  /** Two keys can be created in the same second, but each version gets a random HMAC key. */
+  /**
+   * Returns whether the live transit key rejects an HMAC computed with the snapshot's HMAC key,
+   * which proves that it is a different key. Creation times can't prove that, because two keys can
+   * be created in the same second, but each key version has a random HMAC key.
+   */
   private static boolean hasOtherHmacKey(LiveMount engine, String target, JsonObject policy)
       throws IOException, InterruptedException {
     byte[] key = newestKey(policy, "hmac_key");
     try {
       return key.length > 0 && !acceptsHmac(engine, target, policy, key);
     } catch (VaultException unknown) {
-      // The token can lack the permission, or that version can be disabled.
+      // An error doesn't prove that the key differs: the token may lack permission to verify, or
+      // the key version may be disabled.
       return false;
     }
   }
@@ -164,8 +177,8 @@ public final class TransitComparer {
   }
 
   /**
-   * Updates a key's settings. OpenBao has separate endpoints for soft deletion and for reverting
-   * it.
+   * Updates a transit key's settings. OpenBao's {@code soft_deleted} flag isn't part of the key's
+   * configuration, and is set and cleared through separate endpoints.
    */
   private static void configure(LiveMount engine, String target, JsonObject changes)
       throws IOException, InterruptedException {
@@ -191,8 +204,8 @@ public final class TransitComparer {
   }
 
   /**
-   * The API shows an asymmetric key's version as an object with a timestamp, and any other as epoch
-   * seconds.
+   * Returns a key version's creation time in epoch seconds. The API shows a version of an
+   * asymmetric key as an object with a timestamp, and any other version as just the epoch seconds.
    */
   private static long createdAt(JsonElement version) {
     return version instanceof JsonObject key

@@ -12,13 +12,16 @@ import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
-/** OpenBao's workflows. */
+/** Compares and writes workflows, which only OpenBao has, under {@code sys/workflows}. */
 public record Workflows(LiveMount system, Products products) {
   public static final String FOLDER = "workflows/manage/";
 
   private static final String VERSION = "version";
 
-  /** The API uses the stored field names, and a write replaces all fields. */
+  /**
+   * Compares a stored workflow with the running cluster. The record needs no conversion, because
+   * the API uses the stored field names and a write replaces all fields.
+   */
   LiveComparison compare(String target, JsonObject stored)
       throws IOException, InterruptedException {
     if (!products.toOpenBao()) {
@@ -28,8 +31,8 @@ public record Workflows(LiveMount system, Products products) {
     JsonObject wanted = stored.deepCopy();
     wanted.remove(VERSION);
     JsonObject body = wanted.deepCopy();
-    // OpenBao refuses the write if the workflow has another version now. -1 means that there is
-    // none.
+    // Use check-and-set, so that OpenBao refuses the write if the workflow has changed since this
+    // read. The value -1 requires that the workflow doesn't exist.
     body.addProperty("cas", live.flatMap(now -> Json.wholeNumber(now, VERSION)).orElse(-1L));
     LiveComparison comparison =
         new JsonItem(wanted, Fields.ofApi().ignores("path " + VERSION))

@@ -20,10 +20,10 @@ import vaultsnapshot.recovery.write.api.Policies;
  */
 record GroupAncestry(Set<String> groups, Set<String> policies) {
   /**
-   * Follows the group's parents.
+   * Collects a group's ancestors and their policies by following the parent groups.
    *
-   * @param states returns the versions of a group that count, such as before and after the run, by
-   *     ID
+   * @param states returns all states of a group to consider, given its ID, for example its states
+   *     before and after the run. The result is their union
    */
   static GroupAncestry of(String group, Function<String, Stream<Identity>> states) {
     Set<String> groups = new HashSet<>();

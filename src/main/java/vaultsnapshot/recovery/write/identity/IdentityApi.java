@@ -12,7 +12,8 @@ interface IdentityApi {
   /**
    * Reads an entity or a group.
    *
-   * @param path such as {@code group/name/dev} or {@code entity/id/ID}
+   * @param path the path relative to the mount, such as {@code group/name/dev} or {@code
+   *     entity/id/ID}
    */
   Optional<JsonObject> read(String path) throws IOException, InterruptedException;
 
@@ -28,7 +29,9 @@ interface IdentityApi {
 
   void delete(String path) throws IOException, InterruptedException;
 
-  /** The mount of a running cluster. */
+  /**
+   * The implementation that sends requests to an {@code identity/} mount of the running cluster.
+   */
   record Live(Task<LiveMount> mount) implements IdentityApi {
     @Override
     public Optional<JsonObject> read(String path) throws IOException, InterruptedException {

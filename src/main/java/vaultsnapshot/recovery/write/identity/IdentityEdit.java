@@ -16,18 +16,23 @@ import vaultsnapshot.recovery.write.api.Policies;
 /**
  * A change to one entity or group, which is written through the API.
  *
- * @param expected the current state, or empty if the identity must be created
+ * @param expected the entity or group as the plan saw it in the running cluster, or empty if it
+ *     must be created
  */
 record IdentityEdit(Optional<Identity> expected, Identity wanted) {
   static final Fields RULES = Fields.ofApi().shows("policies aliases");
 
-  /** The fields that a write replaces. Memberships are added and removed one by one. */
+  /**
+   * The fields whose whole value is compared and reverted. Memberships aren't among them, because
+   * they are added and removed individually.
+   */
   static final List<String> REPLACED =
       List.of("name", "disabled", "policies", "metadata", "aliases", "custom_metadata");
 
   /**
-   * Converts a write of the merge. An identity that the merge would remove only loses its aliases
-   * and memberships, because the API can't show everything that depends on an entity.
+   * Converts a write that the merge wants into an edit. If the merge wants to delete an entity or
+   * group, the edit only removes its aliases and memberships, because the API can't show everything
+   * that depends on an entity.
    */
   static IdentityEdit of(Revert.EntityOrGroup write) {
     return new IdentityEdit(
@@ -69,7 +74,10 @@ record IdentityEdit(Optional<Identity> expected, Identity wanted) {
     return !lostPolicies().isEmpty();
   }
 
-  /** Returns the lost policies that must be detached before their text changes. */
+  /**
+   * Returns the policies that this entity or group loses and whose text the run also rewrites. They
+   * must be detached before their text changes.
+   */
   Set<String> detached(Predicate<String> isRewritten) {
     return lostPolicies().stream().filter(isRewritten).collect(Collectors.toSet());
   }

@@ -24,8 +24,8 @@ import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 
 /**
- * The requests for the entities and groups of one namespace. A recreated identity gets a new ID,
- * which all later requests use.
+ * Sends the API requests that write the entities and groups of one namespace. A recreated entity or
+ * group gets a new ID, which this class substitutes in all later requests.
  */
 final class IdentityRequests {
   private static final String ENTITIES = "member_entity_ids";
@@ -35,7 +35,10 @@ final class IdentityRequests {
   /** The new IDs of recreated entities and groups, by their old IDs. */
   private final Map<String, String> newIds = new HashMap<>();
 
-  /** The settings that earlier steps have written, by ID. */
+  /**
+   * The settings that each entity or group is expected to have after the steps that have run so
+   * far, by its ID.
+   */
   private final Map<String, JsonObject> interim = new HashMap<>();
 
   IdentityRequests(IdentityApi api) {
@@ -44,11 +47,13 @@ final class IdentityRequests {
 
   /** Checks that an entity or group is still as the plan saw it. */
   Probe.Reading check(IdentityEdit edit) throws IOException, InterruptedException {
-    // Taking an alias from an entity that was disabled meanwhile would let its user in.
+    // If aliases change, check all fields, not just the changed ones. The entity may have been
+    // disabled since planning, and taking away its alias would let that user log in again.
     List<String> fields =
         edit.changedFields().contains("aliases") ? IdentityEdit.REPLACED : edit.changedFields();
-    // This check can be delayed until the operator regains a right. By then, an earlier step may
-    // have changed the operator's group.
+    // Expect the settings that earlier steps have written. This check can be deferred until the
+    // operator regains a permission, and by then the run itself may have changed the operator's
+    // group.
     JsonObject expected = edit.expectedFields();
     expected.asMap().putAll(interim.getOrDefault(edit.id(), Json.of()).asMap());
     return edit.expected().isEmpty() || has(read(edit), fields, expected)
@@ -57,9 +62,11 @@ final class IdentityRequests {
   }
 
   /**
-   * Returns a probe that creates an entity or group, without aliases and memberships.
+   * Returns a probe that creates an entity or group if it is missing, without its aliases and
+   * memberships, and then verifies the result.
    *
-   * @param onCreated receives the new identity's path below the mount, as soon as it may exist
+   * @param onCreated receives the path of the new entity or group, relative to the mount, as soon
+   *     as it may exist: by name before the request, and by ID once it has been read back
    */
   Probe creation(IdentityEdit edit, Consumer<String> onCreated) {
     Identity wanted = edit.wanted();
@@ -111,7 +118,11 @@ final class IdentityRequests {
     return path.isEmpty() ? Probe.DONE : new Probe.Pending(() -> api.delete(path.get()));
   }
 
-  /** Creates or updates an alias, or moves it from its current owner {@code from}. */
+  /**
+   * Returns the write that gives an entity or group this alias, unless it already has it.
+   *
+   * @param from the entity or group that has the alias now, if the alias must be moved
+   */
   Probe.Reading putAlias(IdentityEdit edit, Alias alias, Optional<IdentityEdit> from)
       throws IOException, InterruptedException {
     Identity owner = read(edit);
@@ -140,7 +151,10 @@ final class IdentityRequests {
     return new Probe.Pending(() -> api.write(path, body, Json.of("name", alias.name())));
   }
 
-  /** Adds or removes members of one group. The API takes only the whole list. */
+  /**
+   * Returns the write that adds members to one group if {@code gained}, and otherwise removes them.
+   * The API only accepts the complete member list, so the current list is read first.
+   */
   Probe.Reading members(List<Membership> links, boolean gained)
       throws IOException, InterruptedException {
     JsonObject live = read("group", links.getFirst().group());
@@ -163,9 +177,9 @@ final class IdentityRequests {
   }
 
   /**
-   * Writes an identity, and retries without deleted members if Vault refuses. After entities are
-   * merged, Vault can keep a deleted entity in a group, and then refuses every write that leaves it
-   * there.
+   * Updates an entity or group. If Vault refuses, retries without the member entities that no
+   * longer exist. After entities are merged, Vault can keep a deleted entity in a group, and then
+   * refuses every write that leaves it there.
    */
   private void update(String path, JsonObject body) throws IOException, InterruptedException {
     try {
@@ -195,7 +209,8 @@ final class IdentityRequests {
     String path = kind + "/id/" + newIds.getOrDefault(oldId, oldId);
     Optional<JsonObject> found = api.read(path);
     if (found.isEmpty() && newIds.containsKey(oldId)) {
-      // A load balancer may have chosen a standby that doesn't have the new identity yet.
+      // Wait and retry once, because a load balancer may have chosen a standby that doesn't have
+      // the new entity or group yet.
       Thread.sleep(StepWriter.STANDBY_DELAY);
       found = api.read(path);
     }

@@ -36,7 +36,8 @@ import vaultsnapshot.recovery.write.api.OwnAccess;
 import vaultsnapshot.recovery.write.api.Policies;
 
 /**
- * Splits the entities and groups of a namespace into single requests, each in its {@link Phase}.
+ * Splits the changes to a namespace's entities and groups into single API requests, and assigns
+ * each request to a {@link Phase}, which determines the order of the writes.
  */
 public final class IdentitySteps {
   private final NamespacedMount mount;
@@ -49,10 +50,14 @@ public final class IdentitySteps {
   private final List<WriteStep> steps = new ArrayList<>();
 
   /**
-   * @param current includes the groups whose members change, and all groups above them
-   * @param changes the plan's changes by identity ID. In {@code recover}, a group that only gains a
-   *     member has no entry, because the member's change shows the membership
-   * @param isWritten whether the run writes the policy at a path
+   * Creates a builder for the steps of one {@code identity/} mount.
+   *
+   * @param current the entities and groups in the running cluster. It must include the groups whose
+   *     members change, and all their ancestors
+   * @param changes the plan's entries for each entity or group, by its ID. In {@code recover}, a
+   *     group that only gains a member has no entry, because the member's entry shows the
+   *     membership
+   * @param isWritten tests whether the run writes the ACL policy at a Vault path
    */
   public IdentitySteps(
       NamespacedMount mount,
@@ -114,7 +119,10 @@ public final class IdentitySteps {
     }
   }
 
-  /** Gives a temporary name to each identity whose current name another identity will get. */
+  /**
+   * Adds steps that give a temporary name to each entity or group whose current name another one is
+   * about to get, because names must be unique.
+   */
   private void addTemporaryNames() {
     Map<String, IdentityEdit> takers = new HashMap<>();
     edits.values().forEach(edit -> takers.put(edit.wanted().nameKey(), edit));
@@ -151,8 +159,8 @@ public final class IdentitySteps {
   private void addSettings(IdentityEdit edit) {
     JsonObject settings = edit.changedSettings();
     if (settings.has("disabled")) {
-      // The merge counts "disabled" and "name" as one field. If only one of them were written, a
-      // second run would report a conflict.
+      // Write "disabled" and "name" in the same request. The merge treats them as one field, so if
+      // the run stopped after writing only one of them, a second run would report a conflict.
       JsonObject both =
           Json.of(
               "disabled",
@@ -169,7 +177,8 @@ public final class IdentitySteps {
     if (!attachedFirst.isEmpty()) {
       addAttachment(edit, attachedFirst);
     } else if (own.swapsAtOnce(edit, settings.has("name"))) {
-      // The rename comes later, because another identity may still have the name.
+      // Postpone the rename to a later phase, because another entity or group may still have the
+      // name.
       JsonObject name = Json.of("name", Optional.ofNullable(settings.remove("name")));
       addFinalSettings(Phase.OWN_GROUPS, edit, settings, detached);
       addFinalSettings(Phase.IDENTITIES, edit, name, Set.of());
@@ -204,7 +213,10 @@ public final class IdentitySteps {
   }
 
   /**
-   * @param detached the policies that may only be rewritten after this step
+   * Adds the step that writes the final values of an entity's or group's settings.
+   *
+   * @param detached the policies that this step detaches, and whose text may only be rewritten
+   *     after it
    */
   private void addFinalSettings(
       Phase phase, IdentityEdit edit, JsonObject settings, Set<String> detached) {
@@ -215,7 +227,9 @@ public final class IdentitySteps {
     Set<String> lost = settings.has("policies") ? edit.lostPolicies() : Set.of();
     // A new name or metadata can take access away, because policy templates can use both.
     boolean takesAway = !lost.isEmpty() || settings.has("name") || settings.has("metadata");
-    // A returning member must not get the policies that the group loses.
+    // If this step is delayed to protect the operator's access, two things must wait for it: adding
+    // members, who would get the policies that the group loses, and rewriting the detached
+    // policies.
     AccessGain mustWait = new AccessGain(lost.isEmpty() ? Set.of() : Set.of(edit.id()), detached);
     steps.add(
         settings(phase, edit, settings)
@@ -260,8 +274,9 @@ public final class IdentitySteps {
   }
 
   /**
-   * Returns the gained or lost memberships, with one list for each group. A lost membership in a
-   * deleted parent is skipped: it can't be removed, and doesn't apply to the recreated parent.
+   * Returns the memberships to add if {@code gained}, and otherwise those to remove, with one list
+   * for each group. The removal of a subgroup from a deleted parent is skipped: it can't be
+   * written, and the stale membership doesn't apply to the recreated parent.
    */
   private Collection<List<Membership>> linksByGroup(boolean gained) {
     return edits.values().stream()
@@ -273,15 +288,16 @@ public final class IdentitySteps {
   }
 
   /**
-   * Removes members from one group. The operator's own membership gets a separate request, so that
-   * only that request is delayed.
+   * Adds the steps that remove members from one group. Removing the operator's own entity or groups
+   * is a separate request, so that it can be delayed without delaying the other removals.
    */
   private void addRemovals(List<Membership> ofGroup) {
     GroupAncestry left =
         GroupAncestry.of(ofGroup.getFirst().group(), id -> current.get(id).stream());
     for (List<Membership> links : split(ofGroup, own::isMember)) {
-      // Until this removal is written, the group must grant nothing more, and a leaving
-      // subgroup must gain no member.
+      // If this removal is delayed to protect the operator's access, two things must wait for it:
+      // writes that make the group grant more, and adding members to a subgroup that is being
+      // removed.
       AccessGain mustWait =
           AccessGain.attaching(Membership.subgroupsIn(links)).widening(left.groupsAndPolicies());
       steps.add(
@@ -292,8 +308,9 @@ public final class IdentitySteps {
   }
 
   /**
-   * Adds members to one group. If the run can cost the operator rights, the operator joins in a
-   * separate request, as early as is safe.
+   * Adds the steps that add members to one group. If the run can take permissions from the
+   * operator, the operator's own entity or groups are added in a separate request, as early as is
+   * safe.
    */
   private void addMembers(List<Membership> ofGroup) {
     GroupAncestry joined = GroupAncestry.of(ofGroup.getFirst().group(), this::statesDuringRun);
@@ -301,8 +318,9 @@ public final class IdentitySteps {
     for (List<Membership> links : split(ofGroup, isUrgent)) {
       boolean isOwn = isUrgent.test(links.getFirst());
       Set<String> subgroups = Membership.subgroupsIn(links);
-      // The operator's own membership doesn't need to wait. Only writes to the operator's current
-      // policies and groups are delayed, and until then those grant the operator nothing new.
+      // Adding only the operator's entity never has to wait for a delayed write. The only delayed
+      // writes are those to the operator's current policies and groups, and until they are made,
+      // those policies and groups grant the operator nothing new.
       boolean isOperatorAlone = isOwn && subgroups.isEmpty();
       AccessGain grants =
           isOperatorAlone
@@ -323,8 +341,9 @@ public final class IdentitySteps {
   }
 
   /**
-   * Returns whether members can join before {@link Phase#IDENTITIES}. That phase must neither
-   * create one of the groups, nor remove a policy that would be new to the joining members.
+   * Returns whether members can safely be added to a group before {@link Phase#IDENTITIES}. They
+   * can't if that phase creates the group or one of its ancestors, or removes a policy from one of
+   * them that the new members don't have yet.
    */
   private boolean canBeJoinedEarly(GroupAncestry joined, boolean isOperatorAlone) {
     return joined.groups().stream()
@@ -342,8 +361,9 @@ public final class IdentitySteps {
   }
 
   /**
-   * Returns the plan's changes that show these memberships. A membership appears on the group that
-   * stores it, and in {@code recover} also on the identity at its other end.
+   * Returns the plan's entries that show these memberships to the user. A membership is shown on
+   * the group whose record stores it, and in {@code recover} also on the member entity or parent
+   * group.
    */
   private List<PlannedChange> changesOf(Collection<Membership> links) {
     return changesOf(

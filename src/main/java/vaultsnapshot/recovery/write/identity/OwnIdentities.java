@@ -13,9 +13,10 @@ import vaultsnapshot.recovery.merge.Membership;
 import vaultsnapshot.recovery.write.api.OwnAccess;
 
 /**
- * Decides which requests the operator's own entity and groups need, so that the operator keeps the
- * rights to finish the run. A policy's name doesn't show whether the run needs it, so the operator
- * gains whatever is safe before losing anything.
+ * Decides which extra or early requests the operator's own entity and groups need, so that the
+ * operator (the user who runs the command) keeps the permissions to finish the run. It is unknown
+ * which policies the run depends on, so the operator gains every policy that is safe to grant
+ * before losing any.
  */
 final class OwnIdentities {
   private final OwnAccess access;
@@ -24,7 +25,9 @@ final class OwnIdentities {
   private final boolean rewritesPolicyOrLeavesGroup;
 
   /**
-   * @param isRewritten whether the run writes the policy with this name
+   * Finds the edits that affect the operator's own entity and groups.
+   *
+   * @param isRewritten tests whether the run writes the ACL policy with a given name
    */
   OwnIdentities(OwnAccess access, Collection<IdentityEdit> edits, Predicate<String> isRewritten) {
     this.access = access;
@@ -41,7 +44,10 @@ final class OwnIdentities {
     return edit.expected().filter(access::mayInclude).isPresent();
   }
 
-  /** Returns whether the member is the operator's entity or one of its groups. */
+  /**
+   * Returns whether the member in this membership is the operator's entity or one of the operator's
+   * groups.
+   */
   boolean isMember(Membership link) {
     return access.includes(link.member());
   }
@@ -51,8 +57,9 @@ final class OwnIdentities {
   }
 
   /**
-   * Returns the policies to attach in an extra request, because the identity's final list of
-   * policies can only be written later.
+   * Returns the policies to attach to the operator's entity or group in an extra, early request,
+   * because its final list of policies can only be written later. The set is empty if no such
+   * request is needed.
    */
   Set<String> attachedFirst(IdentityEdit edit) {
     if (!includes(edit) || mustDetach(edit)) {
@@ -67,8 +74,9 @@ final class OwnIdentities {
   }
 
   /**
-   * Returns whether one early request replaces all policies of an identity. Detaching first could
-   * leave the operator without the right to attach anything.
+   * Returns whether the operator's entity or group gets its final list of policies in one early
+   * request. The usual order, which detaches policies first, could leave the operator without
+   * permission to attach the others.
    */
   boolean swapsAtOnce(IdentityEdit edit, boolean isRenamed) {
     if (!includes(edit) || yieldsToOwnGroup(edit)) {
@@ -79,9 +87,10 @@ final class OwnIdentities {
   }
 
   /**
-   * Returns whether another of the operator's groups gets the early request instead. A policy that
-   * moves between two such groups must be rewritten between their writes, so only one group can be
-   * written in {@link Phase#OWN_GROUPS}.
+   * Returns whether this group must leave the early policy update to another of the operator's
+   * groups. If a policy moves between two such groups, its text must be rewritten after one group
+   * loses it and before the other gains it, so only one of the two can be written in {@link
+   * Phase#OWN_GROUPS}.
    */
   private boolean yieldsToOwnGroup(IdentityEdit edit) {
     for (IdentityEdit other : ownEdits) {
@@ -99,9 +108,9 @@ final class OwnIdentities {
   }
 
   /**
-   * Returns whether the group that loses a moving policy needs the early request more than the
-   * group that gains it. The source must both detach and attach, while the target has nothing to
-   * detach.
+   * Returns whether, when a policy moves between two of the operator's groups, the group that loses
+   * it ({@code source}) gets the early update instead of the group that gains it. That is the case
+   * if the losing group also gains policies, while the gaining group has none to detach.
    */
   private boolean onlySourceSwaps(IdentityEdit source, IdentityEdit target) {
     return gainsPolicies(source) && !mustDetach(target);
@@ -111,7 +120,7 @@ final class OwnIdentities {
     return !edit.gainedPolicies().isEmpty();
   }
 
-  /** Returns whether an identity loses a policy whose text the run rewrites. */
+  /** Returns whether an entity or group loses a policy whose text the run rewrites. */
   private boolean mustDetach(IdentityEdit edit) {
     return !edit.detached(isRewritten).isEmpty();
   }

@@ -1,6 +1,6 @@
 /**
- * Writes entities and groups through the API. {@code IdentitySteps} splits each write into phases,
- * and {@code IdentityRequests} has the requests.
+ * Writes entities and groups through the API. {@code IdentitySteps} splits each write into requests
+ * and decides their order, and {@code IdentityRequests} sends them.
  */
 @NullMarked
 package vaultsnapshot.recovery.write.identity;

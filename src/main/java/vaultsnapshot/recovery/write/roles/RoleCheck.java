@@ -11,8 +11,8 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
 /**
- * Decides whether writing a role through the API would store it unchanged. If in doubt, it returns
- * false.
+ * Checks whether the server would store a role unchanged if it were written through the API. When
+ * in doubt, the checks return false.
  */
 record RoleCheck(RoleKind kind, String name, boolean openBao) {
   private static final List<String> CONSTRAINTS =
@@ -30,7 +30,8 @@ record RoleCheck(RoleKind kind, String name, boolean openBao) {
         && kind.defaulted(openBao).stream()
             .allMatch(field ->
                 role.get(field) instanceof JsonPrimitive value && !value.getAsString().isEmpty())
-        // The server stores a malformed CIDR in quotes, and adds more with each write.
+        // Reject malformed CIDRs, because the server stores them in quotes and adds more quotes
+        // with each write.
         && Json.texts(role, "token_bound_cidrs").stream()
             .allMatch(cidr -> cidr.matches("[0-9a-f.:/]+"));
   }
@@ -49,7 +50,11 @@ record RoleCheck(RoleKind kind, String name, boolean openBao) {
     };
   }
 
-  /** Deprecated fields and per-field endpoints can store values that a full write rejects. */
+  /**
+   * Returns whether the server's validation would accept a write of this whole role. A stored role
+   * can fail it, because deprecated fields and per-field endpoints can store values that a full
+   * write rejects.
+   */
   boolean passesValidation(JsonObject role) {
     long ttl = Json.wholeNumber(role, "token_ttl").orElse(0L);
     long maxTtl = Json.wholeNumber(role, "token_max_ttl").orElse(0L);

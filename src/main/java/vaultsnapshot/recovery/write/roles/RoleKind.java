@@ -6,7 +6,10 @@ import java.util.stream.Stream;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 
-/** The kinds of roles that one API request can revert. Fields have their names in the API. */
+/**
+ * The kinds of roles that a single API request can revert, each with its paths and fields. The
+ * field names are those of the API, not those in storage.
+ */
 @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
 enum RoleKind {
   APPROLE(
@@ -100,7 +103,10 @@ enum RoleKind {
       /* credentials= */ "",
       /* defaulted= */ "role_version key_type ttl max_ttl algorithm_signer not_before_duration openbao:issuer_ref");
 
-  /** Common to all auth methods except the token store. */
+  /**
+   * The writable token fields that the roles of all auth methods have, except those of the token
+   * store.
+   */
   private static final String TOKEN_FIELDS =
       """
       token_bound_cidrs token_explicit_max_ttl token_max_ttl token_no_default_policy
@@ -130,7 +136,10 @@ enum RoleKind {
     this.defaulted = defaulted;
   }
 
-  /** Finds the kind of a record by its key below the mount. */
+  /**
+   * Returns the kind of role that a storage record holds, given its storage key relative to the
+   * mount. Returns empty if the record isn't a supported role.
+   */
   static Optional<RoleKind> of(Mount mount, String key) {
     return Stream.of(values())
         .filter(kind -> ItemTable.kindOf(mount).matches(kind.mountType))
@@ -139,7 +148,8 @@ enum RoleKind {
   }
 
   /**
-   * Returns a role's path in its namespace. Token roles are stored in sys/, but not served there.
+   * Returns a role's API path, relative to its namespace. Token roles don't use their mount's path,
+   * because they are stored under {@code sys/} but served under {@code auth/token/}.
    */
   String apiPath(Mount mount, String role) {
     return (this == TOKEN ? "" : mount.path()) + apiPrefix + role;
@@ -149,19 +159,29 @@ enum RoleKind {
     return writable;
   }
 
-  /** Returns the fields that are never sent, so the role must still exist with the same values. */
+  /**
+   * Returns the credential fields, such as {@code role_id}, which a write never sends. If a kind
+   * has any, its roles can only be reverted through the API while they still exist with the same
+   * values in these fields.
+   */
   List<String> credentials() {
     return words(credentials);
   }
 
-  /** Returns the fields that a write fills in, and that a record in an older format lacks. */
+  /**
+   * Returns the fields that the server fills in on every write. A stored role that lacks one of
+   * them has an older format, which the API can't reproduce.
+   */
   List<String> defaulted(boolean openBao) {
     return words(defaulted.replace(openBao ? "openbao:" : "vault:", "")).stream()
         .filter(field -> !field.contains(":"))
         .toList();
   }
 
-  /** Returns whether a field is the deprecated twin of a {@code token_*} field. */
+  /**
+   * Returns whether a field is the deprecated equivalent of a {@code token_*} field, as {@code
+   * policies} is of {@code token_policies}.
+   */
   boolean isDeprecated(String field) {
     return writable().contains("token_" + field);
   }

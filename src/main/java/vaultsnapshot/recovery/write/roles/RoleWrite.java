@@ -27,7 +27,10 @@ import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.Policies;
 
-/** One API request that gives a role the same stored record as a pause would. */
+/**
+ * Reverts one role with a single API request, which results in the same storage record that a pause
+ * would have written.
+ */
 final class RoleWrite {
   private static final String USE_PAUSE =
       "To get the role exactly as in the snapshot, run the command again with --exact, which writes directly to storage and causes brief downtime.";
@@ -54,7 +57,10 @@ final class RoleWrite {
     this.wanted = wanted;
   }
 
-  /** Decides from the stored records alone, and returns nothing unless the write is exact. */
+  /**
+   * Returns the API write for a role, or empty unless that write would reproduce the wanted storage
+   * record exactly. This examines only the stored records, and sends no request.
+   */
   static Optional<RoleWrite> of(MergedItem item, boolean openBao) {
     Mount mount = item.mount().entry();
     RoleKind kind = RoleKind.of(mount, item.name()).orElse(null);
@@ -70,7 +76,8 @@ final class RoleWrite {
       return Optional.empty();
     }
     String name = item.name().substring(item.name().lastIndexOf('/') + 1);
-    // Auth methods lowercase names, so the request would write a different record.
+    // Give up on names with upper-case letters. Auth methods convert role names to lower case, so
+    // the request would write a different record.
     if (mount.isAuthMethod() && !name.equals(name.toLowerCase(Locale.ROOT))) {
       return Optional.empty();
     }
@@ -93,16 +100,18 @@ final class RoleWrite {
         .flatMap(json -> StoredRole.toApi(kind, json));
   }
 
-  /** Returns the role's mount as it is now. */
+  /** Returns the role's mount as it is in the running cluster before the run. */
   NamespacedMount mount() {
     return item.mount();
   }
 
   /**
-   * Returns when to write the role. Tokens keep their policies, so a role drops its unwanted ones
-   * before their text changes, if that can't let anyone in.
+   * Returns the phase in which to write the role. Issued tokens keep their policies, so a role
+   * should lose unwanted policies before their text is rewritten. It is written that early only if
+   * this grants nothing unintended: only its policies change, and it gains none that the run
+   * rewrites.
    *
-   * @param isWritten whether the run writes the policy at a path
+   * @param isWritten tests whether the run writes the ACL policy at a Vault path
    */
   Phase phase(Predicate<FullPath> isWritten) {
     return changesOnly(POLICIES)
@@ -143,16 +152,21 @@ final class RoleWrite {
         && (kind != RoleKind.APPROLE || session.may("read", fullPath + "/role-id"));
   }
 
-  /** Returns the least {@code max_lease_ttl} with which the mount accepts the role, in seconds. */
+  /**
+   * Returns the lowest {@code max_lease_ttl}, in seconds, that the mount must have to accept the
+   * role.
+   */
   long requiredMaxTtl() {
     return kind == RoleKind.TOKEN ? 0 : Json.wholeNumber(wanted, "token_period").orElse(0L);
   }
 
   /**
-   * Reads the role.
+   * Reads the role from the running cluster, and reports whether it still needs the write, is
+   * already reverted, or has changed since planning.
    *
-   * @param activeNode a standby of OpenBao could respond with stale data
-   * @param mount at the path that it has by now
+   * @param activeNode the API of the active node, because an OpenBao standby could respond with
+   *     stale data
+   * @param mount the role's mount, with the path that it has at this point in the run
    */
   Probe.Reading read(DataApi activeNode, NamespacedMount mount)
       throws IOException, InterruptedException {
@@ -167,14 +181,16 @@ final class RoleWrite {
     if (live.isEmpty()) {
       return current.isEmpty() ? pending : Probe.CHANGED;
     }
-    // Writing an AppRole that was just deleted creates one with a new role ID.
+    // Check that the AppRole still has its role ID. If it was deleted just before the write, the
+    // write has created a new AppRole with a different role ID.
     if (kind == RoleKind.APPROLE
         && !isSame("role_id", api.read(path + "/role-id").orElseGet(JsonObject::new), wanted)) {
       return new Probe.Changed("Its role_id differs.");
     }
     List<String> left = differences(live.get(), wanted);
     boolean isAsPlanned = current.isPresent() && differences(live.get(), current.get()).isEmpty();
-    // A change of only deprecated fields doesn't show in this comparison.
+    // Even if no difference is visible, write the role until the server has accepted a write. The
+    // comparison ignores deprecated fields, which may be all that changed.
     if (isAsPlanned && !(left.isEmpty() && isAccepted)) {
       return pending;
     }
@@ -194,12 +210,18 @@ final class RoleWrite {
     }
   }
 
-  /** Lifts a login lockout. Returns what failed, and how to fix it. */
+  /**
+   * Lifts the login lockout of the reverted user or role, if it has one. If that fails, returns a
+   * message with the error and the manual fix.
+   */
   Optional<String> unlock(DataApi activeNode, NamespacedMount mount) throws InterruptedException {
     return item.unlock(activeNode.in(mount.namespace()), mount.entry());
   }
 
-  /** Includes every field, because the server resets some omitted ones and keeps others. */
+  /**
+   * Returns the request body. It also includes the unchanged and the cleared fields, because the
+   * server resets some omitted fields and keeps others.
+   */
   private JsonObject body() {
     JsonObject now = current.orElseGet(JsonObject::new);
     JsonObject body = new JsonObject();
@@ -211,14 +233,17 @@ final class RoleWrite {
       }
     }
     if (kind == RoleKind.TOKEN) {
-      // If a request has both a deprecated field and its token_* equivalent, the token store clears
-      // the deprecated one.
+      // Where the body has a deprecated field, drop its token_* equivalent. If a request has both,
+      // the token store clears the deprecated one.
       List.copyOf(body.keySet()).forEach(field -> body.remove("token_" + field));
     }
     return body;
   }
 
-  /** Statements, claims and options can contain secrets, which an error must not repeat. */
+  /**
+   * Returns the parts of the request body that error messages must not repeat. Database statements,
+   * claims, options and metadata can contain secrets.
+   */
   private JsonObject sensitiveValues() {
     JsonObject values = body();
     values.keySet().removeIf(field -> !field.matches(".*_(statements|claims|options|metadata)"));
@@ -235,7 +260,7 @@ final class RoleWrite {
     if (!StoredRole.isSet(one, field) || !StoredRole.isSet(other, field)) {
       return StoredRole.isSet(one, field) == StoredRole.isSet(other, field);
     }
-    // The server sorts some lists of policies.
+    // Compare lists of policies as sets, because the server sorts some of them.
     return field.matches(".*policies(_glob)?")
         ? Set.copyOf(Json.texts(one, field)).equals(Set.copyOf(Json.texts(other, field)))
         : Fields.isSame(one.get(field), other.get(field));

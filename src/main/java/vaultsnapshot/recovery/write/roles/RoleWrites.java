@@ -27,14 +27,19 @@ import vaultsnapshot.recovery.snapshot.TestedVersions;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
-/** Writes roles through the API when only roles would need a pause. */
+/**
+ * Avoids a pause by reverting roles through the API, if roles are the only items that would need
+ * the pause.
+ */
 public final class RoleWrites {
   public static final RoleWrites NONE = new RoleWrites(Map.of());
 
   private final Map<FullPath, Scheduled> writes;
 
   /**
-   * @param mount at the path that it has in that phase
+   * A role's write, with the phase in which it runs.
+   *
+   * @param mount the role's mount, with the path that it has in that phase
    */
   private record Scheduled(
       RoleWrite role, Phase phase, NamespacedMount mount, Task<DataApi> activeNode) {}
@@ -44,10 +49,11 @@ public final class RoleWrites {
   }
 
   /**
-   * Returns a write for every part of the pause, or none at all if any part needs the pause.
+   * Returns API writes that replace the whole pause, or {@code NONE} if any item in the pause can't
+   * be written exactly through the API.
    *
-   * @param parts what the pause would write, by the path of each item
-   * @param planned what the run writes at a path
+   * @param parts the content that the pause would write, by the Vault path of each item
+   * @param planned returns the change that the run makes at a Vault path, if any
    */
   public static RoleWrites insteadOf(
       Map<FullPath, PauseContent> parts,
@@ -66,7 +72,8 @@ public final class RoleWrites {
       }
       writes.put(part.getKey(), write.get());
     }
-    // An untested server may give defaults to fields that RoleKind doesn't list.
+    // Keep the pause if the server is newer than the tested versions, because it may set defaults
+    // for fields that RoleKind doesn't list.
     if (writes.isEmpty() || TestedVersions.areOlderThan(cluster.target().version())) {
       return NONE;
     }
@@ -76,7 +83,8 @@ public final class RoleWrites {
     for (Map.Entry<FullPath, RoleWrite> write : writes.entrySet()) {
       RoleWrite role = write.getValue();
       Phase phase = role.phase(path -> planned.apply(path).isPresent());
-      // In the ROLES phase, the run has already moved and tuned the role's mount.
+      // By the ROLES phase, the run has already moved and tuned the role's mount, so use the path
+      // and TTL from the snapshot if the run reverts them.
       Optional<NamespacedMount> old =
           phase == Phase.ROLES ? older.byUuid(role.mount().uuid()) : Optional.empty();
       NamespacedMount mount =
@@ -103,7 +111,11 @@ public final class RoleWrites {
   }
 
   /**
-   * @param tuned the mount of the snapshot, if its maximum TTL is back before the role is written
+   * Returns whether the role's {@code token_period} is within its mount's maximum lease TTL, which
+   * the server requires of a write.
+   *
+   * @param tuned the mount as it is in the snapshot, if the run reverts its {@code max_lease_ttl}
+   *     before writing the role. If empty, the mount's current limit applies
    */
   private static boolean periodFits(
       RoleWrite role, Optional<NamespacedMount> tuned, VaultSession session)
@@ -111,7 +123,8 @@ public final class RoleWrites {
     long limit =
         tuned.flatMap(old -> Json.wholeNumber(old.entry().settings(), "max_lease_ttl")).orElse(0L);
     if (limit == 0 && role.requiredMaxTtl() > 0) {
-      // sys/ can't be tuned, so it shows the server's default.
+      // If the mount is being reverted to the server's default TTL, read that default from sys/,
+      // which can't be tuned.
       String mount = tuned.isPresent() ? "sys/" : role.mount().entry().path();
       limit =
           session
@@ -127,7 +140,10 @@ public final class RoleWrites {
     return writes.isEmpty();
   }
 
-  /** Returns the steps of one of the roles. */
+  /**
+   * Returns the two steps for the role that this change describes: a check that the role is
+   * unchanged since planning, and the write.
+   */
   public List<WriteStep> steps(PlannedChange change) {
     Scheduled write = Objects.requireNonNull(writes.get(change.path()));
     RoleWrite role = write.role();
@@ -155,7 +171,10 @@ public final class RoleWrites {
         : Optional.empty();
   }
 
-  /** An external plugin can have the name of a built-in one. */
+  /**
+   * Returns whether the mount runs an external plugin. Its type can't show that, because an
+   * external plugin can have the name of a built-in one.
+   */
   private static boolean isExternalPlugin(Mount mount) {
     return Fields.isSet(mount.description().get("running_sha256"));
   }

@@ -27,7 +27,11 @@ final class StoredRole {
           "renewal_statements",
           "renew_statements");
 
-  /** The other credential types come with a credential_config, which a write can't clear. */
+  /**
+   * The API's names for the values of fields that are stored as numbers, indexed by that number.
+   * For {@code credential_type}, only passwords are supported: the other types come with a {@code
+   * credential_config}, which an API write can't clear.
+   */
   private static final Map<String, List<String>> ENUMS =
       Map.of(
           "token_type",
@@ -49,11 +53,15 @@ final class StoredRole {
 
   private StoredRole() {}
 
-  /** Returns nothing if the API can't express one of the values. */
+  /**
+   * Converts a role's storage record to the API's format. Returns empty if the API can't express
+   * one of its values.
+   */
   static Optional<JsonObject> toApi(RoleKind kind, JsonObject record) {
     JsonObject flat = record.deepCopy();
     if (kind == RoleKind.DATABASE) {
-      // Vault 2.0 fills in the name on updates only.
+      // Ignore the stored name, because Vault 2.0 stores it only when a role is updated, not when
+      // it is created.
       flat.remove("name");
       if (flat.remove("statements") instanceof JsonObject statements) {
         statements.asMap().forEach((name, value) -> flat.add(name + "_statements", value));
@@ -76,7 +84,11 @@ final class StoredRole {
     return Fields.isSet(role.get(field)) && !role.get(field).equals(zero(field, role.get(field)));
   }
 
-  /** Returns the value that clears a field. The server would ignore a null. */
+  /**
+   * Returns the value to send in order to clear a field, because the server would ignore a null.
+   *
+   * @param example any value of the field, which shows its JSON type
+   */
   static JsonElement zero(String field, @Nullable JsonElement example) {
     List<String> names = ENUMS.get(field);
     if (names != null) {
@@ -105,13 +117,18 @@ final class StoredRole {
           ? Optional.of(new JsonPrimitive(names.get(primitive.getAsInt())))
           : Optional.empty();
     }
-    // The API rejects some negative numbers, and reads others back differently.
+    // Only accept non-negative integers of up to 15 digits. The API rejects some negative numbers,
+    // and returns a different value for others.
     return !primitive.isNumber() || text.matches("\\d{1,15}")
         ? Optional.of(value)
         : Optional.empty();
   }
 
-  /** SSH roles store TTLs as text, such as 10m0s. All other durations are in nanoseconds. */
+  /**
+   * Converts a stored duration to seconds, or returns empty if it isn't a whole, non-negative
+   * number of seconds. SSH roles store TTLs as strings, such as {@code 10m0s}. All other durations
+   * are stored in nanoseconds.
+   */
   private static Optional<Long> seconds(JsonPrimitive duration) {
     String text = duration.getAsString();
     if (duration.isNumber() && text.matches("0|\\d{1,9}0{9}")) {
