@@ -12,8 +12,8 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
 
 /**
- * Decides which of a snapshot's audit devices are restored to the target. None may conflict with
- * the target's {@link Declarations}.
+ * Decides which of a snapshot's audit devices are restored to the target cluster. No restored
+ * device may conflict with a device in the target's configuration file (its {@link Declarations}).
  */
 public final class AuditDevices {
   private static final String NEEDED =
@@ -25,7 +25,11 @@ public final class AuditDevices {
   private AuditDevices() {}
 
   /**
-   * @param declared the devices in the target's configuration file
+   * Removes from the snapshot the audit devices that the target cluster must not get, and reports
+   * them. A copy gets no devices. A move keeps a device unless it conflicts with the target's
+   * configuration file, or only the source cluster's configuration file declares it.
+   *
+   * @param declared the audit devices in the target's configuration file
    */
   static void filter(
       OpenSnapshot snapshot,
@@ -68,8 +72,8 @@ public final class AuditDevices {
   }
 
   /**
-   * Compares every setting, because OpenBao rejects any change to a device from its configuration
-   * file, even to the description.
+   * Returns whether two audit devices have the same settings. Every setting counts, because OpenBao
+   * rejects any change to a device from its configuration file, even to the description.
    */
   private static boolean isSame(JsonObject one, JsonObject other) {
     return Stream.of("path", "type", "description")
@@ -79,7 +83,10 @@ public final class AuditDevices {
         && Json.objectOrEmpty(one, "options").equals(Json.objectOrEmpty(other, "options"));
   }
 
-  /** The server rejects an audit device whose path is a prefix of another device's path. */
+  /**
+   * Returns whether the path of either audit device is a prefix of the other's path. The server
+   * rejects such a pair of devices.
+   */
   private static boolean overlap(JsonObject one, JsonObject other) {
     return path(one).startsWith(path(other)) || path(other).startsWith(path(one));
   }
@@ -92,7 +99,9 @@ public final class AuditDevices {
     return declared;
   }
 
-  /** Returns the name of each device of a cluster, with its file or address. */
+  /**
+   * Returns the path of each audit device in a snapshot, with the file or address that it logs to.
+   */
   public static List<String> describe(OpenSnapshot cluster) throws IOException {
     List<String> all = new ArrayList<>();
     for (String table : TABLES) {
@@ -102,14 +111,16 @@ public final class AuditDevices {
   }
 
   /**
-   * Returns an audit device's path and destination. Accepts both the storage format and the API's.
+   * Returns an audit device's path and the file or address that it logs to. The device can be in
+   * the storage format or in the API's format.
    */
   public static String describe(JsonObject device) {
     JsonObject options = Json.objectOrEmpty(device, "options");
     String destination =
         Stream.of("file_path", "address", "uri")
             .flatMap(name -> Json.text(options, name).stream())
-            // An address can contain a password or a token.
+            // Show only a URL's scheme, host and port, because the rest can contain a password or a
+            // token.
             .map(address ->
                 address.replaceFirst("(?<=//)[^/]*@", "").replaceFirst("(//[^/?]*).*", "$1"))
             .findFirst()

@@ -23,16 +23,21 @@ final class ChangedEntries implements RewrittenArchive.Entries {
   private final OpenSnapshot snapshot;
 
   /**
-   * The removed storage keys and prefixes. None is nested in another, so one floor lookup shows
-   * whether a key is removed.
+   * The removed storage keys and prefixes. No element lies under another element's prefix, so a
+   * single {@code floor} lookup shows whether a storage key is removed.
    */
   private final NavigableSet<String> removed = new TreeSet<>();
 
-  /** New entries by storage key or prefix, in archive order. */
+  /**
+   * The writers of the new entries, by storage key or prefix, in the order of a snapshot archive.
+   */
   private final TreeMap<byte[], RewrittenArchive.Entries> added =
       new TreeMap<>(Arrays::compareUnsigned);
 
-  /** The stored size of each entry that was added individually. */
+  /**
+   * The size of each new entry's stored value, by storage key. Entries that are streamed for a
+   * whole prefix aren't included.
+   */
   private final Map<String, Integer> addedBytes = new HashMap<>();
 
   private Optional<DroppedTokens> tokens = Optional.empty();
@@ -46,7 +51,10 @@ final class ChangedEntries implements RewrittenArchive.Entries {
     tokens = Optional.of(dropped);
   }
 
-  /** Returns whether the snapshot's entry is removed without an individually added replacement. */
+  /**
+   * Returns whether the entry with this storage key is removed and not replaced. Replacements that
+   * are streamed for a whole prefix don't count.
+   */
   boolean isDropped(String key) {
     return isRemoved(key) && !addedBytes.containsKey(key);
   }
@@ -64,8 +72,8 @@ final class ChangedEntries implements RewrittenArchive.Entries {
   }
 
   /**
-   * Replaces an entry with a raw storage value, without encrypting it. An empty value removes the
-   * entry.
+   * Adds or replaces an entry with a value that is stored as given, without encrypting it. An empty
+   * {@code Optional} removes the entry.
    */
   void replace(String key, Optional<byte[]> value) {
     remove(key);
@@ -75,20 +83,24 @@ final class ChangedEntries implements RewrittenArchive.Entries {
     }
   }
 
-  /** Returns the size of the new entry with this key, if there is one. */
+  /** Returns the size of the value that was added under this storage key, if there is one. */
   Optional<Integer> addedBytes(String key) {
     return Optional.ofNullable(addedBytes.get(key));
   }
 
   /**
-   * Replaces everything under a storage prefix with streamed entries, which may not fit in memory.
+   * Replaces everything under a storage prefix with new entries. The new entries are streamed when
+   * the archive is written, because they may not fit in memory.
    */
   void replace(String folder, RewrittenArchive.Entries entries) {
     remove(folder);
     added.put(folder.getBytes(StandardCharsets.UTF_8), entries);
   }
 
-  /** Adds or replaces an entry, and encrypts it with the snapshot's key. */
+  /**
+   * Encrypts the content with the snapshot's keyring, and adds or replaces the entry with this
+   * storage key.
+   */
   void put(String key, byte[] content) {
     replace(key, Optional.of(snapshot.keyring().encrypt(key, content)));
   }
@@ -101,7 +113,10 @@ final class ChangedEntries implements RewrittenArchive.Entries {
     return removed.isEmpty();
   }
 
-  /** Returns whether the snapshot's entry is removed or replaced. */
+  /**
+   * Returns whether the snapshot's original entry with this storage key is left out of the result,
+   * because it was removed or replaced.
+   */
   boolean isRemoved(String key) {
     if (tokens.isPresent() && tokens.get().contains(key)) {
       return true;

@@ -23,7 +23,8 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /**
  * Decides which of a snapshot's data is restored to another cluster: everything that the target
- * supports and that is safe for the restore's purpose. The report lists everything else.
+ * cluster supports and that is safe for the restore's purpose (a move or a copy). All other data is
+ * removed and listed in the report.
  */
 record DataFilter(
     OpenSnapshot snapshot,
@@ -80,7 +81,8 @@ record DataFilter(
       } else if (purpose == Purpose.MOVE) {
         report.addTask("After the restore, unseal these namespaces with their own keys", path);
       } else {
-        // Without a namespace's own keys, its leases and static roles can't be found.
+        // A copy must not get leases and static roles, and they can't be found without the
+        // namespace's own unseal keys. So leave out the whole namespace.
         report.addLeftOut("Namespaces with their own unseal keys", path);
         dependents.addLeftOut(path);
       }
@@ -88,7 +90,8 @@ record DataFilter(
     if (server.openBao() && purpose == Purpose.MOVE) {
       return kept;
     }
-    // Use the storage keys, which also reveal namespaces whose parent can't be decrypted.
+    // Remove every namespace that isn't kept. Find the namespaces by their storage keys, which also
+    // reveal those whose parent namespace can't be decrypted.
     for (String key : snapshot.entries().keySet()) {
       String folder = "namespaces/" + key.substring(key.lastIndexOf('/') + 1) + "/";
       if (key.contains(Namespace.LIST) && !keptFolders.contains(folder)) {
@@ -99,7 +102,10 @@ record DataFilter(
     return kept;
   }
 
-  /** Removes the mounts that the target can't run, and returns the others by storage prefix. */
+  /**
+   * Removes the mounts of one namespace that the target cluster can't or must not run, and returns
+   * the remaining mounts by storage prefix.
+   */
   private Map<String, KeptMount> filterMounts(
       String namespace, String folder, boolean vaultsForm, boolean sameProduct) throws IOException {
     Map<String, KeptMount> kept = new HashMap<>();
@@ -140,8 +146,8 @@ record DataFilter(
     if (purpose == Purpose.ISOLATED) {
       return mount.isSelfContained();
     }
-    // An external plugin also counts if the snapshot registers it, because the restore includes the
-    // plugin catalog.
+    // The target can also run an external plugin that only the snapshot registers, because the
+    // restore includes the plugin catalog.
     String registration = SnapshotRewriter.PLUGIN_CATALOG + mount.plugin();
     return mount.isBuiltIn()
         || !plugins.versions(mount.plugin()).isEmpty()
@@ -149,7 +155,10 @@ record DataFilter(
         || !snapshot.keys(registration + "/").isEmpty();
   }
 
-  /** Applies the snapshot's pinned plugin version, if the pin is restored too. */
+  /**
+   * Returns the plugin in the version that the snapshot's catalog pins. If there is no pin, or the
+   * pin isn't restored, returns the plugin unchanged.
+   */
   private Plugin pinned(Plugin plugin) throws IOException {
     String pin = Plugin.PINS + plugin.name();
     if (changes.isRemoved(pin)) {
@@ -191,7 +200,8 @@ record DataFilter(
         try {
           filterEntry(reader, kept, conversion);
         } catch (DamagedArchiveException damaged) {
-          // The record stays as it is. The command's RecordCheck decides whether it may be sent.
+          // Leave the damaged record as it is. RecordCheck separately decides whether a snapshot
+          // with this damage may be restored.
         }
       }
     }
@@ -235,13 +245,15 @@ record DataFilter(
   }
 
   /**
-   * Keeps a copy from deleting the original cluster's database and cloud users, or changing their
-   * passwords.
+   * Removes the entry if it is a lease, a static role or a write-ahead log entry. With those, a
+   * copy would delete the source cluster's database and cloud users, or change their passwords. An
+   * isolated copy also loses its login MFA, which can contact external systems.
    */
   private void filterForCopy(String namespace, MountEntry entry) {
     if (entry.is("system", LEASES)) {
       changes.remove(entry.folder() + "expire/");
-      // Shorten the path, because the rest of it differs for each user or role.
+      // Report only the first segments of the lease's path, because the rest differs for each user
+      // or role.
       String issuer = entry.name().replaceFirst(LEASES + "((auth/)?([^/]+/){1,2}).*", "$1");
       report.addLeftOut("Leases and expiring tokens that were issued by", namespace + issuer);
     } else if (entry.mount().isOwnWork(entry.name())) {

@@ -12,11 +12,12 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
 
 /**
- * The audit devices and plugins in the configuration file of an OpenBao server. They belong to the
- * server, like its seal.
+ * The audit devices and plugins that an OpenBao server's configuration file declares. They belong
+ * to the server, like its seal, so a restore must not replace them.
  *
- * <p>OpenBao stores a record of each, and compares it with the file whenever a node becomes active.
- * It adds missing records, but the node fails to become active if a record conflicts with the file.
+ * <p>OpenBao stores a record of each device and plugin, and compares the records with the file
+ * whenever a node becomes active. It adds missing records, but the node fails to become active if a
+ * record conflicts with the file.
  */
 public final class Declarations {
   public static final Declarations NONE = new Declarations(List.of(), List.of());
@@ -26,16 +27,19 @@ public final class Declarations {
 
   private final List<Plugin> plugins;
 
-  /** Accepts audit devices in either the storage format or the API's. */
+  /**
+   * Creates the declarations. The audit devices can be in the storage format or in the API's
+   * format.
+   */
   public Declarations(List<JsonObject> devices, List<Plugin> plugins) {
     this.devices = devices;
     this.plugins = plugins;
   }
 
   /**
-   * A snapshot without the records that contradict a server's configuration file.
+   * The result of removing a snapshot's records that conflict with a server's configuration file.
    *
-   * @param archive empty if the snapshot has no such record
+   * @param archive the snapshot without those records, or empty if nothing had to be removed
    */
   public record Fitted(Optional<RewrittenArchive> archive, RewriteReport report) {}
 
@@ -66,7 +70,10 @@ public final class Declarations {
     return devices.isEmpty() && plugins.isEmpty();
   }
 
-  /** Returns the first words of each block in the file, such as {@code audit "file" "main"}. */
+  /**
+   * Returns the header of each {@code audit} and {@code plugin} block in the configuration file,
+   * such as {@code audit "file" "main"}.
+   */
   public List<String> blocks() {
     return Stream.concat(
             devices.stream()
@@ -90,8 +97,9 @@ public final class Declarations {
   }
 
   /**
-   * Removes the audit devices and plugins that conflict with these declarations. Nothing else
-   * changes: the snapshot keeps its seal, and gets none of the server's tokens.
+   * Removes from a snapshot the audit devices and plugin registrations that conflict with these
+   * declarations. Unlike a rewrite for another cluster, this keeps the snapshot's seal and adds no
+   * root tokens.
    */
   public Fitted fit(OpenSnapshot snapshot) throws IOException {
     ChangedEntries changes = new ChangedEntries(snapshot);
@@ -106,8 +114,8 @@ public final class Declarations {
   }
 
   /**
-   * Removes each plugin registration that is declared in the source's or the target's configuration
-   * file, but not in both.
+   * Removes from the snapshot each plugin registration that is declared in the configuration file
+   * of either the source cluster or the target cluster, but not in both.
    */
   void filterPlugins(OpenSnapshot snapshot, ChangedEntries changes, RewriteReport report)
       throws IOException {

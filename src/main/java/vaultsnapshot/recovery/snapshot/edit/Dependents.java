@@ -43,8 +43,8 @@ final class Dependents {
   }
 
   /**
-   * Removes a rate limit quota whose path isn't restored. The server would keep such a quota, but
-   * reject every update to it.
+   * Removes the reader's current entry if it is a rate limit quota for a mount or namespace that
+   * isn't restored. The server would keep such a quota, but reject every update to it.
    */
   void filterRateLimit(EntryReader entry) throws IOException {
     String key = entry.key();
@@ -60,8 +60,9 @@ final class Dependents {
   }
 
   /**
-   * Reports a lease whose mount isn't restored, because after a move no cluster will revoke it.
-   * Token leases are skipped, because their tokens are removed with them.
+   * Adds the entry with this storage key to the report if it is a lease whose mount isn't restored,
+   * because after a move no cluster will revoke that lease. Token leases are skipped, because their
+   * tokens are removed with them.
    */
   void nameLease(String key) {
     int start = key.indexOf(LEASES);

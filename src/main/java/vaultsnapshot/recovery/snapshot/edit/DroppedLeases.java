@@ -23,7 +23,10 @@ public record DroppedLeases(List<DamagedRecord> leases) {
         new FilteredArchive(snapshot.archive(), key -> keys.contains(key) || tokens.contains(key)));
   }
 
-  /** Returns an archive for a result of {@link #removeFrom}, with the snapshot's own seal. */
+  /**
+   * Returns a restorable archive of a snapshot from which {@link #removeFrom} has removed damaged
+   * leases. The archive is sealed with the snapshot's own seal.
+   */
   public static RewrittenArchive archiveOf(OpenSnapshot snapshot) throws IOException {
     return new RewrittenArchive(snapshot, snapshot, new ChangedEntries(snapshot));
   }

@@ -19,8 +19,8 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
- * The tokens that must be removed together with their leases. A token expires only through its
- * lease, and Vault 2.0 accepts a root token without one forever.
+ * The tokens that a restore must remove because it removes their leases. A token expires only
+ * through its lease, and Vault 2.0 accepts a root token forever once its lease is gone.
  */
 final class DroppedTokens {
   private static final String LEASES = "sys/expire/id/";
@@ -29,13 +29,19 @@ final class DroppedTokens {
   private static final Pattern FOLDERS =
       Pattern.compile("(namespaces/[^/]+/)?sys/(token/(id|accessor|parent)|expire/id)/");
 
-  /** The salted hash of a token or accessor. Some keys append the ID of its namespace. */
+  /**
+   * Matches the last segment of a storage key if it is the salted hash of a token or accessor,
+   * optionally followed by a namespace ID. Group 1 is the first 64 bits of the hash.
+   */
   private static final Pattern HASH = Pattern.compile("h?([0-9a-f]{16})[0-9a-f]{24,}(\\..+)?");
 
   private final OpenSnapshot snapshot;
   private final List<String> namespaces = new ArrayList<>(List.of(""));
 
-  /** Only the first 64 bits of each hash, because there can be millions. */
+  /**
+   * The salted hashes of the dropped tokens and their accessors. Only the first 64 bits of each
+   * hash are kept, because there can be millions.
+   */
   private final Set<Long> hashes = new HashSet<>();
 
   private DroppedTokens(OpenSnapshot snapshot) throws IOException {
@@ -74,7 +80,10 @@ final class DroppedTokens {
     return dropped;
   }
 
-  /** Returns whether a record is one of these tokens, or its accessor, parent entry or lease. */
+  /**
+   * Returns whether a storage key belongs to a dropped token: the token itself, its accessor, its
+   * entry in the parent index, or its lease.
+   */
   boolean contains(String key) {
     return !hashes.isEmpty()
         && FOLDERS.matcher(key).lookingAt()
@@ -82,7 +91,8 @@ final class DroppedTokens {
   }
 
   /**
-   * A token's lease ID ends with the token's salted hash. Other lease IDs end with a random string.
+   * Returns whether a lease's storage key is that of a token's lease. A token's lease ID ends with
+   * the token's salted hash, while other lease IDs end with a random string.
    */
   static boolean isTokenLease(String key) {
     return hashIn(key).isPresent();

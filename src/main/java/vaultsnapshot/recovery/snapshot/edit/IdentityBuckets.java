@@ -15,18 +15,19 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 
 /**
- * Writes entities and groups into the identity store's storage buckets in a fresh snapshot. Logins
- * change these records all the time, so unlike other records, they can't be computed before the
- * pause.
+ * Applies planned changes of entities and groups to Vault's identity storage buckets. Logins change
+ * the buckets all the time, so unlike other records, their new content can't be computed when the
+ * plan is made. It is computed from the snapshot that is taken during the pause.
  */
 final class IdentityBuckets {
   private IdentityBuckets() {}
 
   /**
-   * Returns the new content of the buckets by their keys.
+   * Returns the new, unencrypted content of each identity storage bucket that the changes affect,
+   * by storage key.
    *
-   * @throws ExplainedException if an identity has changed since the plan, or a login has taken an
-   *     alias
+   * @throws ExplainedException if an entity or group has changed since the plan was made, or would
+   *     share its name or an alias with another identity, for example after a login
    */
   static Map<String, byte[]> with(OpenSnapshot paused, List<IdentityChange> changes)
       throws IOException {

@@ -16,14 +16,17 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
  * snapshot. With two mounts on one path, the cluster would seal itself and never become active
  * again.
  *
- * @param remains the tainted or empty mount that the recovered one replaces
+ * @param remains the current mounts at the same path that the recovered mount can replace, because
+ *     they are empty or tainted (partly disabled)
  * @param obstacles an error message, with advice, for each conflict that blocks the recovery
  */
 public record MountConflicts(List<NamespacedMount> remains, List<String> obstacles) {
   /**
-   * Finds the conflicts of a mount that is being recovered.
+   * Finds the mounts and namespaces in the current cluster that conflict with a mount being
+   * recovered.
    *
-   * @param movedAside the UUIDs of the current mounts that the plan moves to other paths
+   * @param movedAside the UUIDs of the current mounts that the plan moves to other paths, and that
+   *     therefore don't conflict
    */
   public static MountConflicts find(
       SnapshotMounts current, NamespacedMount added, Set<String> movedAside) throws IOException {
@@ -63,8 +66,8 @@ public record MountConflicts(List<NamespacedMount> remains, List<String> obstacl
   }
 
   /**
-   * Returns whether the mount's namespace still exists. Compares storage prefixes, because a
-   * recreated namespace has a new one.
+   * Returns whether the namespace of a mount from the older snapshot still exists in the current
+   * cluster. A recreated namespace doesn't count, and is recognized by its new storage prefix.
    */
   public static boolean hasNamespaceOf(
       NamespacedMount mount, SnapshotMounts older, SnapshotMounts current) {
@@ -79,8 +82,9 @@ public record MountConflicts(List<NamespacedMount> remains, List<String> obstacl
   }
 
   /**
-   * Returns whether single items can be recovered into the current mount. A recreated mount has
-   * different internal keys, so it accepts only items that the API can write.
+   * Returns whether individual items of the original mount can be recovered into the mount that now
+   * has its path. A recreated mount has different encryption keys and salts, so this works only for
+   * the engine types whose items are recovered through the API.
    */
   private static boolean takesItems(NamespacedMount current, NamespacedMount original) {
     return current.uuid().equals(original.uuid())
@@ -89,8 +93,9 @@ public record MountConflicts(List<NamespacedMount> remains, List<String> obstacl
   }
 
   /**
-   * Returns the error for a path whose current mount has data. That mount isn't replaced, because
-   * it has newer data and newer passwords for external systems.
+   * Returns the error message for a mount that can't be recovered because a current mount with data
+   * has its path. The current mount isn't replaced, because it has newer data and newer passwords
+   * for external systems.
    */
   private static String inUse(NamespacedMount mount, long leases, boolean takesItems) {
     Mount entry = mount.entry();

@@ -13,12 +13,14 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /**
- * The size of the largest mount table. Vault stores each table as one storage entry.
+ * The size of a snapshot's largest mount table. Vault stores each table as one storage entry, so
+ * {@code max_entry_size} limits it.
  *
- * @param isNew whether the CLI built the table, so that no Vault has stored it before
+ * @param isNew whether the CLI built the table, so that it may exceed the limit without any Vault
+ *     server having rejected it yet
  */
 public record MountTableSize(int bytes, boolean isNew) {
-  /** Reads the size from the archive's {@code core/} entries, and closes the stream. */
+  /** Reads the size of the largest mount table from a snapshot archive, and closes the stream. */
   public static MountTableSize read(InputStream archive) throws IOException {
     int largest = 0;
     try (EntryReader reader = new EntryReader(archive)) {
@@ -32,8 +34,8 @@ public record MountTableSize(int bytes, boolean isNew) {
   }
 
   /**
-   * Returns the size after adding these mounts to the root namespace, replacing any mounts at the
-   * same paths.
+   * Returns the size that the largest mount table would have after adding these mounts to the root
+   * namespace, replacing any mounts at the same paths.
    */
   public static MountTableSize with(OpenSnapshot cluster, List<Mount> added) throws IOException {
     MountTables tables = new MountTables(cluster, "");

@@ -17,10 +17,11 @@ import vaultsnapshot.recovery.snapshot.MountTables;
 /** Rewrites the mount tables of a namespace. */
 record MountTableWriter(MountTables tables, ChangedEntries changes) {
   /**
-   * Updates the mount tables to list exactly these mounts. Each mount stays in its storage entry if
-   * the target can read it there.
+   * Updates the mount tables to list exactly these mounts. Vault stores a whole table in one
+   * storage entry, while OpenBao can also store each mount in an entry of its own. A mount stays in
+   * its current entry if the target cluster can read it there.
    *
-   * @param forVault whether the target reads only Vault's format, with one entry per table
+   * @param forVault whether the target cluster reads only Vault's format
    */
   void write(List<Mount> mounts, boolean forVault) throws IOException {
     for (String table : MountTables.TABLES) {
@@ -39,7 +40,8 @@ record MountTableWriter(MountTables tables, ChangedEntries changes) {
     if (converted || !inTable.equals(before)) {
       changes.put(tableKey, wholeTable(table, inTable, converted));
     }
-    // Every other mount needs its own entry, as in OpenBao. Existing entries are kept.
+    // Give each mount that isn't in the whole-table entry an entry of its own, which is OpenBao's
+    // format. Keep the existing entries of wanted mounts, and remove all other per-mount entries.
     Set<Mount> single = new HashSet<>(wanted);
     inTable.forEach(single::remove);
     entries.remove(tableKey);

@@ -11,10 +11,11 @@ import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
 
 /**
- * The plugin of an engine, auth method or database connection.
+ * The plugin of a secrets engine, auth method or database connection.
  *
  * @param name the plugin's path in the catalog, such as {@code auth/ldap}
- * @param version empty for a plugin that is built in, or was registered without one
+ * @param version the plugin's version, or empty if the plugin is built in or was registered without
+ *     a version
  */
 public record Plugin(String name, String version) {
   /**
@@ -26,7 +27,7 @@ public record Plugin(String name, String version) {
       Pattern.compile(SnapshotRewriter.PLUGIN_CATALOG + "(.+?)(?:/(v\\d[^/]*))?");
 
   public Plugin {
-    // A "builtin" version belongs to the server, and changes with each upgrade.
+    // Treat a "builtin" version as no version, because it changes with each server upgrade.
     version = version.contains("builtin") ? "" : version;
   }
 
@@ -34,7 +35,10 @@ public record Plugin(String name, String version) {
     return new Plugin(mount.plugin(), Json.text(mount.description(), "plugin_version").orElse(""));
   }
 
-  /** Returns the plugins that a snapshot registers. Their names and versions aren't encrypted. */
+  /**
+   * Returns the plugins in a snapshot's plugin catalog. This needs no decryption, because the names
+   * and versions are part of the storage keys.
+   */
   public static List<Plugin> registeredIn(SnapshotOrigin snapshot) {
     return registeredIn(snapshot.coreKeys());
   }
@@ -59,10 +63,13 @@ public record Plugin(String name, String version) {
     return Printable.line((name.replaceFirst(".*?/", "") + " " + version).strip());
   }
 
-  /** The plugins of a cluster. */
+  /** The plugin catalog of a cluster. */
   @FunctionalInterface
   public interface Catalog {
-    /** Returns the versions in which the cluster has the plugin with this name. */
+    /**
+     * Returns the versions of the named plugin that the catalog has. An empty string stands for a
+     * built-in or unversioned plugin.
+     */
     Set<String> versions(String name);
 
     default boolean has(Plugin plugin) {

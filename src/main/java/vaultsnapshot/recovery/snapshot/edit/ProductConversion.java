@@ -27,20 +27,26 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * doesn't support.
  */
 final class ProductConversion {
-  /** Product-specific records. They are removed, because the target writes its own. */
+  /**
+   * The storage keys and prefixes whose records are specific to Vault or OpenBao. They are removed,
+   * because the target cluster writes its own.
+   */
   private static final List<String> OF_ONE_PRODUCT =
       List.of("core/root-key", "core/master", "core/versions/");
 
   private static final String LOCKED_USERS = "core/login/";
   private static final String ALLOWS_SLASHES = "AllowSlashesInIdentityTemplates";
 
-  /** The plugin types that both products have, with the numeric codes that both can read. */
+  /**
+   * The plugin types that both Vault and OpenBao have, each with the number that both accept for it
+   * in a catalog entry.
+   */
   private static final Map<String, Integer> PLUGIN_KINDS =
       Map.of("auth", 1, "database", 2, "secret", 3);
 
   /**
-   * The rotation period that replaces a schedule. It is long, so that no password rotates
-   * unexpectedly before the user sets a period.
+   * The rotation period that replaces a static role's rotation schedule. It is long, so that no
+   * password rotates unexpectedly before the user sets a period.
    */
   private static final Duration LONG_PERIOD = Duration.ofDays(365);
 
@@ -48,10 +54,10 @@ final class ProductConversion {
   private final ChangedEntries changes;
   private final RewriteReport report;
 
-  /** The CAs of the SSH engine that is being read. */
+  /** The CAs that have been read so far from the SSH engine being converted. */
   private final List<SshIssuer> sshIssuers = new ArrayList<>();
 
-  /** The names by which the roles of that engine can refer to its default CA. */
+  /** The ID and name of the default CA of the SSH engine being converted. A role can use either. */
   private List<String> defaultSshIssuer = List.of();
 
   record SshIssuer(
@@ -59,7 +65,7 @@ final class ProductConversion {
       Optional<String> name,
       @SerializedName("public_key") String publicKey,
       @SerializedName("private_key") String privateKey) {
-    /** Leaves out the key. */
+    /** Returns only the CA's ID, so that logs never contain its private key. */
     @Override
     public String toString() {
       return id;
@@ -93,8 +99,8 @@ final class ProductConversion {
   }
 
   /**
-   * Converts the plugin catalog. Vault stores a plugin's type as a string, and OpenBao never
-   * becomes active if its catalog has an entry that it can't read.
+   * Converts the plugin catalog. Vault stores a plugin's type as a string, which is replaced with a
+   * number, because OpenBao never becomes active if its catalog has an entry that it can't read.
    */
   void convertCatalog(OpenSnapshot snapshot) throws IOException {
     for (String key : snapshot.keys(SnapshotRewriter.PLUGIN_CATALOG)) {
@@ -133,7 +139,8 @@ final class ProductConversion {
     if (place.isPresent()) {
       JsonObject stored = entry.json();
       String name = entry.name().substring(place.get().key().length());
-      // Issuers are stored by ID, but users know them by name.
+      // Report a PKI issuer by its name, if it has one, because users don't know the ID in its
+      // storage key.
       String shown =
           entry.is("pki", "config/issuer/")
               ? Json.text(stored, "name").filter(text -> !text.isEmpty()).orElse(name)
@@ -161,7 +168,7 @@ final class ProductConversion {
   /**
    * Replaces a static role's rotation schedule with a period. OpenBao has no schedules, and rotates
    * the password of a role without a period many times a second. Vault crashes if such a role is
-   * restored.
+   * later restored from OpenBao back to Vault.
    */
   private void replaceSchedule(MountEntry entry) throws IOException {
     JsonObject role = entry.json();
@@ -177,7 +184,10 @@ final class ProductConversion {
     }
   }
 
-  /** Converts a storage entry that belongs to no mount. */
+  /**
+   * Handles a storage entry that belongs to no restored mount. User lockouts and OpenBao's
+   * workflows are removed and reported, and other entries stay unchanged.
+   */
   void convertOther(String key) {
     if (key.startsWith(LOCKED_USERS)) {
       changes.remove(LOCKED_USERS);
@@ -210,8 +220,8 @@ final class ProductConversion {
               .formatted(word, target, target.openBao() ? "Vault" : "OpenBao"),
           entry.pathIn("policies/acl/"));
     }
-    // Vault always allows slashes in the values of a policy template. OpenBao needs a setting for
-    // that.
+    // Vault always allows slashes in the values of a templated policy. Turn on the setting that
+    // OpenBao needs to do the same.
     if (target.openBao() && Json.flag(policy, "Templated").orElse(false)) {
       policy.addProperty(ALLOWS_SLASHES, true);
       changes.put(entry.key(), policy);
@@ -223,8 +233,9 @@ final class ProductConversion {
   }
 
   /**
-   * Converts an SSH engine for Vault, which supports one CA per engine while OpenBao supports
-   * several. OpenBao migrates Vault's format by itself.
+   * Converts one storage entry of an OpenBao SSH engine for Vault. Vault supports only one CA per
+   * engine, so only the default CA is kept. The other direction needs no conversion, because
+   * OpenBao migrates Vault's format by itself.
    */
   private void convertSsh(MountEntry entry) throws IOException {
     if (entry.name().startsWith("config/issuer/")) {
@@ -232,8 +243,9 @@ final class ProductConversion {
       changes.remove(entry.key());
     } else if (entry.name().matches("config/(issuers|migrationLog)")
         && !changes.isRemoved(entry.key())) {
-      // Both records are stored after the CAs. config/issuers is missing if no CA was ever the
-      // default.
+      // config/issuers and config/migrationLog sort after the CAs, so all CAs have now been read.
+      // Either record triggers the conversion, because config/issuers is missing if no CA was ever
+      // the default.
       keepDefaultSshIssuer(entry);
     } else if (entry.name().startsWith("roles/")) {
       // Drop a role that uses a non-default CA, because in Vault it would sign with the wrong one.

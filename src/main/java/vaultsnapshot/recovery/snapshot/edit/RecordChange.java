@@ -4,16 +4,19 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * A planned change to one storage record. An empty value means that the record doesn't exist.
+ * A planned change to one storage record.
  *
- * @param item the path of the item that the record belongs to
+ * @param item the Vault path of the item that the record belongs to
  * @param mountId the UUID of the item's mount
- * @param before the record's decrypted content when the plan was made
+ * @param key the record's storage key
+ * @param before the record's decrypted content when the plan was made, or empty if it didn't exist
+ * @param after the decrypted content to write, or empty to delete the record
  */
 public record RecordChange(
     String item, String mountId, String key, Optional<byte[]> before, Optional<byte[]> after) {
   /**
-   * Returns whether the record's current content is still as planned, or already has the new value.
+   * Returns whether the record's current content is the same as when the plan was made, or already
+   * is the content to write.
    */
   boolean appliesTo(Optional<byte[]> content) {
     return isSame(content, before) || isSame(content, after);
@@ -23,7 +26,10 @@ public record RecordChange(
     return Arrays.equals(one.orElse(null), other.orElse(null));
   }
 
-  /** Leaves out the cluster's data. Keys can contain the hashes of secrets. */
+  /**
+   * Returns only the item's path. The content is secret, and a storage key can contain the hash of
+   * a secret.
+   */
   @Override
   public String toString() {
     return item;

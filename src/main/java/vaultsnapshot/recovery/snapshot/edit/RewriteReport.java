@@ -7,7 +7,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import vaultsnapshot.core.text.Printable;
 
-/** Lists everything that won't work in the target as it did in the source cluster. */
+/**
+ * Lists everything that won't work in the target cluster as it did in the source cluster, after a
+ * snapshot is rewritten for a restore.
+ */
 public final class RewriteReport {
   private final Map<String, Set<String>> wider = new TreeMap<>();
   private final Map<String, Set<String>> needs = new TreeMap<>();
@@ -16,7 +19,7 @@ public final class RewriteReport {
   private final Map<String, Set<String>> converted = new TreeMap<>();
   private final Set<String> refusedPolicies = new TreeSet<>();
 
-  /** Reports an item that grants more access in the target than in the source cluster. */
+  /** Reports an item that grants more access in the target cluster than in the source cluster. */
   void addWider(String reason, String path) {
     wider.computeIfAbsent(reason, _ -> new TreeSet<>()).add(path);
   }
@@ -26,7 +29,7 @@ public final class RewriteReport {
     needs.computeIfAbsent(need, _ -> new TreeSet<>()).add(path);
   }
 
-  /** Reports data that isn't restored to the target. */
+  /** Reports data or a setting that the target cluster doesn't get. */
   void addLeftOut(String reason, String path) {
     leftOut.computeIfAbsent(reason, _ -> new TreeSet<>()).add(path);
   }
@@ -41,13 +44,18 @@ public final class RewriteReport {
     converted.computeIfAbsent(change, _ -> new TreeSet<>()).add(path);
   }
 
-  /** Like {@link #addTask}, for a policy that the target can't read. */
+  /**
+   * Reports an ACL policy that the target cluster can't parse, with the manual step that fixes it.
+   */
   void addRefusedPolicy(String task, String path) {
     addTask(task, path);
     refusedPolicies.add(path);
   }
 
-  /** Returns the paths of the policies that {@link #tasks} tells the user to write again. */
+  /**
+   * Returns the paths of the ACL policies that the target cluster can't parse, and that the user
+   * must rewrite.
+   */
   public Set<String> refusedPolicies() {
     return refusedPolicies;
   }
@@ -64,12 +72,12 @@ public final class RewriteReport {
     return lines(needs);
   }
 
-  /** Returns a line for each reason, with all its paths. */
+  /** Returns one line for each reason why data isn't restored, with all affected paths. */
   public List<String> leftOut() {
     return lines(leftOut);
   }
 
-  /** Returns a line for each task, with all its paths. */
+  /** Returns one line for each manual step that the user must take, with all affected paths. */
   public List<String> tasks() {
     return lines(tasks);
   }

@@ -25,21 +25,27 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.StorageEntryField;
  * A modified copy of a snapshot's archive. It needs no disk space, because its entries are computed
  * each time it is read.
  *
- * <p>It would lose whatever the verifier lists as unknown content, so callers must check for that
- * first.
+ * <p>The copy would lose any file that the CLI doesn't recognize, so the constructor rejects a
+ * snapshot with unknown content.
  */
 public final class RewrittenArchive {
   private final OpenSnapshot original;
   private final OpenSnapshot target;
   private final Entries entries;
 
-  /** The size of all entries, or 0 before they were first written. */
+  /**
+   * The size of {@code state.bin}, which holds all storage entries, or 0 until it is first
+   * computed.
+   */
   private long stateBytes;
 
   /**
-   * @param original the snapshot whose {@code meta.json} the archive gets
-   * @param target a snapshot of the cluster that will accept the archive as its own
-   * @throws IOException if the original has something that the archive would lose
+   * Creates an archive with the given storage entries.
+   *
+   * @param original the snapshot whose {@code meta.json} is copied into the archive
+   * @param target a snapshot of the cluster that will restore the archive, and whose seal encrypts
+   *     the checksums
+   * @throws IOException if the original snapshot has content that the CLI doesn't recognize
    */
   RewrittenArchive(OpenSnapshot original, OpenSnapshot target, Entries entries) throws IOException {
     UnknownContent.requireNone(UnknownContent.OF_SNAPSHOT, original);
@@ -48,13 +54,15 @@ public final class RewrittenArchive {
     this.entries = entries;
   }
 
-  /** Writes all entries, sorted by the bytes of their keys. It writes the same each time. */
+  /**
+   * Writes storage entries in the format of {@code state.bin}, sorted by the bytes of their keys.
+   * Every call must write the same bytes.
+   */
   @FunctionalInterface
   interface Entries {
     void writeTo(OutputStream out) throws IOException;
   }
 
-  /** Returns the size of the archive. */
   public long sizeBytes() throws IOException {
     CountingOutputStream out = new CountingOutputStream();
     writeTo(out);
@@ -94,8 +102,8 @@ public final class RewrittenArchive {
   }
 
   /**
-   * Rethrows the writer's failure, which the pipe's reader would otherwise see only as an early
-   * EOF.
+   * Waits for the thread that writes the archive, and rethrows its failure. The reader of the pipe
+   * would otherwise see only an early EOF.
    */
   private static void requireSuccess(Future<Boolean> writer) throws IOException {
     try {
@@ -129,7 +137,10 @@ public final class RewrittenArchive {
     writeEntry(out, entry.toByteArray());
   }
 
-  /** Writes an entry as {@link EntryReader#entry} returns it. */
+  /**
+   * Writes a serialized storage entry, as {@link EntryReader#entry} returns it, preceded by its
+   * length.
+   */
   static void writeEntry(OutputStream out, byte[] entry) throws IOException {
     ByteArrayOutputStream length = new ByteArrayOutputStream();
     ProtobufMessage.writeNumber(length, entry.length);

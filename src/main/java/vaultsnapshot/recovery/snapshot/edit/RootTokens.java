@@ -50,7 +50,7 @@ public final class RootTokens {
   /** A root token's accessor and creation time, without the token itself. */
   public record Token(String accessor, Instant createdAt) {}
 
-  /** Returns the root tokens of a snapshot, by the keys of their records. */
+  /** Returns the root tokens in a snapshot, by storage key. */
   public static Map<String, Token> in(OpenSnapshot snapshot) throws IOException {
     Map<String, Token> tokens = new HashMap<>();
     snapshot.scan(
@@ -70,7 +70,10 @@ public final class RootTokens {
     return Json.texts(token, "policies").equals(List.of("root"));
   }
 
-  /** Maps the current salted hash of each root token and accessor to its hash with the new salt. */
+  /**
+   * Maps the salted hash of each of a cluster's root tokens, and of its accessor, to the hash that
+   * the same value has with {@code newSalt}.
+   */
   private static Map<String, String> newNames(OpenSnapshot cluster, byte[] newSalt)
       throws IOException {
     byte[] salt = cluster.content(SALT).orElseThrow();

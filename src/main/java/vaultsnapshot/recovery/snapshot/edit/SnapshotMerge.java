@@ -34,12 +34,12 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /**
  * Adds lost mounts and records from an older snapshot to a fresh snapshot of the same cluster.
- * Restoring the result recovers them, and leaves all other data in its current state.
+ * Restoring the merged snapshot recovers them, and leaves all other data in its current state.
  *
- * <p>The fresh snapshot contains the rate limit quotas that block clients during the pause, so the
- * merged snapshot takes its quotas from a third snapshot, which is taken just before the pause. The
- * pause's {@code sys/quotas/config} stays in the merged snapshot, because it records how to end the
- * pause on standbys.
+ * <p>The fresh snapshot is taken during the pause, so it contains the rate limit quotas that block
+ * clients. The merged snapshot therefore takes its rate limit quotas from a third snapshot, which
+ * is taken just before the pause. It keeps the pause's {@code sys/quotas/config}, because that
+ * records the original quotas, which are needed to end the pause on standbys.
  */
 public final class SnapshotMerge {
   private static final String QUOTAS = "sys/quotas/";
@@ -53,13 +53,16 @@ public final class SnapshotMerge {
   /** The storage prefixes of the recovered mounts. */
   private final List<String> folders = new ArrayList<>();
 
-  /** The changed records by storage key. */
+  /** The planned changes to individual records, by storage key. */
   private final Map<String, RecordChange> records = new HashMap<>();
 
   /** The empty or tainted mounts that the recovered mounts replace. */
   private final List<NamespacedMount> replaced = new ArrayList<>();
 
-  /** Encrypted values that replace entries of the lost mounts. See {@link StalePasswords}. */
+  /**
+   * The static roles and library check-outs of the recovered mounts, marked as needing a password
+   * rotation. The values are encrypted and mapped by storage key. See {@link StalePasswords}.
+   */
   private final Map<String, byte[]> marked = new HashMap<>();
 
   private final SnapshotMounts planned;
@@ -71,10 +74,11 @@ public final class SnapshotMerge {
    * The changes to merge into the fresh snapshot.
    *
    * @param mounts the older snapshot's mounts that are recovered as a whole
-   * @param leftOut the keys of those mounts' records that aren't recovered
-   * @param movedAside the new paths of the current mounts that are moved to make room for recovered
-   *     mounts, by their UUIDs
-   * @param records if two have the same key, the later one counts
+   * @param leftOut the storage keys of the records in those mounts that aren't recovered
+   * @param movedAside the new path of each current mount that is moved to make room for a recovered
+   *     mount, by the moved mount's UUID
+   * @param records the changes to individual records. If two have the same storage key, the later
+   *     one wins
    */
   public record Changes(
       List<NamespacedMount> mounts,
@@ -82,14 +86,19 @@ public final class SnapshotMerge {
       Map<String, String> movedAside,
       List<RecordChange> records,
       List<IdentityChange> identities) {
-    /** Leaves out the cluster's data. */
+    /** Returns a fixed text, so that logs never contain the cluster's data. */
     @Override
     public String toString() {
       return "changes of a snapshot";
     }
   }
 
-  /** Prepares the merge, and fails if a recovered mount conflicts with the cluster. */
+  /**
+   * Prepares the merge, and fails if a recovered mount conflicts with the running cluster.
+   *
+   * @param beforePause a snapshot of the running cluster, taken just before the pause
+   * @param older the older snapshot from which mounts are recovered
+   */
   public SnapshotMerge(OpenSnapshot beforePause, OpenSnapshot older, Changes changes)
       throws IOException {
     UnknownContent.requireNone(UnknownContent.OF_CLUSTER, beforePause);
@@ -116,7 +125,7 @@ public final class SnapshotMerge {
     hashOfMounts = hash(older, folders);
   }
 
-  /** Returns roughly by how much the merged snapshot can exceed the fresh one. */
+  /** Returns roughly how many bytes larger than the fresh snapshot the merged snapshot can be. */
   public long addedBytes() throws IOException {
     RewrittenArchive.CountingOutputStream mounts = new RewrittenArchive.CountingOutputStream();
     for (String folder : folders) {
@@ -139,8 +148,11 @@ public final class SnapshotMerge {
   }
 
   /**
-   * Fails unless the cluster can read the older snapshot's entries. They are copied without
-   * re-encryption, so its keyring must decrypt them and its version must support their format.
+   * Fails unless the running cluster can read the older snapshot's entries. The entries are copied
+   * without re-encryption, so the cluster's keyring must decrypt them, and its server version must
+   * support their format.
+   *
+   * @param copied the storage prefixes of the entries that will be copied
    */
   public static void requireSameCluster(
       OpenSnapshot current, OpenSnapshot older, List<String> copied) throws IOException {
@@ -185,7 +197,10 @@ public final class SnapshotMerge {
             .formatted(Printable.line(path)));
   }
 
-  /** Writes a backup of the current data, with the quotas from before the pause. */
+  /**
+   * Writes a backup of the snapshot that was taken during the pause, with the quotas from before
+   * the pause, so that restoring the backup doesn't block clients.
+   */
   public void writeBackup(OpenSnapshot paused, OutputStream out) throws IOException {
     ChangedEntries entries = new ChangedEntries(paused);
     entries.replace(QUOTAS, quotas::writeTo);
@@ -196,7 +211,8 @@ public final class SnapshotMerge {
    * Writes the merged snapshot, with the rate limit quotas from before the pause, and verifies the
    * result.
    *
-   * @param written reads what {@code out} has received
+   * @param paused the fresh snapshot that was taken during the pause
+   * @param written reopens the bytes written to {@code out}, so that they can be verified
    */
   public void writeMerged(OpenSnapshot paused, OutputStream out, SealedSnapshot.Archive written)
       throws IOException {
@@ -237,7 +253,10 @@ public final class SnapshotMerge {
     check(paused, removed, expected, contents, written);
   }
 
-  /** Fails as {@link #writeMerged} would if something has changed since the plan. */
+  /**
+   * Fails if a record, mount or identity that the merge touches has changed since the plan was
+   * made. These are the checks of {@link #writeMerged}, without writing anything.
+   */
   public void requireApplicableTo(OpenSnapshot fresh) throws IOException {
     SnapshotMounts current = new SnapshotMounts(fresh);
     requireAsPlanned(current);
@@ -259,8 +278,9 @@ public final class SnapshotMerge {
   }
 
   /**
-   * Fails if a record or mount has changed since planning. Otherwise, a password that was rotated
-   * since then could be replaced by the previous one.
+   * Fails if a record to be written, or a mount to be moved, has changed since the plan was made.
+   * Without this check, a password that was rotated since then could be replaced by the previous
+   * one.
    */
   private void requireAsPlanned(SnapshotMounts current) throws IOException {
     Map<String, byte[]> found = current.snapshot().getAll(records.keySet());
@@ -270,8 +290,8 @@ public final class SnapshotMerge {
         throw changedSincePlan(record.item());
       }
     }
-    // A move here changes only the mount table, so the mount must have no leases: they would pass
-    // to the mount that takes its old path.
+    // The merge moves a mount only by changing its path in the mount table. So the mount must have
+    // no leases, because they would pass to the mount that takes its old path.
     for (NamespacedMount moved : movedAside()) {
       NamespacedMount before = planned.byUuid(moved.uuid()).orElseThrow();
       if (!isAtPlannedPath(current, moved.uuid())
@@ -289,12 +309,14 @@ public final class SnapshotMerge {
   }
 
   /**
-   * Verifies the merged snapshot, because Vault accepts any entries, including ones that keep it
-   * from ever starting again.
+   * Verifies the merged snapshot, because Vault restores any entries, even those that keep it from
+   * ever starting again.
    *
    * @param removed the storage prefixes of the empty or tainted mounts that are replaced
-   * @param expected all mounts of the changed namespaces, by the namespace's storage prefix
-   * @param contents what the changed records must contain, by their keys
+   * @param expected the mounts that each changed namespace must have, by the namespace's storage
+   *     prefix
+   * @param contents the decrypted content that each changed record must have, by storage key, or
+   *     empty for a deleted record
    */
   private void check(
       OpenSnapshot paused,
@@ -328,10 +350,13 @@ public final class SnapshotMerge {
   }
 
   /**
-   * Compares all entries in a single pass, because this time counts as downtime.
+   * Returns whether the merged snapshot has exactly the expected entries. It compares them in a
+   * single pass, because clients are blocked while it runs.
    *
-   * @param others the keys whose entries must be the same in both snapshots, unless they are
-   *     removed
+   * @param others selects the storage keys whose entries must be identical in the merged snapshot
+   *     and in the snapshot taken during the pause
+   * @param removed selects the storage keys that must be missing from the merged snapshot, even if
+   *     {@code others} selects them
    */
   private boolean hasEntries(
       OpenSnapshot merged,
@@ -369,7 +394,9 @@ public final class SnapshotMerge {
                 Arrays.equals(record.getValue().orElse(null), found.get(record.getKey())));
   }
 
-  /** Moves to the next entry with one of these keys. Returns false if there is none. */
+  /**
+   * Moves the reader to the next entry whose storage key matches. Returns false if there is none.
+   */
   private static boolean next(EntryReader reader, Predicate<String> keys) throws IOException {
     while (reader.next("")) {
       if (keys.test(reader.key())) {
@@ -394,7 +421,10 @@ public final class SnapshotMerge {
     }
   }
 
-  /** The predicate runs for each of millions of keys, so it uses a loop instead of a stream. */
+  /**
+   * Returns a predicate that tests whether a storage key starts with any of these prefixes. It runs
+   * for each of millions of keys, so it uses a loop instead of a stream.
+   */
   private static Predicate<String> inFolders(List<String> folders) {
     return key -> {
       for (String folder : folders) {

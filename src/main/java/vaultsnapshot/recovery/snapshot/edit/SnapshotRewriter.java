@@ -12,16 +12,20 @@ import vaultsnapshot.recovery.snapshot.UnknownContent;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
 /**
- * Rewrites a snapshot, so that another cluster accepts it in a normal restore, without force.
+ * Rewrites a snapshot so that another cluster, the target, accepts it in a normal restore, without
+ * {@code -force}.
  *
- * <p>The target keeps what belongs to its nodes and operators: seal, unseal keys, root tokens,
- * plugins, {@link Declarations}, non-voters and autopilot settings. {@link DataFilter} decides
- * which data it gets.
+ * <p>The target keeps what belongs to its nodes and operators: its seal, unseal keys, root tokens,
+ * plugins, non-voters and autopilot settings, and the {@link Declarations} in its configuration
+ * file. {@link DataFilter} decides which of the snapshot's data the target gets.
  */
 public final class SnapshotRewriter {
   static final String PLUGIN_CATALOG = "core/plugin-catalog/";
 
-  /** The records that describe a cluster's seal and keys. The target keeps its own. */
+  /**
+   * The storage keys of a cluster's seal configuration, unseal keys and recovery keys. The target
+   * cluster keeps its own records.
+   */
   private static final List<String> SEAL =
       List.of(
           "core/seal-config",
@@ -31,7 +35,10 @@ public final class SnapshotRewriter {
           "core/unseal-keys-backup",
           "core/recovery-keys-backup");
 
-  /** The records that describe a cluster's nodes. The target keeps its own. */
+  /**
+   * The storage keys that describe a cluster's Raft nodes. The target cluster keeps its own
+   * records.
+   */
   private static final List<String> NODES =
       List.of(
           "core/raft/tls",
@@ -39,11 +46,17 @@ public final class SnapshotRewriter {
           "core/raft/autopilot/state",
           SealedSnapshot.NON_VOTERS);
 
-  /** A copy keeps its own ID and name. */
+  /**
+   * The storage keys of a cluster's ID and name. The target cluster keeps its own records, unless
+   * the restore is a move.
+   */
   private static final List<String> IDENTITY =
       List.of(OpenSnapshot.CLUSTER, "core/cluster/local/name");
 
-  /** The records that the target writes again when a node becomes active. */
+  /**
+   * The storage keys and prefixes that are removed from the snapshot, because the target cluster
+   * writes them again when a node becomes active.
+   */
   private static final List<String> OBSOLETE =
       List.of("core/lock", "core/leader/", "core/seal-gen-info");
 
@@ -54,23 +67,25 @@ public final class SnapshotRewriter {
 
   /** What the restore is for, which decides what data the target gets. */
   public enum Purpose {
-    /** The target replaces the snapshot's cluster. */
+    /** The target cluster replaces the source cluster, which the snapshot comes from. */
     MOVE,
     /**
      * The target is a copy that runs alongside the source cluster, and must not change external
      * systems on its own.
      */
     COPY,
-    /** The target is a copy that never connects to other systems. */
+    /**
+     * The target cluster is a copy of the source cluster that never connects to external systems.
+     */
     ISOLATED
   }
 
   /**
-   * Prepares the changes.
+   * Works out how the snapshot must change for the target cluster. Nothing is written yet.
    *
-   * @param target a fresh snapshot of the target
-   * @param plugins the target's
-   * @throws IOException if the snapshot can't be rewritten for the target
+   * @param target a fresh snapshot of the target cluster
+   * @param plugins the target cluster's plugin catalog
+   * @throws IOException if the snapshot can't be rewritten for the target cluster
    */
   public SnapshotRewriter(
       OpenSnapshot snapshot, OpenSnapshot target, Purpose purpose, Plugin.Catalog plugins)
@@ -117,8 +132,9 @@ public final class SnapshotRewriter {
   }
 
   /**
-   * Copies the target's own records into the snapshot, re-encrypting the encrypted ones with the
-   * snapshot's keyring.
+   * Replaces the snapshot's records at these storage keys with the target cluster's records, or
+   * removes them if the target has none. Encrypted records are re-encrypted with the snapshot's
+   * keyring.
    */
   private void takeFromTarget(Collection<String> keys) throws IOException {
     for (String key : keys) {
@@ -136,7 +152,10 @@ public final class SnapshotRewriter {
     return MountTableSize.after(snapshot, changes);
   }
 
-  /** Returns whether the target gets this record of the snapshot as it is. */
+  /**
+   * Returns whether the snapshot's record with this storage key reaches the target cluster
+   * unchanged.
+   */
   public boolean carries(String key) {
     return !changes.isRemoved(key);
   }
@@ -145,7 +164,6 @@ public final class SnapshotRewriter {
     return report;
   }
 
-  /** Returns the rewritten archive. */
   public RewrittenArchive archive() throws IOException {
     return new RewrittenArchive(snapshot, target, changes);
   }

@@ -11,8 +11,9 @@ final class TokenNames {
   private TokenNames() {}
 
   /**
-   * Returns the salted hash: HMAC-SHA256 for a token with a dot, and SHA-1 otherwise. Accessors,
-   * legacy tokens and tokens with a custom ID have no dot.
+   * Returns the salted hash under which a token or accessor is stored: HMAC-SHA256 if the value
+   * contains a dot, and SHA-1 otherwise. Accessors, legacy tokens and tokens with a custom ID have
+   * no dot.
    */
   static String of(byte[] salt, String value) {
     if (value.contains(".")) {

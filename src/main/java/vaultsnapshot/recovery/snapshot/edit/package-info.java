@@ -1,6 +1,7 @@
 /**
- * Changes a decrypted snapshot: for another cluster, or to add lost mounts to it. Start reading at
- * {@code SnapshotRewriter} for a restore, or at {@code SnapshotMerge} for a pause.
+ * Modifies a decrypted snapshot. Start reading at {@code SnapshotRewriter}, which adapts a snapshot
+ * for a restore into another cluster, or at {@code SnapshotMerge}, which adds lost mounts and
+ * records to a fresh snapshot during a pause.
  */
 @NullMarked
 package vaultsnapshot.recovery.snapshot.edit;

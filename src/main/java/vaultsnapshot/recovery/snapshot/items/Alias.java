@@ -15,7 +15,7 @@ public final class Alias {
     this.stored = stored;
   }
 
-  /** Reads an alias as the API shows it. */
+  /** Creates an alias from its JSON in an API response. */
   static Alias fromApi(JsonObject shown) {
     return new Alias(
         Identity.texts(
@@ -61,8 +61,8 @@ public final class Alias {
   }
 
   /**
-   * Returns the name at the auth method. Show it only through {@link RecordNames#describeAlias},
-   * because it can be a role ID.
+   * Returns the alias's name in its auth method, such as a username. Display it only through {@link
+   * RecordNames#describeAlias}, because it can be an AppRole role ID.
    */
   public String name() {
     return stored.text(AliasField.NAME);
@@ -73,13 +73,17 @@ public final class Alias {
   }
 
   /**
-   * Returns whether the auth method is local, so that the alias is stored apart from its entity.
+   * Returns whether the alias belongs to a local (unreplicated) auth method. The server stores such
+   * an alias separately from its entity.
    */
   public boolean isLocal() {
     return stored.number(AliasField.LOCAL) != 0;
   }
 
-  /** Returns the accessor and the name, which identify the alias even after it was recreated. */
+  /**
+   * Returns the auth method's mount accessor and the alias's name, as {@code ACCESSOR/NAME}. Unlike
+   * the ID, this stays the same when the alias is recreated.
+   */
   public String login() {
     return accessor() + "/" + name();
   }
@@ -91,7 +95,10 @@ public final class Alias {
         && customMetadata().equals(other.customMetadata());
   }
 
-  /** Returns the alias's path below {@code identity/}. Only a local alias is an item of its own. */
+  /**
+   * Returns the alias's API path below {@code identity/}. Only a local alias is reported under this
+   * path. Any other alias counts as part of its entity or group.
+   */
   public String path() {
     return "entity-alias/id/" + id();
   }

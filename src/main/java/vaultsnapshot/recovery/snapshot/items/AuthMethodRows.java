@@ -13,7 +13,10 @@ import java.util.Map;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 
-/** The rows of the {@link ItemTable} for the auth methods that Vault and OpenBao have built in. */
+/**
+ * The {@link ItemTable} rows, which map storage records to items, for the auth methods that Vault
+ * and OpenBao have built in.
+ */
 final class AuthMethodRows {
   private AuthMethodRows() {}
 
@@ -84,7 +87,7 @@ final class AuthMethodRows {
             .shows("bind_secret_id secret_id_num_uses secret_id_bound_cidrs")
             .showsDurations("secret_id_ttl")
             .withCredentials("role_id hmac_key")
-            // The server fills in this field when it first reads the role.
+            // Ignore secret_id_prefix, because the server fills it in when it first reads the role.
             .ignores("secret_id_prefix")
             // Unlike the role ID, hmac_key can't be set through the API, so a new value means a
             // recreated role.
@@ -99,7 +102,8 @@ final class AuthMethodRows {
     return List.of(
         login("(?:cel/)?role/.+", "$0")
             .shows("role_type user_claim groups_claim bound_audiences bound_subject")
-            // OpenBao stores this default when it first reads an older role.
+            // Treat a missing callback_mode as "client", because OpenBao stores that default when
+            // it first reads an older role.
             .withDefaults(Json.of("callback_mode", "client")),
         json("config", "$0")
             .shows("default_role")

@@ -5,9 +5,11 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import vaultsnapshot.core.text.Json;
 
-/** The settings of Raft's autopilot. They belong to no mount. */
+/**
+ * The configuration of Raft autopilot, which is stored in {@code core/} and belongs to no mount.
+ */
 public final class Autopilot {
-  /** The path of autopilot's configuration below {@code sys/}. */
+  /** The API path of the autopilot configuration, below {@code sys/}. */
   public static final String NAME = "storage/raft/autopilot/configuration";
 
   public static final String RECORD = "core/raft/autopilot/configuration";
@@ -22,7 +24,10 @@ public final class Autopilot {
         "server_stabilization_time", "10s");
   }
 
-  /** Returns the settings as the API shows them. The server stores a zero for each default. */
+  /**
+   * Converts the stored autopilot configuration to the API's format. The server stores a zero for
+   * each setting that has its default, so this fills in the defaults.
+   */
   public static JsonObject settings(JsonObject stored) {
     JsonObject settings = defaults();
     for (String name : stored.keySet()) {

@@ -15,7 +15,8 @@ import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 
 /**
- * The rows of the {@link ItemTable} for the secrets engines that Vault and OpenBao have built in.
+ * The {@link ItemTable} rows, which map storage records to items, for the secrets engines that
+ * Vault and OpenBao have built in.
  */
 final class EngineRows {
   /**
@@ -26,15 +27,19 @@ final class EngineRows {
       "client_secret_key_id new_client_secret new_client_secret_key_id new_client_secret_created new_client_secret_expiration_date root_password_expiration_date";
 
   /**
-   * The fields that identify a database connection's user and server. Plugins name the server's
-   * field differently.
+   * The fields that identify a database connection's user and server. The list has several names
+   * for the server's address, because each plugin uses its own.
    */
   private static final String DATABASE_ACCOUNT =
       "connection_details.username connection_details.connection_url connection_details.url connection_details.host connection_details.hosts connection_details.port";
 
   private static final JsonObject KV_DEFAULTS = Json.of("delete_version_after", "0s");
 
-  /** Each check-in rotates the password. {@link StalePasswords} covers recovered libraries. */
+  /**
+   * The row for the check-outs and passwords of the service accounts in an LDAP or Active Directory
+   * library. They count as routine records, because each check-in rotates the password. {@link
+   * StalePasswords} handles them when a library is recovered.
+   */
   private static final RecordType LIBRARY_ACCOUNTS =
       noise("(checkout|password)/.+", "library check-outs");
 
@@ -76,7 +81,8 @@ final class EngineRows {
             "gcp",
             List.of(
                 json("config", "$0").withCredentials("CredentialsRaw"),
-                // The engine creates the service account and its key, and deletes the former ones.
+                // A roleset's service account and key count as credentials, because the engine
+                // creates them itself and deletes their predecessors.
                 json("roleset/.+", "$0").withCredentials("AccountId TokenGen"),
                 json("static-account/.+", "$0").withCredentials("TokenGen"),
                 json("impersonated-account/.+", "$0"))),
@@ -175,7 +181,8 @@ final class EngineRows {
             .shows("allowed_domains_list allow_any_name allow_subdomains allow_localhost")
             .shows("allow_bare_domains allow_glob_domains key_type key_bits issuer")
             .showsDurations("ttl_duration max_ttl_duration")
-            // OpenBao stores these defaults when it first uses an older role.
+            // Treat missing bounds as "permit", because OpenBao stores those defaults when it first
+            // uses an older role.
             .withDefaults(Json.of("not_before_bound", "permit", "not_after_bound", "permit")),
         json("cel/role/(.+)", "cel/roles/$1"),
         row(Form.NAMED_JSON, "config/(issuer/.+)", "$1")
@@ -283,8 +290,8 @@ final class EngineRows {
     return List.of(
         json("config/root", "$0")
             .shows("region")
-            // A rotation replaces both keys, so access_key counts as a credential and not as a
-            // username.
+            // A rotation replaces both the access key ID and the secret key, so access_key counts
+            // as a credential and not as a username.
             .withAccount("access_key secret_key", "iam_endpoint sts_endpoint"),
         settings("config/lease", "$0").showsDurations("Lease LeaseMax"),
         json("role/(.+)", "roles/$1").shows("credential_types policy_arns role_arns iam_groups"),

@@ -11,12 +11,18 @@ import java.util.Base64;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 
-/** Reads when an item expires. After that time, the server may delete the item on its own. */
+/**
+ * A rule that reads an item's expiry time from its fields. After that time, the server may delete
+ * the item on its own.
+ */
 @FunctionalInterface
 interface Expiry {
   Expiry NEVER = _ -> Optional.empty();
 
-  /** Returns nothing if the fields have no readable expiry. */
+  /**
+   * Returns the expiry time of the item with these fields, or nothing if it has none or the time
+   * can't be parsed.
+   */
   Optional<Instant> of(JsonObject fields);
 
   static Expiry at(String field) {
@@ -24,8 +30,8 @@ interface Expiry {
   }
 
   /**
-   * Returns an expiry that reads {@code notAfter} from a field with a certificate, in PEM or
-   * base64-encoded DER.
+   * Returns a rule that uses the {@code notAfter} time of the certificate in this field, which is
+   * PEM or base64-encoded DER.
    */
   static Expiry ofCertificate(String field) {
     return fields -> Json.text(fields, field).flatMap(Expiry::notAfter);
@@ -33,7 +39,7 @@ interface Expiry {
 
   private static Optional<Instant> parseTime(String text) {
     try {
-      // Go stores the year 1 for "never".
+      // Ignore times before 1970, because Go stores the year 1 for "never".
       return Optional.of(Instant.parse(text)).filter(Instant.EPOCH::isBefore);
     } catch (DateTimeParseException unreadable) {
       return Optional.empty();

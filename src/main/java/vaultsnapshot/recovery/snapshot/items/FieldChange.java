@@ -5,10 +5,12 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * A field that differs. It has values only if {@link Fields} may show them: {@code from} and {@code
- * to} for a single value, {@code removed} and {@code added} for a list.
+ * A field that differs between two states of an item. The change includes values only if {@link
+ * Fields} allows displaying them: {@code from} and {@code to} for a single value, {@code removed}
+ * and {@code added} for a list.
  *
- * @param name as the API calls it
+ * @param name the field's name in the API
+ * @param credential whether the field is a credential, such as a password
  */
 public record FieldChange(
     String name,
@@ -17,7 +19,7 @@ public record FieldChange(
     Optional<String> to,
     List<String> removed,
     List<String> added) {
-  /** Returns a change without values. */
+  /** Returns a change that names only the field, without its old and new values. */
   public static FieldChange of(String name, boolean credential) {
     return new FieldChange(
         name, credential, Optional.empty(), Optional.empty(), List.of(), List.of());
@@ -32,13 +34,14 @@ public record FieldChange(
     return new FieldChange(name, credential, from, to, lost, gained);
   }
 
-  /** Returns a copy whose lists have names instead of IDs. */
+  /**
+   * Returns a copy in which the given function has replaced each removed and added ID with a name.
+   */
   public FieldChange naming(UnaryOperator<String> names) {
     return withMembers(
         removed.stream().map(names).sorted().toList(), added.stream().map(names).sorted().toList());
   }
 
-  /** Returns the inverse change. */
   public FieldChange reversed() {
     return new FieldChange(name, credential, to, from, added, removed);
   }

@@ -20,24 +20,25 @@ import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.text.Json;
 
 /**
- * Compares two states of an item. This is the only comparison of fields: {@code diff} and {@code
- * recover}, with or without a pause, use it, each with the rules for its kind of item.
+ * The rules for comparing and displaying the fields of one kind of item. {@code diff}, {@code recover} and {@code undo} all compare two states of an item through this class, so they can't disagree.
  *
  * <ul>
- *   <li>It looks at the fields of both sides. A missing field has its default.
+ *   <li>The fields of both states are compared. A missing field has its default.
  *   <li>Go stores {@code null}, {@code ""}, 0, {@code false}, {@code []} or {@code {}} for a field
- *       that nobody has set, so these are the same.
- *   <li>An entry of a map is never unset: {@code {"permit-pty": ""}} allows something. An inner
- *       object counts as a map unless the rules say that the server has defined its fields.
+ *       that nobody has set, so these values are equal.
+ *   <li>An entry of a map is never unset: {@code {"permit-pty": ""}} allows something. A nested object counts as a map unless the rules say that the server defines its fields.
  * </ul>
  *
- * <p>The rules take field names as one space-separated string. {@code a.b} is the field {@code b}
+ * <p>The methods that add rules take field names as one space-separated string. {@code a.b} is the field {@code b}
  * in the object {@code a}.
  */
 public final class Fields {
   private static final String ZERO_TIME = "0001-01-01T00:00:00Z";
 
-  /** The API's names of fields that are stored with other names. */
+  /**
+   * Maps a field's stored name to its name in the API, for the fields whose API name can't be
+   * derived.
+   */
   private static final Map<String, String> API_NAMES =
       Map.of(
           "PasswordHash", "password",
@@ -62,26 +63,33 @@ public final class Fields {
   private boolean showsNumbers;
 
   /**
-   * The fields of one external account, which are only valid together.
+   * The fields of one account in an external system, which are only valid together.
    *
-   * @param password a password, token or private key
-   * @param others the name, the server's address or the certificate that belongs to it
+   * @param password the names of the fields that hold the account's password, token or private key
+   * @param others the names of the fields that this secret is tied to, such as the username, the
+   *     server's address or a certificate
    */
   public record Account(List<String> password, List<String> others) {}
 
-  /** Returns rules for an item in the API's format, whose numbers and booleans aren't secret. */
+  /**
+   * Returns new rules for an item in the API's format. They allow displaying every number and
+   * boolean, because those aren't secret.
+   */
   public static Fields ofApi() {
     Fields fields = new Fields();
     fields.showsNumbers = true;
     return fields;
   }
 
-  /** Marks these fields as safe to display. Such a list is compared regardless of order. */
+  /**
+   * Marks these fields as safe to display. If such a field is a list, the order of its elements is
+   * ignored in comparisons.
+   */
   public Fields shows(String fields) {
     return add(shown, fields);
   }
 
-  /** Names the field with a policy's text, which plans show as a line diff. */
+  /** Marks the field that holds a policy's text, which plans show as a line-by-line diff. */
   public Fields withDocument(String field) {
     document = Optional.of(field);
     return this;
@@ -91,22 +99,24 @@ public final class Fields {
     return document;
   }
 
-  /** Like {@link #shows}, for durations stored in nanoseconds. */
+  /** Marks these fields as safe to display, and as durations that are stored in nanoseconds. */
   Fields showsDurations(String fields) {
     return add(durations, fields).shows(fields);
   }
 
   /**
-   * Marks fields as credentials: values that clients or external systems must match, and their
-   * version counters.
+   * Marks these fields as credentials: values that clients or external systems depend on, such as
+   * passwords, role IDs and key material, and the counters of their versions.
    */
   Fields withCredentials(String fields) {
     return add(credentials, fields);
   }
 
   /**
-   * Marks credential fields, and binds them to the fields that they are valid for, such as a
-   * username and URL.
+   * Declares an account in an external system, whose fields are only valid together.
+   *
+   * @param password the fields that hold the account's secret, which are marked as credentials
+   * @param others the fields that the secret is tied to, such as a username and URL
    */
   Fields withAccount(String password, String others) {
     Set<String> bound = new LinkedHashSet<>();
@@ -115,14 +125,18 @@ public final class Fields {
     return withCredentials(password);
   }
 
-  /** Excludes from comparisons the fields that the server changes on its own. */
+  /**
+   * Excludes these fields from comparisons, typically because the server changes them on its own.
+   */
   public Fields ignores(String fields) {
     return add(ignored, fields);
   }
 
   /**
-   * Marks fields that the server downloads from a URL. They count as equal if both states have the
-   * same URL.
+   * Marks fields whose values the server downloads from a URL, such as a CRL's serial numbers. They
+   * count as equal if both states of the item have the same URL.
+   *
+   * @param address the name of the field that holds the URL
    */
   Fields downloads(String fields, String address) {
     addressField = address;
@@ -130,8 +144,9 @@ public final class Fields {
   }
 
   /**
-   * Marks an object as a map whose entries are never unset, even though the rules name some of its
-   * entries.
+   * Marks a nested object as a user-defined map, in which an entry with an empty value differs from
+   * a missing entry. This is needed only if other rules refer to some of the map's entries as
+   * {@code a.b}.
    */
   Fields hasMap(String field) {
     return add(maps, field);
@@ -145,7 +160,10 @@ public final class Fields {
     return add(nested, fields);
   }
 
-  /** Sets the default values that missing fields have, where a default isn't empty. */
+  /**
+   * Sets the values that fields have when they are missing from an item. Only defaults other than
+   * Go's zero values need to be listed.
+   */
   public Fields withDefaults(JsonObject values) {
     defaults.asMap().putAll(values.asMap());
     return this;
@@ -178,8 +196,10 @@ public final class Fields {
   }
 
   /**
-   * Returns the fields with Vault's passwords for external systems that a later state has cleared.
-   * Reverting them overwrites nothing, but is only safe if the username and address are unchanged.
+   * Returns the names of the fields with a password for an external system that were set in the old
+   * state of an item, and are empty in the later state. Reverting such a field overwrites nothing.
+   * A password is left out if its username or address has changed, because reverting it wouldn't be
+   * safe.
    */
   public List<String> erasedPasswords(JsonObject old, JsonObject later) {
     Set<String> erased = new LinkedHashSet<>();
@@ -199,7 +219,8 @@ public final class Fields {
   }
 
   /**
-   * Flattens each nested object that the rules refer to into top-level fields named {@code a.b}.
+   * Returns a copy of a record in which the nested objects that the rules refer to are replaced by
+   * top-level fields named {@code a.b}.
    */
   public JsonObject flatten(JsonObject record) {
     JsonObject flat = new JsonObject();
@@ -213,7 +234,10 @@ public final class Fields {
     return flat;
   }
 
-  /** The reverse of {@link #flatten}. */
+  /**
+   * Turns top-level fields named {@code a.b} back into nested objects, which reverses {@link
+   * #flatten}.
+   */
   public JsonObject unflatten(JsonObject flat) {
     JsonObject record = new JsonObject();
     for (String field : flat.keySet()) {
@@ -243,7 +267,10 @@ public final class Fields {
     }
   }
 
-  /** Returns which of {@code fields} differ, including fields that the server changes by itself. */
+  /**
+   * Returns those of the given fields that differ between two states of an item, even if the rules
+   * say to ignore them.
+   */
   public List<String> differing(Collection<String> fields, JsonObject one, JsonObject other) {
     boolean hasSameAddress =
         isSet(one.get(addressField)) && one.get(addressField).equals(other.get(addressField));
@@ -253,7 +280,10 @@ public final class Fields {
         .toList();
   }
 
-  /** Returns the fields that differ, with their stored names. */
+  /**
+   * Returns the stored names of all fields that differ between two states of an item, except the
+   * ignored fields.
+   */
   public List<String> differing(JsonObject one, JsonObject other) {
     Set<String> fields = new LinkedHashSet<>(one.keySet());
     fields.addAll(other.keySet());
@@ -261,14 +291,20 @@ public final class Fields {
     return differing(fields, one, other);
   }
 
-  /** Describes what differs, without any value that may be secret. */
+  /**
+   * Returns a change for each field that differs between two states of an item. The changes contain
+   * no value that may be secret.
+   */
   public List<FieldChange> between(JsonObject from, JsonObject to) {
     return differing(from, to).stream()
         .map(field -> describe(field, valueOf(from, field), valueOf(to, field)))
         .toList();
   }
 
-  /** Returns a field's value, its default if it is missing, and JSON's null if it isn't set. */
+  /**
+   * Returns a field's value for comparisons. A missing field has its default, and a zero value,
+   * such as an empty string, becomes JSON null unless it is an entry of a map.
+   */
   public JsonElement valueOf(JsonObject item, String field) {
     JsonElement value = item.has(field) ? item.get(field) : defaults.get(field);
     if (value == null) {
@@ -369,8 +405,8 @@ public final class Fields {
   }
 
   /**
-   * Formats a value. An unset one is shown as false, 0 or none, depending on the other value's
-   * type.
+   * Formats a field's value for display. An unset value is shown as "false", "0" or "none",
+   * depending on the type of {@code other}, the field's value in the item's other state.
    */
   private String text(String field, JsonElement value, JsonElement other) {
     if (value instanceof JsonPrimitive single) {

@@ -24,8 +24,9 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.LocalAliasesField;
 import vaultsnapshot.recovery.snapshot.storage.Protos.MapEntryField;
 
 /**
- * An entity, a group, or an alias that is stored apart from its entity. A changed copy keeps all
- * other fields as they are stored.
+ * An entity, a group or a local alias in Vault's identity store. Instances are immutable. A
+ * modified copy keeps all other stored protobuf fields, including those that this class doesn't
+ * know.
  */
 public final class Identity {
   /** The pseudo-field that is reported as changed when aliases were deleted and recreated. */
@@ -40,7 +41,9 @@ public final class Identity {
     ENTITY,
     INTERNAL_GROUP,
     EXTERNAL_GROUP,
-    /** The alias of a local auth method. */
+    /**
+     * An alias of a local (unreplicated) auth method, which is stored separately from its entity.
+     */
     LOCAL_ALIAS
   }
 
@@ -58,7 +61,10 @@ public final class Identity {
     return new Identity(isExternal ? Kind.EXTERNAL_GROUP : Kind.INTERNAL_GROUP, stored);
   }
 
-  /** Reads an entity or group as the API shows it. The API doesn't show MFA secrets. */
+  /**
+   * Creates an entity or group from its JSON in an API response. The result has no MFA secrets,
+   * because the API doesn't return them.
+   */
   public static Identity fromApi(JsonObject shown) {
     List<ProtobufMessage> metadata = pairs(Json.objectOrEmpty(shown, "metadata"));
     List<String> policies = Json.texts(shown, "policies");
@@ -86,9 +92,9 @@ public final class Identity {
   }
 
   /**
-   * Copies text fields of an API response into a new message.
+   * Copies string fields of an API response into a new protobuf message.
    *
-   * @param numbers the message's field numbers, by the fields' names in the API
+   * @param numbers the protobuf field number for each field name in the response
    */
   static ProtobufMessage texts(JsonObject shown, Map<String, Integer> numbers) {
     ProtobufMessage message = ProtobufMessage.empty();
@@ -170,7 +176,10 @@ public final class Identity {
     return stored.messages(aliasesField()).stream().map(Alias::new).toList();
   }
 
-  /** Returns the IDs of an internal group's entities. Logins set an external group's members. */
+  /**
+   * Returns the IDs of an internal group's member entities. The list is empty for an external
+   * group, because logins determine its members.
+   */
   public List<String> members() {
     return kind == Kind.INTERNAL_GROUP ? storedMembers() : List.of();
   }
@@ -179,7 +188,7 @@ public final class Identity {
     return isGroup() ? stored.texts(GroupField.MEMBER_ENTITY_IDS) : List.of();
   }
 
-  /** Returns the IDs of the groups that contain a group. */
+  /** Returns the IDs of this group's parent groups. */
   public List<String> parents() {
     return isGroup() ? stored.texts(GroupField.PARENT_GROUP_IDS) : List.of();
   }
@@ -208,7 +217,10 @@ public final class Identity {
     };
   }
 
-  /** Returns the identity's {@link #path}, and the paths of its local aliases. */
+  /**
+   * Returns the identity's API path by name, and the API paths of its local aliases, all relative
+   * to {@code identity/}.
+   */
   public Stream<String> itemPaths() {
     return Stream.concat(
         Stream.of(path()), aliases().stream().filter(Alias::isLocal).map(Alias::path));
@@ -219,22 +231,34 @@ public final class Identity {
     return (isEntity() ? "entity/id/" : "group/id/") + id();
   }
 
-  /** Returns a key for comparing names as the server does, ignoring case. */
+  /**
+   * Returns the identity's path in lowercase, as a map key that compares names as the server does,
+   * ignoring case.
+   */
   public String nameKey() {
     return path().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns the {@link #loginKey} of each alias. */
+  /**
+   * Returns the {@link #loginKey} (mount accessor and name, ignoring case) of each of this
+   * identity's aliases.
+   */
   public List<String> loginKeys() {
     return aliases().stream().map(this::loginKey).toList();
   }
 
-  /** Returns what must be unique about this identity's aliases: their logins and their IDs. */
+  /**
+   * Returns the values that no other identity's aliases may share: each alias's ID, and its {@code
+   * loginKey} (mount accessor and name).
+   */
   List<String> aliasKeys() {
     return Stream.concat(loginKeys().stream(), aliases().stream().map(Alias::id)).toList();
   }
 
-  /** Returns a key for comparing aliases as the server does. No two aliases may share it. */
+  /**
+   * Returns a map key made of an alias's mount accessor and name, ignoring case as the server does.
+   * No two entity aliases, and no two group aliases, may have the same key.
+   */
   public String loginKey(Alias alias) {
     return (isEntity() ? "entity " : "group ") + alias.login().toLowerCase(Locale.ROOT);
   }
@@ -245,8 +269,8 @@ public final class Identity {
   }
 
   /**
-   * Returns whether this entity was auto-created by a login, and has no custom name, policies or
-   * metadata.
+   * Returns whether this entity appears to have been auto-created by a login: it has a generated
+   * name, and no policies or metadata.
    */
   public boolean isFromLogin() {
     boolean hasGeneratedName = isEntity() && isGenerated(name());
@@ -261,7 +285,10 @@ public final class Identity {
     return with(stored.withMessages(aliasesField(), aliases.map(Alias::stored).toList()));
   }
 
-  /** Returns a copy with this alias. An entity can have only one alias per auth method. */
+  /**
+   * Returns a copy with this alias, which replaces any alias of the same auth method. An entity can
+   * have only one alias per auth method.
+   */
   public Identity withAlias(Alias alias) {
     Stream<Alias> others =
         aliases().stream().filter(other -> !other.accessor().equals(alias.accessor()));
@@ -269,8 +296,9 @@ public final class Identity {
   }
 
   /**
-   * Returns a copy with other IDs for itself, its members and its parents. The alias IDs that
-   * {@link #forApi} derives from the owner's ID change too.
+   * Returns a copy in which the function has replaced the identity's own ID and the IDs of its
+   * members and parent groups. The aliases get the new owner ID, as do the placeholder alias IDs
+   * that {@link #forApi} builds from it.
    */
   public Identity withIds(UnaryOperator<String> ids) {
     String newId = ids.apply(id());
@@ -284,8 +312,9 @@ public final class Identity {
   }
 
   /**
-   * Returns a copy with only what the API can write. The API can't write MFA secrets or alias IDs,
-   * so each alias is identified by its owner and login instead.
+   * Returns a copy with only what the API can write. The API can't write MFA secrets, so they are
+   * removed. Nor can it choose alias IDs, so each is replaced with a placeholder made of the
+   * owner's ID, the mount accessor and the alias's name.
    */
   public Identity forApi() {
     return withMfaSecrets(Map.of())
@@ -296,21 +325,26 @@ public final class Identity {
     return withAliases(aliases().stream().filter(alias -> !alias.id().equals(id)));
   }
 
-  /** Returns a copy without aliases, members and parents. */
+  /** Returns a copy without aliases, member entities and parent groups. */
   public Identity withoutLinks() {
     return withAliases(Stream.of()).withMembers(List.of()).withParents(List.of());
   }
 
-  /** Returns the {@link #fields} that refer to no other item, and aren't credentials. */
+  /**
+   * Returns the identity's name, disabled flag, policies and metadata, but not its aliases,
+   * memberships or MFA secrets.
+   */
   public JsonObject settings() {
     return Json.of(
         "name", name(), "disabled", isDisabled(), "policies", policies(), "metadata", metadata());
   }
 
   /**
-   * Returns a copy with other {@link #settings}.
+   * Returns a copy with the given name, disabled flag, policies and metadata.
    *
-   * @param source the identity from which each changed setting is copied, except for the policies
+   * @param settings the new values, in the format of {@link #settings}
+   * @param source an identity that already has the new values. Each changed field except the
+   *     policies is copied from its stored protobuf message
    */
   public Identity withSettings(JsonObject settings, Identity source) {
     Map<String, Integer> numbers =
@@ -368,8 +402,9 @@ public final class Identity {
   }
 
   /**
-   * Returns a copy whose secret for each MFA method comes from the entity that {@code sources}
-   * names.
+   * Returns a copy of this entity that has exactly the given MFA secrets.
+   *
+   * @param sources for each MFA method's ID, the entity from which that method's secret is copied
    */
   public Identity withMfaSecrets(Map<String, Identity> sources) {
     List<ProtobufMessage> secrets = new ArrayList<>();
@@ -378,7 +413,10 @@ public final class Identity {
     return isEntity() ? with(stored.withMessages(EntityField.MFA_SECRETS, secrets)) : this;
   }
 
-  /** Returns the part of this identity that a kind of bucket stores. */
+  /**
+   * Returns the protobuf message that this kind of identity storage bucket holds for this identity,
+   * if any. An entity is split in two, because its local aliases are stored in a separate bucket.
+   */
   public Optional<ProtobufMessage> storedIn(IdentityBucket.Kind bucket) {
     if (isGroup()) {
       return bucket == IdentityBucket.Kind.GROUPS ? Optional.of(stored) : Optional.empty();
@@ -397,8 +435,8 @@ public final class Identity {
   }
 
   /**
-   * Returns the fields to compare. Timestamps and an alias's metadata are left out, because logins
-   * change them.
+   * Returns the fields by which two states of an identity are compared. Timestamps and the aliases'
+   * {@code metadata} are left out, because logins change them.
    */
   public JsonObject fields() {
     JsonObject customMetadata = new JsonObject();
@@ -436,7 +474,7 @@ public final class Identity {
         secrets);
   }
 
-  /** Returns a group's type as the API calls it. */
+  /** Returns "internal" or "external" for a group, as in the API, and an empty string otherwise. */
   public String type() {
     return switch (kind) {
       case INTERNAL_GROUP -> "internal";
@@ -445,15 +483,18 @@ public final class Identity {
     };
   }
 
-  /** Returns whether two states have the same aliases, but under other IDs. */
+  /**
+   * Returns whether two states of an identity have aliases with the same mount accessors and names
+   * but different IDs, which means that an alias was recreated.
+   */
   public static boolean hasOtherAliasIds(ItemPart one, ItemPart other) {
     boolean hasSameLogins = one.fields().get("aliases").equals(other.fields().get("aliases"));
     return hasSameLogins && !one.fields().get(ALIAS_IDS).equals(other.fields().get(ALIAS_IDS));
   }
 
   /**
-   * Compares this identity with a later state, as {@code diff} does. The fields say how to get back
-   * to this state.
+   * Compares this identity with a later state of it, by the same rules as {@code diff}. Each field
+   * change in the result leads from the later state back to this one.
    */
   public ItemComparison compareWithLater(Identity later) {
     return ItemComparison.backward(asItem(), later.asItem());

@@ -22,18 +22,19 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.LocalAliasesField;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
- * A record with many entities, groups or local aliases. It is Vault's protobuf message {@code
- * Bucket}, in which each item has an ID and a protobuf {@code Any}.
+ * One of Vault's identity storage buckets: a storage record that packs many entities, groups or
+ * local aliases. It is the protobuf message {@code Bucket}, in which each {@code Item} has an ID
+ * and a protobuf {@code Any}.
  */
 public final class IdentityBucket {
   private static final String TYPES = "type.googleapis.com/identity.";
 
-  /** The items as they are stored, by their IDs. */
+  /** The bucket's protobuf {@code Item} messages, by entity or group ID. */
   private final Map<String, ProtobufMessage> items = new LinkedHashMap<>();
 
   private final List<Identity> identities = new ArrayList<>();
 
-  /** The three kinds of buckets. The server has 256 of each. */
+  /** The three kinds of identity storage buckets. The server spreads each kind over 256 buckets. */
   public enum Kind {
     ENTITIES("packer/buckets/", "Entity"),
     GROUPS("packer/group/buckets/", "Group"),
@@ -47,7 +48,10 @@ public final class IdentityBucket {
       this.type = type;
     }
 
-    /** Returns the storage key of the bucket that holds an ID, relative to the identity mount. */
+    /**
+     * Returns the storage key, relative to the identity mount, of the bucket that holds the entity
+     * or group with this ID.
+     */
     public String nameFor(String id) {
       try {
         return folder + (MessageDigest.getInstance("MD5").digest(id.getBytes(UTF_8))[0] & 0xff);
@@ -59,7 +63,12 @@ public final class IdentityBucket {
 
   private IdentityBucket() {}
 
-  /** Reads a decrypted record. Empty content is an empty bucket. */
+  /**
+   * Parses the decrypted content of an identity storage bucket. Empty content gives an empty
+   * bucket.
+   *
+   * @param key the bucket's storage key, for the error message
+   */
   public static IdentityBucket read(String key, byte[] content) throws ExplainedException {
     IdentityBucket bucket = new IdentityBucket();
     try {
@@ -98,12 +107,15 @@ public final class IdentityBucket {
     }
   }
 
-  /** Returns what the record contained when it was read. */
+  /** Returns the identities that the bucket contained when it was read, without later changes. */
   List<Identity> identities() {
     return identities;
   }
 
-  /** Replaces an item, or removes it if there is no message. */
+  /**
+   * Adds or replaces the message for this entity or group ID, or removes it if {@code message} is
+   * empty.
+   */
   public void put(Kind kind, String id, Optional<ProtobufMessage> message) {
     if (message.isEmpty()) {
       items.remove(id);
@@ -120,7 +132,11 @@ public final class IdentityBucket {
             .withMessages(BucketItemField.MESSAGE, List.of(typed)));
   }
 
-  /** Returns the record's content. The server also reads it without compression. */
+  /**
+   * Serializes the bucket without compression. The server compresses buckets, but reads both forms.
+   *
+   * @param name the bucket's storage key, relative to the identity mount
+   */
   public byte[] toBytes(String name) {
     return ProtobufMessage.empty()
         .withTexts(BucketField.KEY, List.of(name))

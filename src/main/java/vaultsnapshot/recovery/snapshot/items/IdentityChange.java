@@ -3,11 +3,12 @@ package vaultsnapshot.recovery.snapshot.items;
 import java.util.Optional;
 
 /**
- * A planned change to an entity or group. An empty value means that it doesn't exist.
+ * A planned change to an entity or group.
  *
- * @param item the path of the item that causes the change
- * @param folder the storage prefix of its identity mount
- * @param before what it was when the plan was made
+ * @param item the Vault path of the item that the plan shows this change under
+ * @param folder the storage prefix of the identity mount that holds the entity or group
+ * @param before the entity or group when the plan was made, or empty if it didn't exist
+ * @param after the entity or group to write, or empty to delete it
  */
 public record IdentityChange(
     String item, String folder, String id, Optional<Identity> before, Optional<Identity> after) {

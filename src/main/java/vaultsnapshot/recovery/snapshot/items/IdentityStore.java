@@ -21,15 +21,17 @@ import java.util.stream.Stream;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /**
- * All entities and groups of a namespace. Here, each entity has its local aliases too, which the
- * server stores apart from it.
+ * All entities and groups of a namespace. The server stores local aliases separately, but this
+ * class adds them to their entities.
  */
 public final class IdentityStore {
   private final Map<String, Identity> byId;
   private final Map<String, Identity> byName = new HashMap<>();
   private final Map<String, Identity> byAlias = new HashMap<>();
 
-  /** For each entity the groups that list it, and for each group its child groups. */
+  /**
+   * Maps an entity's ID to the groups that it is a member of, and a group's ID to its child groups.
+   */
   private final Map<String, List<Identity>> listedBy = new HashMap<>();
 
   private IdentityStore(Map<String, Identity> byId) {
@@ -74,10 +76,11 @@ public final class IdentityStore {
   }
 
   /**
-   * Returns the store after some changes.
+   * Returns a copy of this store with the changes applied.
    *
-   * <p>Only the identity provider knows who belongs to an external group, and an old list would
-   * give access to people who have left. So such a group gets the members that its alias has now.
+   * <p>A changed external group doesn't get the member list from its change. Only the identity
+   * provider knows who belongs to the group, and an old list would give access to people who have
+   * left. Instead, the group gets the members of the group that currently has its alias.
    */
   public IdentityStore with(Collection<IdentityChange> changes) {
     Map<String, Identity> all = new LinkedHashMap<>(byId);
@@ -96,7 +99,10 @@ public final class IdentityStore {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Returns the names of a group's entities that were also in its older state, matched by ID. */
+  /**
+   * Returns the names of the entities that are members of both this state of a group and its older
+   * state. Members are matched by ID.
+   */
   public Set<String> commonMemberNames(Identity group, Identity older) {
     Set<String> ids = new HashSet<>(group.storedMembers());
     ids.retainAll(Set.copyOf(older.storedMembers()));
@@ -104,8 +110,8 @@ public final class IdentityStore {
   }
 
   /**
-   * Returns an external group with the members that its alias currently has, as {@link #with}
-   * stores it. Other identities are returned unchanged.
+   * Returns a copy of an external group with the members of the group in this store that has the
+   * same alias, as {@link #with} would write it. Other identities are returned unchanged.
    */
   public Identity withCurrentMembers(Identity identity) {
     if (identity.kind() != Identity.Kind.EXTERNAL_GROUP) {
@@ -122,7 +128,6 @@ public final class IdentityStore {
     return identity.withMembers(members);
   }
 
-  /** Returns a store with the function applied to each entity and group. */
   public IdentityStore map(UnaryOperator<Identity> change) {
     return of(byId.values().stream().map(change).toList());
   }
@@ -135,19 +140,26 @@ public final class IdentityStore {
     return Optional.ofNullable(byId.get(id));
   }
 
-  /** Returns the entity or group in this store that has the same name as the given one. */
+  /**
+   * Returns the entity or group in this store that has the same name as {@code other}, ignoring
+   * case. An entity never matches a group.
+   */
   public Optional<Identity> namesakeOf(Identity other) {
     return Optional.ofNullable(byName.get(other.nameKey()));
   }
 
-  /** Returns the owner of one of {@link Identity#aliasKeys}. */
+  /**
+   * Returns the entity or group that has the alias with this ID or login key. See {@link
+   * Identity#aliasKeys}.
+   */
   private Optional<Identity> withAlias(String key) {
     return Optional.ofNullable(byAlias.get(key));
   }
 
   /**
-   * Returns the groups whose records name an identity: the internal groups of an entity, or the
-   * child groups of a group.
+   * Returns the groups whose stored records contain this identity's ID. For an entity, these are
+   * the internal groups that it is a member of. For a group, these are its child groups, because a
+   * child stores the IDs of its parents.
    */
   public List<Identity> groupsNaming(Identity identity) {
     return listedBy.getOrDefault(identity.id(), List.of()).stream()
@@ -156,8 +168,8 @@ public final class IdentityStore {
   }
 
   /**
-   * Returns the identities that are directly linked to this one: its groups, members, parent groups
-   * and child groups.
+   * Returns the identities that are directly related to this one: an entity's internal groups, or a
+   * group's parent groups, child groups and, if it is internal, member entities.
    */
   public Set<Identity> linkedTo(Identity identity) {
     Set<Identity> linked = new LinkedHashSet<>(groupsNaming(identity));

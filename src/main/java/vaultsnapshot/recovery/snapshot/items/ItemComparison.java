@@ -4,18 +4,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How the two states of a stored item differ.
+ * The differences between an earlier and a later state of a stored item.
  *
- * @param fields what differs, from the first state to the second
+ * @param fields the changed fields, from the earlier to the later state for {@code forward}, and
+ *     the reverse for {@code backward}
  * @param isCreatedAgain whether the item was deleted and recreated under the same name
  */
 public record ItemComparison(List<FieldChange> fields, boolean isCreatedAgain) {
-  /** Compares an item with a later state of it. The fields say what has happened. */
+  /**
+   * Compares an item with a later state of it. Each field change leads from the earlier state to
+   * the later one.
+   */
   public static ItemComparison forward(ItemPart earlier, ItemPart later) {
     return of(earlier, later, earlier, later);
   }
 
-  /** Compares in the same way, but the fields say how to get back to the earlier state. */
+  /**
+   * Compares an item with a later state of it. Each field change leads from the later state back to
+   * the earlier one.
+   */
   public static ItemComparison backward(ItemPart earlier, ItemPart later) {
     return of(earlier, later, later, earlier);
   }
@@ -35,8 +42,9 @@ public record ItemComparison(List<FieldChange> fields, boolean isCreatedAgain) {
   }
 
   /**
-   * Returns whether a transit key has only lost its newest versions, as after a restore. It must be
-   * replaced like a recreated key, but replacing it loses none of its current versions.
+   * Returns whether the later state of a transit key is the same key without its newest versions,
+   * as after restoring an older snapshot. Such a key counts as recreated, but replacing it with the
+   * earlier state loses none of its current versions.
    */
   public static boolean isSetBack(ItemPart earlier, ItemPart later) {
     return Recreation.isTransitKeySetBack(earlier, later);
@@ -51,7 +59,7 @@ public record ItemComparison(List<FieldChange> fields, boolean isCreatedAgain) {
     return fields.stream().filter(FieldChange::credential).map(FieldChange::name).toList();
   }
 
-  /** Returns the changes of all other fields. */
+  /** Returns the changes of the fields that aren't credentials. */
   public List<FieldChange> settings() {
     return fields.stream().filter(field -> !field.credential()).toList();
   }

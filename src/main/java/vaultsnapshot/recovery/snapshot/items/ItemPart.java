@@ -19,13 +19,13 @@ import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvVersions;
 
 /**
- * The part of an item that one storage record holds. An item can span several records. Its fields
- * contain secrets.
+ * The part of an item, such as a secret or a role, that one storage record holds. An item can span
+ * several records. A part's fields can contain secrets.
  */
 public final class ItemPart {
   /**
-   * The name of the single field that represents content which must not be displayed. Its value is
-   * a hash.
+   * The name of the pseudo-field that stands for content which must not be displayed. Its value is
+   * a hash of that content.
    */
   public static final String DATA = "data";
 
@@ -67,12 +67,18 @@ public final class ItemPart {
     return id;
   }
 
-  /** Returns what people type after {@code vault read}, or for KV after {@code vault kv get}. */
+  /**
+   * Returns the item's Vault path, including its namespace, as used with {@code vault read}, or for
+   * KV with {@code vault kv get}.
+   */
   public String path() {
     return path;
   }
 
-  /** Returns the flattened fields, named as in {@code ItemTable}. */
+  /**
+   * Returns the part's fields under their stored names. Nested objects that the {@code ItemTable}
+   * row refers to are flattened into fields named {@code a.b}.
+   */
   public JsonObject fields() {
     return fields;
   }
@@ -87,7 +93,10 @@ public final class ItemPart {
     return isSoftDeleted;
   }
 
-  /** Returns whether a login or the server creates such an item by itself. */
+  /**
+   * Returns whether a login or the server created this item, and not a user. Examples are an
+   * auto-created entity, a local alias and the {@code sys/} mount.
+   */
   public boolean isAutomatic() {
     return isAutomatic;
   }
@@ -97,7 +106,7 @@ public final class ItemPart {
    * it on its own.
    */
   public boolean isExpiredAt(Instant snapshotTime) {
-    // A snapshot's time is rounded to seconds.
+    // Allow one more second, because a snapshot's time is rounded to seconds.
     return type.expiry().of(fields).filter(snapshotTime.plusSeconds(1)::isAfter).isPresent();
   }
 
@@ -106,7 +115,7 @@ public final class ItemPart {
     return changedAt;
   }
 
-  /** Returns the path of the mount whose settings these are. */
+  /** If this part is a mount's tuning, returns the path of that mount. */
   public Optional<String> describedMount() {
     return describedMount;
   }
@@ -116,14 +125,17 @@ public final class ItemPart {
     return takenAt;
   }
 
-  /** Returns the keys of the records with the data of a KV v2 secret. */
+  /**
+   * Returns the storage keys of the data of this KV v2 secret's versions, except the destroyed
+   * ones.
+   */
   public List<String> versionKeys(String salt) {
     return Json.texts(fields, "stored_versions").stream()
         .map(version -> versionKey(salt, Long.parseLong(version)))
         .toList();
   }
 
-  /** Like {@link #versionKeys}, for the newest version. */
+  /** Returns the storage key of the data of this KV v2 secret's newest version. */
   public String currentVersionKey(String salt) {
     return versionKey(salt, Json.wholeNumber(fields, "version").orElse(0L));
   }
@@ -133,7 +145,10 @@ public final class ItemPart {
     return KvVersions.key(mount, salt, path.substring(source.mountPath().length()), version);
   }
 
-  /** Returns the storage keys and prefixes of additional records that the item needs to work. */
+  /**
+   * Returns the storage keys and prefixes of the additional records that the item needs to work,
+   * such as an OIDC key's public keys, or the password of an Active Directory role.
+   */
   List<String> ownedRecords() {
     if (type.form() == Form.OIDC_KEY) {
       return oidcKeyIds().stream()
@@ -144,7 +159,10 @@ public final class ItemPart {
         .toList();
   }
 
-  /** Returns the IDs of all keys that an OIDC key has published. */
+  /**
+   * Returns the key IDs of this OIDC key's current and next signing keys, and of all public keys in
+   * its key ring.
+   */
   List<String> oidcKeyIds() {
     Set<String> ids = new LinkedHashSet<>();
     Json.objects(fields, "key_ring").forEach(key -> Json.text(key, "key_id").ifPresent(ids::add));
@@ -154,7 +172,10 @@ public final class ItemPart {
     return List.copyOf(ids);
   }
 
-  /** Returns a key that the item shares with one that was recreated in its place. */
+  /**
+   * Returns a map key made of the item's mount and name. Unlike the ID, it is always the same for
+   * an item that was deleted and recreated under the same name.
+   */
   public String nameKey() {
     if (type.form() == Form.MFA_METHOD || type.form() == Form.MFA_ENFORCEMENT) {
       String own = Json.text(fields, "name").orElse("");
@@ -185,8 +206,8 @@ public final class ItemPart {
   }
 
   /**
-   * Returns whether this secret ID has no use limit and hasn't expired by {@code time}, so that it
-   * can only be gone if someone destroyed it.
+   * Returns whether this AppRole secret ID has no use limit and hasn't expired by {@code time}. If
+   * such a secret ID is missing at that time, someone must have destroyed it.
    */
   public boolean lastsUntil(Instant time) {
     return Json.wholeNumber(fields, "secret_id_num_uses").orElse(0L) == 0

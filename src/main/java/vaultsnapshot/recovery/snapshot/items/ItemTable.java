@@ -17,17 +17,18 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 
 /**
- * Says which records form an item, which of its fields may be shown, and which are credentials.
- * This class has the rows for core storage, {@code sys/} and {@code identity/}, {@link EngineRows}
- * those of secrets engines, and {@link AuthMethodRows} those of auth methods.
+ * A table that maps storage records to items, and says which of an item's fields may be displayed
+ * and which are credentials. This class has the rows for core storage, {@code sys/} and {@code
+ * identity/}. {@link EngineRows} has the rows for secrets engines, and {@link AuthMethodRows} for
+ * auth methods.
  *
- * <p>A row such as {@code json("role/(.+)", "roles/$1")} has the record's name in the storage and
- * the item's path in the API. {@link RecordType} explains what you can add to it. A row is all that
- * {@code diff} and {@code recover} need. A record without a row is an item of its own, with its
- * name in the storage.
+ * <p>A row such as {@code json("role/(.+)", "roles/$1")} has a regex for the storage key and a
+ * template for the API path, both relative to the mount. {@link RecordType} explains what you can
+ * add to a row. A row is all that {@code diff} and {@code recover} need for a new kind of item. A
+ * record that matches no row is an item of its own, named after its storage key.
  *
- * <p>People paste shown values into tickets. So show no address, statement, description or
- * metadata: each can contain a password.
+ * <p>People paste displayed values into tickets. So never mark an address, a database statement, a
+ * description or metadata as safe to display: each can contain a password.
  */
 public final class ItemTable {
   /** The category of routine records that hold the server's internal state. */
@@ -36,7 +37,10 @@ public final class ItemTable {
   /** The pseudo mount type for records that are outside all mounts. */
   static final String NO_ENGINE = "";
 
-  /** Vault's {@code sys/}, which has one more built-in policy than OpenBao's. */
+  /**
+   * The pseudo mount type for {@code sys/} in Vault. It has its own rows, because Vault has one
+   * more built-in policy than OpenBao.
+   */
   static final String VAULT_SYSTEM = "system of Vault";
 
   public static final RecordType UNKNOWN = row(Form.UNKNOWN, ".*", "$0");
@@ -54,8 +58,8 @@ public final class ItemTable {
           .ignores(Identity.ALIAS_IDS);
 
   /**
-   * The auth methods whose aliases are the names of people or services, and may be shown. An
-   * AppRole alias is a role ID.
+   * The auth method types whose alias names identify people or services, and may be displayed.
+   * AppRole isn't among them, because its alias name is the role ID, a credential.
    */
   static final Set<String> SHOWN_ALIASES =
       Set.of("userpass", "ldap", "jwt", "oidc", "cert", "kubernetes", "github", "okta", "radius");
@@ -96,10 +100,11 @@ public final class ItemTable {
             .shows("cleanup_dead_servers min_quorum max_trailing_logs last_contact_threshold")
             .shows("dead_server_last_contact_threshold server_stabilization_time")
             .withDefaults(Autopilot.defaults()),
-        // The keys of lockout records contain role IDs.
+        // Report user lockouts only as a category, because their storage keys can contain role IDs.
         noise("core/login/.*", "lockouts"),
         noise("pki-certificate-counts/.*", "counters"),
-        // The keyring is written again every few minutes, with a counter.
+        // The keyring counts as routine, because the server rewrites it every few minutes to update
+        // a counter.
         noise("core/(lock|initialize-lock|(canary-)?keyring|(leader|upgrade)/.*)", BOOKKEEPING),
         noise("core/raft/(tls|autopilot/state)|audit/[^/]+/salt", BOOKKEEPING),
         row(
@@ -160,7 +165,8 @@ public final class ItemTable {
         row(Form.MFA_METHOD, "login-mfa/method/(.+)", "/identity/mfa/method/$1")
             .shows("name")
             .owns("mfa/totpkeys/$1/"),
-        // An entity's mfa_secrets change together with these.
+        // The entities' TOTP keys count as routine, because a change to one also shows in its
+        // entity's mfa_secrets.
         noise("mfa/totpkeys/.*", "MFA keys"),
         row(
                 Form.MFA_ENFORCEMENT,
@@ -173,7 +179,8 @@ public final class ItemTable {
   private static List<RecordType> identity() {
     return List.of(
         IDENTITIES,
-        // Each public key belongs to the named OIDC key whose key ring lists its ID.
+        // Public keys aren't items of their own. Each belongs to the named OIDC key whose key ring
+        // lists its ID.
         noise("oidc_tokens/public_keys/.*", BOOKKEEPING),
         noise("casesensitivity", BOOKKEEPING),
         settings("oidc_tokens/config/?", "oidc/config"),
@@ -197,10 +204,11 @@ public final class ItemTable {
   }
 
   /**
-   * Returns the row of a record.
+   * Returns the first row that matches a storage record, or {@code UNKNOWN} if none does.
    *
-   * @param mount such as {@code KV v2}, {@code pki} or {@code auth/ldap}
-   * @param name the record's name relative to the mount's storage prefix
+   * @param mount the kind of the record's mount, such as {@code KV v2}, {@code pki} or {@code
+   *     auth/ldap}
+   * @param name the record's storage key, relative to the mount's storage prefix
    */
   public static RecordType find(String mount, String name) {
     for (RecordType row : ROWS.getOrDefault(mount, List.of())) {
@@ -211,19 +219,28 @@ public final class ItemTable {
     return UNFINISHED_WORK.matches(name) ? UNFINISHED_WORK : UNKNOWN;
   }
 
-  /** Returns the name by which the table knows the type of a mount. */
+  /**
+   * Returns the kind of a mount, under which its rows are listed, such as {@code KV v2}, {@code
+   * pki} or {@code auth/ldap}.
+   */
   public static String kindOf(Mount mount) {
     return (mount.isAuthMethod() ? "auth/" : "") + mount.kind().replaceFirst("^ns_", "");
   }
 
-  /** Returns whether a path below a mount names settings, which exist also without a record. */
+  /**
+   * Returns whether an API path, relative to the mount, is that of a configuration which has
+   * defaults, and therefore exists even if it has no storage record.
+   */
   public static boolean namesSettings(Mount mount, String path) {
     return ROWS.getOrDefault(kindOf(mount), List.of()).stream()
         .filter(row -> row.form() == Form.SETTINGS)
         .anyMatch(row -> row.path().equals("$0") ? row.matches(path) : row.path().equals(path));
   }
 
-  /** Converts a storage key or prefix to its API path. Both are relative to the mount. */
+  /**
+   * Converts a storage key or prefix to its API path. Both are relative to the mount. If the key
+   * isn't that of a plain JSON item or a configuration, it is returned unchanged.
+   */
   public static String apiPathOf(Mount mount, String name) {
     String member = name.endsWith("/") ? "x" : "";
     RecordName record =

@@ -14,8 +14,10 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
- * The OIDC roles and clients of an identity engine. An OIDC key has no ID, but can't be deleted
- * while they use it, so they are the only evidence that the key was recreated.
+ * The client IDs of the OIDC roles and clients in an identity mount, by the OIDC key that they use.
+ *
+ * <p>An OIDC key has no ID that would show that it was recreated. But it can't be deleted while a
+ * role or client uses it, so a recreated key must have lost all its former roles and clients.
  */
 public final class OidcClients {
   static final OidcClients NONE = new OidcClients();
@@ -24,7 +26,10 @@ public final class OidcClients {
 
   private OidcClients() {}
 
-  /** Attaches the snapshot's OIDC roles and clients to each OIDC key among these parts. */
+  /**
+   * Reads the snapshot's OIDC roles and clients, and stores them in each of these parts that is an
+   * OIDC key. A comparison needs them to tell whether the key was recreated.
+   */
   public static void attach(OpenSnapshot snapshot, Collection<ItemPart> parts) throws IOException {
     Map<String, OidcClients> byEngine = new HashMap<>();
     for (ItemPart part : parts) {
@@ -52,8 +57,8 @@ public final class OidcClients {
   }
 
   /**
-   * Returns whether roles or clients used an OIDC key, and none of their client IDs exists in the
-   * later snapshot.
+   * Returns whether roles or clients used the OIDC key with this name, and none of their client IDs
+   * exists in the later snapshot.
    */
   boolean areAllGone(String key, OidcClients later) {
     Set<String> users = clientIdsByKey.getOrDefault(key, Set.of());

@@ -3,22 +3,28 @@ package vaultsnapshot.recovery.snapshot.items;
 import com.google.gson.JsonObject;
 import vaultsnapshot.core.text.Json;
 
-/** How rate limit quotas are stored. */
+/** The paths of rate limit quotas, and helpers that read a quota's stored JSON. */
 public final class Quotas {
   /** The prefix of rate limit quotas below {@code sys/}, in the API and in storage. */
   public static final String FOLDER = "quotas/rate-limit/";
 
-  /** The path prefix of the quotas that a pause adds. */
+  /** The start of the path, below {@code sys/}, of every rate limit quota that a pause adds. */
   public static final String OF_PAUSE = FOLDER + "vault-snapshot-pause";
 
   private Quotas() {}
 
-  /** Returns the quota's {@code path}, as the API shows it. */
+  /**
+   * Returns the path that a stored quota applies to, as the API returns it in the field {@code
+   * path}.
+   */
   public static String pathOf(JsonObject stored) {
     return mountPathOf(stored) + suffixOf(stored);
   }
 
-  /** Returns the namespace and the mount that a quota limits. Both can be empty. */
+  /**
+   * Returns the namespace path followed by the mount path that a stored quota applies to. Either
+   * part can be empty. For a global quota, the result is an empty string.
+   */
   public static String mountPathOf(JsonObject stored) {
     return Json.text(stored, "namespace_path").filter(path -> !path.equals("root")).orElse("")
         + Json.text(stored, "mount_path").orElse("");

@@ -3,14 +3,14 @@ package vaultsnapshot.recovery.snapshot.items;
 import vaultsnapshot.recovery.snapshot.Namespace;
 
 /**
- * A storage key split into namespace, mount and name, with the record's type. It needs no
- * decryption.
+ * A storage key split into namespace, mount and name, with the {@code ItemTable} row that matches
+ * it. It can be determined without decrypting the record.
  *
- * @param namespace the namespace's path, with a slash at its end; empty for the root namespace
- * @param mountPath the mount's path with its namespace. Outside mounts, it ends with {@code
- *     sys/raw/}
- * @param folder the mount's storage prefix, which contains its UUID
- * @param name the rest of the key
+ * @param namespace the namespace's path, with a trailing slash; empty for the root namespace
+ * @param mountPath the mount's path, including its namespace. For a record outside all mounts, it
+ *     is {@code sys/raw/} followed by the namespace's storage prefix
+ * @param folder the mount's storage prefix, or the namespace's for a record outside all mounts
+ * @param name the storage key relative to that prefix
  */
 public record RecordName(
     RecordType type, String namespace, String mountPath, String folder, String name) {
@@ -20,8 +20,9 @@ public record RecordName(
   }
 
   /**
-   * Returns the part of the record's key before its name. Workflows are stored outside their
-   * mount's prefix.
+   * Returns the prefix that precedes the name in the record's storage key. It differs from the
+   * mount's storage prefix only for OpenBao's workflows, which belong to {@code sys/} but are
+   * stored outside that mount's prefix.
    */
   public String storageFolder() {
     return name.startsWith(Namespace.WORKFLOWS) && folder.endsWith("sys/")
@@ -30,26 +31,33 @@ public record RecordName(
   }
 
   /**
-   * Returns the Vault path of the record's item. For some types, the rest of the path is in the
-   * record's content.
+   * Returns the Vault path of the record's item, including its namespace. For some records, such as
+   * KV v2 metadata, this is only the start of the path, because the item's name is in the encrypted
+   * content.
    */
   public String path() {
     return (type.path().startsWith("/") ? namespace : mountPath) + itemName();
   }
 
-  /** Returns the item's path below its mount, or below its namespace if the row says so. */
+  /**
+   * Returns the item's path relative to its mount. For a row whose path template starts with a
+   * slash, it is relative to the namespace.
+   */
   public String itemName() {
     return type.fill(type.path().startsWith("/") ? type.path().substring(1) : type.path(), name);
   }
 
-  /** Returns the same record as an unknown type, whose path is its storage key below the mount. */
+  /**
+   * Returns a copy with the row for unrecognized records, so that the item's path is the mount path
+   * followed by the rest of the storage key.
+   */
   public RecordName asUnknown() {
     return new RecordName(ItemTable.UNKNOWN, namespace, mountPath, folder, name);
   }
 
   /**
-   * Returns this secret ID's storage prefix, which equals {@link ItemPart#secretIdFolder} of its
-   * role.
+   * Returns the storage prefix that contains this AppRole secret ID, which equals {@link
+   * ItemPart#secretIdFolder} of its role.
    */
   public String secretIdFolder() {
     return folder + name.substring(0, name.lastIndexOf('/') + 1);
@@ -67,12 +75,14 @@ public record RecordName(
     return type.isKey() && name.startsWith("policy/");
   }
 
-  /** Returns whether the record has all versions of a transit key. */
+  /**
+   * Returns whether the record is a transit key's {@code archive/NAME} entry, which holds all of
+   * the key's versions.
+   */
   public boolean isTransitArchive() {
     return type.form() == RecordType.Form.COMPANION && name.startsWith("archive/");
   }
 
-  /** Returns whether the record belongs to an auth method. */
   public boolean isOfAuthMethod() {
     return folder.matches("(namespaces/[^/]+/)?auth/.+");
   }

@@ -13,7 +13,10 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 
-/** Finds the namespace, the mount and the row of the {@link ItemTable} for a snapshot's keys. */
+/**
+ * Resolves the storage keys of a snapshot to their namespace, their mount and their row of the
+ * {@link ItemTable}.
+ */
 public final class RecordNames {
   /** Namespace paths by storage prefix. */
   private final Map<String, String> namespaces = new HashMap<>(Map.of("", ""));
@@ -24,7 +27,11 @@ public final class RecordNames {
   private final Map<String, Owner> byAccessor = new HashMap<>();
 
   /**
-   * @param isSelfContained whether the mount makes its own keys, and needs no other system
+   * The mount that a storage record belongs to.
+   *
+   * @param isBuiltIn whether the server creates the mount itself, as it does {@code sys/}
+   * @param isSelfContained whether the mount needs neither an external system nor an external
+   *     plugin
    */
   private record Owner(String path, String type, boolean isBuiltIn, boolean isSelfContained) {}
 
@@ -54,8 +61,8 @@ public final class RecordNames {
     String namespace = namespaces.getOrDefault(home, "sys/raw/" + home);
     boolean readable = readableFolders.contains(home);
     boolean isWorkflow = key.startsWith(Namespace.WORKFLOWS, home.length());
-    // Tokens and leases can be recognized by their storage keys, even in a namespace that can't be
-    // decrypted.
+    // Recognize sys/ by the storage key and not by the mount table, so that tokens and leases are
+    // identified even in a namespace that can't be decrypted.
     Owner owner =
         isWorkflow || key.startsWith("sys/", home.length())
             ? new Owner(namespace + "sys/", systemKind, true, true)
@@ -71,7 +78,11 @@ public final class RecordNames {
         name);
   }
 
-  /** Uses no regular expression, because commands look up millions of keys. */
+  /**
+   * Returns the index in a storage key at which the mount's storage prefix ends, or {@code start}
+   * if the key is outside all mounts. It uses no regular expression, because commands look up
+   * millions of keys.
+   */
   private static int endOfMount(String key, int start) {
     return key.startsWith("sys/", start)
         ? start + "sys/".length()
@@ -79,7 +90,8 @@ public final class RecordNames {
   }
 
   /**
-   * Returns where {@code parent/ID/} ends, or {@code start} if the key has something else there.
+   * If the storage key continues at {@code start} with {@code parent}, an ID and a slash, returns
+   * the index after that slash. Otherwise returns {@code start}.
    */
   private static int endOfChild(String key, int start, String parent) {
     int id = start + parent.length();
@@ -88,8 +100,9 @@ public final class RecordNames {
   }
 
   /**
-   * Returns whether it is safe to write the record into another snapshot of its cluster. Vault
-   * accepts any record, even an old keyring or salt, and then can't read its newer data.
+   * Returns whether it is safe to recover this record by writing it into a newer snapshot of its
+   * cluster. Vault doesn't check that: it would accept even an old keyring or salt, and then be
+   * unable to read its newer data.
    */
   public boolean canGoBack(RecordName record) {
     Owner owner = byFolder.get(record.folder());
@@ -117,8 +130,8 @@ public final class RecordNames {
   }
 
   /**
-   * Returns an alias in a form that is safe to display, or the mount accessor if the snapshot lacks
-   * its auth method.
+   * Formats an alias, given as {@code ACCESSOR/NAME}, so that it is safe to display. Returns only
+   * the mount accessor if the snapshot doesn't have the alias's auth method.
    */
   public String showAlias(String alias) {
     return describeAlias(alias).orElse(alias.substring(0, alias.indexOf('/')));
@@ -131,8 +144,9 @@ public final class RecordNames {
   }
 
   /**
-   * Returns a value of the field {@code aliases} as it may be shown, such as {@code
-   * auth/userpass/ann}, or nothing if the snapshot doesn't have its auth method.
+   * Formats an alias, given as {@code ACCESSOR/NAME}, for display, such as {@code
+   * auth/userpass/ann}. The name is omitted if it could be a credential. Returns nothing if the
+   * snapshot doesn't have the alias's auth method.
    */
   public Optional<String> describeAlias(String alias) {
     int slash = alias.indexOf('/');

@@ -18,7 +18,10 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.MfaConfigField;
 import vaultsnapshot.recovery.snapshot.storage.Protos.MfaEnforcementField;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
-/** Parses a decrypted storage record into the item parts that it contains. */
+/**
+ * Parses a decrypted storage record into {@code ItemPart}s. Most records hold a part of one item,
+ * but a mount table or an identity storage bucket holds many items.
+ */
 public final class RecordReader {
   private final RecordName source;
   private final byte[] content;
@@ -29,9 +32,10 @@ public final class RecordReader {
   }
 
   /**
-   * Reads a record. If it doesn't have the form that the table expects, it counts as unknown.
+   * Parses a decrypted record. If it doesn't have the format that its {@code ItemTable} row
+   * expects, the result is one part of the unknown type, whose only field is a hash of the content.
    *
-   * @param takenAt the snapshot's time
+   * @param takenAt the time of the snapshot that contains the record
    */
   public static List<ItemPart> read(RecordName source, byte[] content, Instant takenAt) {
     List<ItemPart> parts;
@@ -80,7 +84,10 @@ public final class RecordReader {
     return below("", fields);
   }
 
-  /** Returns a part whose path continues with a name from the content. */
+  /**
+   * Returns a part whose path is the path derived from the storage key, followed by a name that was
+   * read from the record's content.
+   */
   private ItemPart below(String name, JsonObject fields) {
     String id = source.folder() + source.itemName() + name;
     return new ItemPart(source, source.type(), id, source.path() + name, fields);
@@ -97,8 +104,8 @@ public final class RecordReader {
   }
 
   /**
-   * A secret can have the same path as its engine's config, so the config uses its storage key as
-   * its ID.
+   * Returns the part for a KV v2 engine's configuration. Its ID is its storage key and not its
+   * path, because a secret named "config" has the same path.
    */
   private ItemPart kvSettings() {
     JsonObject settings = KvMetadata.engineSettings(ProtobufMessage.parse(content));
@@ -145,7 +152,10 @@ public final class RecordReader {
     return parts;
   }
 
-  /** Vault has all entries of a table in one record, OpenBao a record for each. */
+  /**
+   * Returns the mounts or audit devices in this record. Vault stores a whole table in one record,
+   * while OpenBao can store each entry in a record of its own.
+   */
   private List<JsonObject> entries() throws IOException {
     JsonObject table = json();
     return table.has("entries") ? Json.objects(table, "entries") : List.of(table);
@@ -170,7 +180,8 @@ public final class RecordReader {
 
   private ItemPart mfaEnforcement() {
     ProtobufMessage enforcement = ProtobufMessage.parse(content);
-    // The hash covers every field that is not listed by name, except for the ID.
+    // Hash the remaining fields, except the ID, so that a change to them is detected but not
+    // displayed.
     ProtobufMessage otherFields =
         enforcement.without(
             MfaEnforcementField.NAME,

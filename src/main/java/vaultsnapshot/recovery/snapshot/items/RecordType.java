@@ -5,7 +5,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A row of the {@link ItemTable}. Its methods name fields as {@link Fields} does. */
+/**
+ * A row of the {@link ItemTable}, which describes one kind of storage record and the item that it
+ * belongs to. Methods take field names as {@link Fields} does: in one space-separated string, with
+ * {@code a.b} for a nested field.
+ */
 public final class RecordType {
   private final Form form;
 
@@ -13,8 +17,9 @@ public final class RecordType {
   private final Pattern names;
 
   /**
-   * The item's path below its mount, with {@code $1} for a group of {@link #names}. With a leading
-   * slash, it is relative to the namespace. For routine records (noise), it is their category.
+   * The template for the item's API path, in which {@code $1} stands for a group of {@link #names}.
+   * It is relative to the mount, or to the namespace if it starts with a slash. For routine records
+   * ({@code NOISE}), it is instead the category under which they are counted, such as "leases".
    */
   private final String path;
 
@@ -27,21 +32,33 @@ public final class RecordType {
   private boolean onlyByName;
   private boolean needsAnotherSystem;
 
-  /** A record's format, and its role in its item. */
+  /** How a record is encoded, and what it contributes to its item. */
   public enum Form {
-    /** An item in JSON. */
+    /** An ordinary item, such as a role, that is stored as one JSON record. */
     JSON,
-    /** JSON whose field {@code name}, if set, replaces the ID in the path. */
+    /**
+     * A JSON item that is stored under its ID, such as a PKI issuer. If its field {@code name} is
+     * set, the item's path has the name instead of the ID.
+     */
     NAMED_JSON,
-    /** A JSON config. If the record is missing, the defaults apply. */
+    /** A configuration that is stored as JSON. If the record is missing, the defaults apply. */
     SETTINGS,
-    /** An item of which nothing may be shown, not even the names of its fields. */
+    /**
+     * An item of which nothing may be displayed, not even the names of its fields, such as a KV v1
+     * secret.
+     */
     OPAQUE,
-    /** Protobuf with a name. Of its other fields, nothing may be shown. */
+    /** A login MFA method, stored as protobuf. Only its name may be displayed. */
     MFA_METHOD,
-    /** Protobuf, whose name replaces the ID in the path. */
+    /**
+     * A login MFA enforcement, stored as protobuf under its ID. The item's path has the name
+     * instead of the ID.
+     */
     MFA_ENFORCEMENT,
-    /** An OIDC key: JSON with a key ring. See {@link ItemPart#ownedRecords}. */
+    /**
+     * A named OIDC key, stored as JSON. Its public keys are separate records, which {@link
+     * ItemPart#ownedRecords} lists.
+     */
     OIDC_KEY,
     /** Autopilot's configuration, which stores a zero for each default. See {@link Autopilot}. */
     AUTOPILOT,
@@ -52,9 +69,9 @@ public final class RecordType {
     COMPANION,
     KV_METADATA,
     KV_SETTINGS,
-    /** The data of a version. See {@link ItemPart#versionKeys}. */
+    /** The data of one version of a KV v2 secret. See {@link ItemPart#versionKeys}. */
     KV_VERSION,
-    /** An AppRole, which has secret IDs. */
+    /** A role of the AppRole auth method. Its secret IDs are separate records. */
     APP_ROLE,
     /** The index entry that maps a role ID to its AppRole. */
     ROLE_ID,
@@ -65,18 +82,24 @@ public final class RecordType {
      * storage key.
      */
     SECRET_ID_ACCESSOR,
-    /** Many entities, groups or aliases in one record. */
+    /**
+     * An identity storage bucket, which packs many entities, groups or local aliases into one
+     * record.
+     */
     IDENTITIES,
-    /** One or all entries of a mount table. Each is an item, with a {@link #TUNING}. */
+    /**
+     * A mount table, or one entry of it. Each mount in it yields two items: the mount itself, and
+     * its {@link #TUNING}.
+     */
     MOUNTS,
     TUNING,
     AUDIT_DEVICES,
     NAMESPACE,
-    /** A salt or key that a mount creates for itself, once. */
+    /** A salt or internal encryption key that a mount creates for itself, once. */
     ENGINE_KEY,
     /** A record that changes with the unseal keys or the seal. */
     SEAL,
-    /** Any other record in {@code core/}. */
+    /** A record in {@code core/} that has no more specific form. */
     CORE,
     /** A record in a namespace that the cluster's keyring can't decrypt. */
     LOCKED,
@@ -85,7 +108,8 @@ public final class RecordType {
      */
     NOISE,
     /**
-     * The table doesn't know the record. Its path is the mount's path and its name in the storage.
+     * A record that matches no row of the table. Its item's path is the mount path followed by the
+     * rest of the storage key.
      */
     UNKNOWN;
 
@@ -107,7 +131,10 @@ public final class RecordType {
           || this == IDENTITIES;
     }
 
-    /** Returns whether the item's fields are those of its record, which is JSON. */
+    /**
+     * Returns whether a record of this form is the main record of a recoverable item, and is plain
+     * JSON whose fields are used without conversion.
+     */
     public boolean isJson() {
       return this == JSON
           || this == NAMED_JSON
@@ -117,8 +144,9 @@ public final class RecordType {
     }
 
     /**
-     * Returns whether such a record is one user-visible item of its mount, such as a secret or a
-     * role.
+     * Returns whether a record of this form counts as one user-created item of its mount, such as a
+     * secret or a role. Configurations with defaults, secondary records and routine records don't
+     * count.
      */
     public boolean isEntry() {
       return switch (this) {
@@ -169,7 +197,10 @@ public final class RecordType {
     return row;
   }
 
-  /** Returns a row for a user or role whose logins get tokens. */
+  /**
+   * Returns a row for an auth method's user, role or configuration that has the common {@code
+   * token_*} settings, which may be displayed.
+   */
   static RecordType login(String names, String path) {
     return login(Form.JSON, names, path);
   }
@@ -201,7 +232,12 @@ public final class RecordType {
     return this;
   }
 
-  /** Names a password or key, and the name, address or certificate that belongs to it. */
+  /**
+   * Declares an account in an external system, whose fields are only valid together.
+   *
+   * @param password the fields that hold the account's password or private key
+   * @param others the fields that this secret is tied to, such as a username, URL or certificate
+   */
   RecordType withAccount(String password, String others) {
     fields.withAccount(password, others);
     return this;
@@ -234,13 +270,19 @@ public final class RecordType {
     return withCredentials(credentials).ignores(credentials);
   }
 
-  /** Names fields that the server keeps downloading from the address in another field. */
+  /**
+   * Marks fields that the server periodically downloads from the URL in {@code addressField}. They
+   * count as unchanged as long as the URL is the same.
+   */
   RecordType downloads(String downloaded, String addressField) {
     fields.downloads(downloaded, addressField);
     return this;
   }
 
-  /** Says that the server deletes the item some time after its expiry. */
+  /**
+   * Sets the rule that reads the item's expiry time, after which the server may delete the item on
+   * its own.
+   */
   RecordType expires(Expiry rule) {
     expiry = rule;
     return this;
@@ -252,27 +294,40 @@ public final class RecordType {
   }
 
   /**
-   * Names an additional record or storage prefix that the item needs to work, with {@code $1} as in
-   * the path. The server changes these records on its own, so also give them a {@code noise} row.
+   * Declares an additional record or storage prefix that the item needs to work, and that is
+   * recovered with it. The server changes such records on its own, so also give them a {@code
+   * noise} row.
+   *
+   * @param records the storage key or prefix, relative to the mount, in which {@code $1} stands for
+   *     a group of this row's regex
    */
   RecordType owns(String records) {
     owned = Optional.of(records);
     return this;
   }
 
-  /** Marks the item as a cryptographic key. A conflicting key is renamed, and never deleted. */
+  /**
+   * Marks the item as a cryptographic key, such as a transit key or a CA. If a different key has
+   * taken its name, {@code undo} renames that key instead of deleting it.
+   */
   RecordType holdsKey() {
     holdsKey = true;
     return this;
   }
 
-  /** Marks the item as recovered only by its exact path, never as part of a prefix. */
+  /**
+   * Marks the item as recovered only if the user gives its exact path, and not a prefix that
+   * contains it.
+   */
   RecordType onlyByName() {
     onlyByName = true;
     return this;
   }
 
-  /** Marks the item as one that the server reads by calling an external system. */
+  /**
+   * Marks the item as one that the server can't return through its API without calling an external
+   * system.
+   */
   RecordType needsAnotherSystem() {
     needsAnotherSystem = true;
     return this;
@@ -302,7 +357,8 @@ public final class RecordType {
   }
 
   /**
-   * Returns whether users name the items of this type, as they do roles. A mount has one config.
+   * Returns whether a mount can have many items of this type, with names that users choose. This is
+   * true for roles, and false for a mount's single configuration.
    */
   public boolean hasManyItems() {
     return names.pattern().contains(".+");
@@ -337,8 +393,8 @@ public final class RecordType {
   }
 
   /**
-   * Expands {@code $1} and similar references in a template with the regex groups of a record's
-   * name.
+   * Replaces {@code $1} and similar references in a template with the groups that this row's regex
+   * captures from a storage key, which is relative to its mount.
    */
   String fill(String template, String name) {
     Matcher match = names.matcher(name);

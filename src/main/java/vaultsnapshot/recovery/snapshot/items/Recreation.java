@@ -10,12 +10,16 @@ import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
 
 /**
- * Tells whether an item was deleted and created again with the same name. Items that are stored by
- * their IDs need no such rule. A change that could be a rotation isn't treated as a recreation.
+ * A rule that tells whether an item was deleted and recreated under the same name between two
+ * snapshots. Items that are stored under their IDs need no such rule. A change that could be a
+ * rotation isn't treated as a recreation.
  */
 @FunctionalInterface
 interface Recreation {
-  /** For items that store neither an ID nor their time of creation, such as users. */
+  /**
+   * The rule that never detects a recreation. It is for items that store neither an ID nor a
+   * creation time, such as userpass users.
+   */
   Recreation UNKNOWN = (_, _) -> false;
 
   boolean happened(ItemPart earlier, ItemPart later);
@@ -31,8 +35,9 @@ interface Recreation {
   }
 
   /**
-   * Detects a recreated transit key: its latest version is lower, or a shared version differs. A
-   * rotation only adds versions. After trimming, no shared version may be left to compare.
+   * Returns whether a transit key was recreated: its latest version is lower than before, or a
+   * version that both states have differs. A rotation only adds versions. If old versions were
+   * trimmed, the states may have no version in common, and a recreation can go undetected.
    */
   static boolean ofTransitKey(ItemPart earlier, ItemPart later) {
     if (Json.wholeNumber(later.fields(), "latest_version").orElse(0L)
@@ -42,15 +47,18 @@ interface Recreation {
     return compareSharedVersions(earlier, later).contains(false);
   }
 
-  /** Returns whether the later state is the same transit key, as it was before a rotation. */
+  /**
+   * Returns whether the later state is the same transit key as the earlier state, but without its
+   * newest versions, as after restoring an older snapshot.
+   */
   static boolean isTransitKeySetBack(ItemPart earlier, ItemPart later) {
     return ofTransitKey(earlier, later)
         && compareSharedVersions(earlier, later).equals(Set.of(true));
   }
 
   /**
-   * Compares the creation times of each version that both keys have, and returns the set of
-   * results, where true means equal.
+   * Compares the creation time of each version that both states of a transit key have. The result
+   * contains true if any version has equal times, and false if any has different times.
    */
   private static Set<Boolean> compareSharedVersions(ItemPart earlier, ItemPart later) {
     JsonObject oldVersions = Json.objectOrEmpty(earlier.fields(), "keys");
@@ -64,8 +72,9 @@ interface Recreation {
   }
 
   /**
-   * Detects a recreated OIDC key. Its roles and clients must be gone too, because a rotation after
-   * a leak also replaces all signing keys, and must not be reverted.
+   * Returns whether an OIDC key was recreated: its signing keys disappeared early, and all roles
+   * and clients that used it are gone. The signing keys alone prove nothing, because a forced
+   * rotation after a leak also replaces them all, and must not be reverted.
    */
   static boolean ofOidcKey(ItemPart earlier, ItemPart later) {
     String name = earlier.path().substring(earlier.path().lastIndexOf('/') + 1);
@@ -74,8 +83,8 @@ interface Recreation {
   }
 
   /**
-   * Returns whether all signing keys disappeared earlier than a scheduled rotation allows, which
-   * keeps a key in the ring for its {@code verification_ttl}.
+   * Returns whether an OIDC key lost all its signing keys sooner than scheduled rotation allows. A
+   * scheduled rotation keeps the old public key in the key ring for the {@code verification_ttl}.
    */
   static boolean lostOidcKeysEarly(ItemPart earlier, ItemPart later) {
     Optional<String> rotation = Json.text(earlier.fields(), "next_rotation");
@@ -87,8 +96,9 @@ interface Recreation {
   }
 
   /**
-   * An empty key ring doesn't count, because OpenBao fills the ring of the key {@code default} only
-   * on first use.
+   * Returns whether the later state of an OIDC key has none of the earlier state's signing keys.
+   * This is false if the earlier state has none, because OpenBao fills the key ring of the OIDC key
+   * {@code default} only on first use.
    */
   private static boolean sharesNoOidcKey(ItemPart earlier, ItemPart later) {
     List<String> old = earlier.oidcKeyIds();

@@ -17,16 +17,20 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /**
- * Marks recovered static roles and library accounts, whose passwords may have changed since the
- * snapshot. The server clears a mark when it rotates the password, so a later run can tell what an
- * interrupted one left unfinished.
+ * Marks the recovered static roles and LDAP library accounts whose passwords must be rotated,
+ * because the real passwords may have changed since the snapshot. The mark is part of the stored
+ * record, and disappears when the server rotates the password. So after an interrupted run, the
+ * next run can tell which rotations are still missing.
  */
 public final class StalePasswords {
   public static final String STATIC_ROLES = "static-role/";
   public static final String LIBRARIES = "library/";
   public static final String CHECK_OUTS = "checkout/";
 
-  /** The server ignores this field of a static role, and drops it with the next write. */
+  /**
+   * The extra field that marks a stored static role as needing a password rotation. The server
+   * ignores the field, and drops it when it next writes the role.
+   */
   static final String MARK = "vault_snapshot_needs_rotation";
 
   private StalePasswords() {}
@@ -39,7 +43,10 @@ public final class StalePasswords {
     return Set.of("ldap", "openldap", "ad").contains(ItemTable.kindOf(mount));
   }
 
-  /** Returns the marked versions of a whole mount's records, by key. */
+  /**
+   * Returns the content of all static roles and library check-outs in a mount, marked as needing a
+   * password rotation, by storage key.
+   */
   public static Map<String, byte[]> markAll(SnapshotMounts snapshot, NamespacedMount mount)
       throws IOException {
     String folder = snapshot.folderOf(mount);
@@ -70,14 +77,17 @@ public final class StalePasswords {
   }
 
   /**
-   * Returns a check-out record without a borrower, which blocks the account until a check-in
-   * rotates its password.
+   * Returns a check-out record without a borrower, which keeps anyone from checking out a library
+   * account until a check-in rotates its password.
    */
   public static byte[] heldCheckOut() {
     return Json.of("is_available", false).toString().getBytes(UTF_8);
   }
 
-  /** Returns the accounts that have a {@link #heldCheckOut}. */
+  /**
+   * Returns the names of the library accounts that a recovery has blocked with a {@link
+   * #heldCheckOut}, and whose passwords therefore haven't been rotated yet.
+   */
   public static Set<String> heldAccounts(SnapshotMounts snapshot, NamespacedMount mount)
       throws IOException {
     String prefix = snapshot.folderOf(mount) + CHECK_OUTS;

@@ -25,21 +25,30 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
-/** The records of one item in a snapshot. They contain secrets. */
+/**
+ * One item in a snapshot, such as a role or a transit key, with all its decrypted storage records.
+ * The records can contain secrets.
+ */
 public final class StoredItem {
   private final ItemPart first;
   private Optional<ItemPart> main = Optional.empty();
 
-  /** The decrypted records by their keys. */
+  /** The decrypted content of all the item's records, by storage key. */
   private final Map<String, byte[]> records = new TreeMap<>();
 
   /** The comparable fields of the item's secondary records, by storage key. */
   private final Map<String, JsonObject> companions = new HashMap<>();
 
-  /** The keys of those records that {@link ItemPart#ownedRecords} names. */
+  /**
+   * The storage keys of the additional records that the item needs to work, such as an OIDC key's
+   * public keys. See {@link ItemPart#ownedRecords}.
+   */
   private final Set<String> ownedKeys = new TreeSet<>();
 
-  /** The secret IDs of an AppRole, each with the keys of its record and its accessor. */
+  /**
+   * The secret IDs of an AppRole, each with the storage keys of its own record and of its
+   * accessor's record.
+   */
   private final Map<ItemPart, List<String>> secretIds = new LinkedHashMap<>();
 
   private StoredItem(ItemPart first) {
@@ -47,11 +56,13 @@ public final class StoredItem {
   }
 
   /**
-   * Reads items, and returns them by their IDs.
+   * Reads the wanted items from a snapshot, and returns them by item ID.
    *
-   * @param names may be those of an older snapshot, so that moved mounts keep their paths
-   * @param folders the storage prefixes of the mounts to search
-   * @param wanted gets the path of an item, and the name of one of its records
+   * @param names the resolver for storage keys. It can come from an older snapshot, so that mounts
+   *     that were moved since keep their old paths
+   * @param folders the storage prefixes to search
+   * @param wanted selects the records to read, given the item's Vault path and the record's parsed
+   *     storage key
    */
   public static Map<String, StoredItem> find(
       OpenSnapshot snapshot,
@@ -88,7 +99,10 @@ public final class StoredItem {
     return item;
   }
 
-  /** Returns a copy whose main record has other {@link #fields}. */
+  /**
+   * Returns a copy whose main record is rebuilt from these fields, which are in the flattened form
+   * that {@link #fields} returns.
+   */
   public StoredItem withFields(JsonObject fields) {
     byte[] content = source().type().fields().unflatten(fields).toString().getBytes(UTF_8);
     StoredItem copy = of(source(), content, first.takenAt());
@@ -116,7 +130,10 @@ public final class StoredItem {
     return copy;
   }
 
-  /** Filters records without decrypting them, where the storage key reveals the item's path. */
+  /**
+   * Returns whether a record needs to be decrypted to find the wanted items. If the storage key
+   * reveals the item's path, the filter is applied to that path first.
+   */
   private static boolean mayBeWanted(RecordName name, BiPredicate<String, RecordName> wanted) {
     return switch (name.type().form()) {
       case NAMED_JSON, MFA_ENFORCEMENT, MFA_METHOD, ROLE_ID -> true;
@@ -189,17 +206,20 @@ public final class StoredItem {
         });
   }
 
-  /** Returns what identifies the item in all snapshots. */
+  /** Returns the item's ID, which is the same in all snapshots, even after its mount was moved. */
   public String id() {
     return first.id();
   }
 
-  /** Returns the path with its namespace. */
+  /** Returns the item's Vault path, including its namespace. */
   public String path() {
     return main.orElse(first).path();
   }
 
-  /** Returns the name of the item's main record, or else of any other. */
+  /**
+   * Returns the parsed storage key of the item's main record, or of a secondary record if the main
+   * record is missing.
+   */
   public RecordName source() {
     return main.orElse(first).source();
   }
@@ -209,12 +229,12 @@ public final class StoredItem {
     return main;
   }
 
-  /** Returns the fields of the item's main record as they are compared. */
+  /** Returns the fields of the item's main record, in the flattened form that comparisons use. */
   public JsonObject fields() {
     return main.orElseThrow().fields();
   }
 
-  /** Returns a copy of the item's main record as it is stored. */
+  /** Returns the item's main record as a new JSON object, in its stored form and not flattened. */
   public JsonObject json() throws IOException {
     String key = source().key();
     return StoredJson.parse(key, Objects.requireNonNull(records.get(key)));
@@ -224,7 +244,10 @@ public final class StoredItem {
     return Collections.unmodifiableMap(records);
   }
 
-  /** Returns the keys of the records that the server adds and removes while the item is in use. */
+  /**
+   * Returns the storage keys of the item's additional records that the server changes on its own,
+   * such as an OIDC key's public keys.
+   */
   public Set<String> ownedKeys() {
     return Collections.unmodifiableSet(ownedKeys);
   }
@@ -246,14 +269,17 @@ public final class StoredItem {
   }
 
   /**
-   * Returns the storage keys of the secret IDs that may have expired or been used up by the time of
-   * a later state.
+   * Returns the storage keys of this AppRole's secret IDs that may have expired or been used up by
+   * the time of the later state's snapshot, and those of their accessors.
    */
   public Set<String> spentUntil(StoredItem later) {
     return secretIdKeys(secretId -> !secretId.lastsUntil(later.first.takenAt()));
   }
 
-  /** Names the passwords, keys and secret IDs of this state that a later one doesn't have. */
+  /**
+   * Returns the names of this item's credentials that are different or missing in a later state,
+   * for messages. Besides field names, the list can contain "secret IDs" or "key material".
+   */
   public List<String> credentialsLostIn(StoredItem later) {
     List<String> lost =
         new ArrayList<>(

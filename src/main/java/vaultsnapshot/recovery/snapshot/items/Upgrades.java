@@ -8,8 +8,7 @@ import java.util.Set;
 import vaultsnapshot.core.text.Json;
 
 /**
- * The changes that servers make on their own after an upgrade, at startup or when they write an
- * item. These aren't incidents, and reverting them would only last until the next start.
+ * Rules that keep comparisons from reporting the changes that an upgraded server makes on its own, at startup or when it writes an item. Such changes aren't incidents, and reverting them would only last until the next start.
  *
  * <table>
  *   <caption>The known changes</caption>
@@ -25,7 +24,10 @@ public final class Upgrades {
   /** The policies that the server writes itself, and refuses to change. */
   static final Set<String> OWN_POLICIES = Set.of("root", "response-wrapping");
 
-  /** Built into Vault, but an ordinary policy name in OpenBao. */
+  /**
+   * The name of a policy that is built into Vault. In OpenBao, it is an ordinary name that users
+   * can choose.
+   */
   static final String VAULT_POLICY = "control-group";
 
   private static final String HEADERS = "allowed_response_headers";
@@ -57,10 +59,10 @@ public final class Upgrades {
   }
 
   /**
-   * Adds {@code Location} to the allowed response headers of an identity mount's entry, as Vault
-   * 2.0 does. Other entries are returned unchanged.
+   * Returns a copy of an identity mount's entry with {@code Location} among its allowed response
+   * headers, as Vault 2.0 adds it. The entries of other mounts are returned unchanged.
    *
-   * @param entry from the mount table or from the API
+   * @param entry a mount's JSON, from the stored mount table or from the API
    */
   public static JsonObject withOwnHeader(JsonObject entry) {
     if (!Json.text(entry, "type").orElse("").matches("(ns_)?identity")) {

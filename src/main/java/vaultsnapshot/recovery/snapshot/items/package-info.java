@@ -1,7 +1,7 @@
 /**
- * Knows which stored records form an item, such as a secret, a role or a group, and its path.
- * {@link vaultsnapshot.recovery.snapshot.items.ItemTable} has all rules, and {@link
- * vaultsnapshot.recovery.snapshot.items.RecordNames} applies them to a snapshot.
+ * Maps storage records to the items that users know, such as secrets, roles and groups, and to
+ * their API paths. {@link vaultsnapshot.recovery.snapshot.items.ItemTable} has all the rules, and
+ * {@link vaultsnapshot.recovery.snapshot.items.RecordNames} applies them to a snapshot.
  */
 @NullMarked
 package vaultsnapshot.recovery.snapshot.items;

@@ -28,25 +28,33 @@ public final class KvMetadata {
   private final long currentVersion;
   private final long storedOldestVersion;
 
-  /** Decoded on demand, because only comparisons need the time. */
+  /**
+   * The secret's creation time as a protobuf timestamp. It is decoded on demand, because only
+   * comparisons need it.
+   */
   private final byte[] encodedCreatedTime;
 
   private final List<Version> versions = new ArrayList<>(1);
   private final Settings settings;
   private final Map<String, String> custom = new TreeMap<>();
 
-  /** A missing time is {@link Instant#EPOCH}. */
+  /** The metadata of one version of the secret. A time that isn't set is {@link Instant#EPOCH}. */
   private record Version(long number, Instant created, Instant deletion, boolean destroyed) {
-    /** A deletion can be scheduled for the future. The snapshot's time is rounded to seconds. */
+    /**
+     * Returns whether the version's deletion time, which can be in the future, had passed when the
+     * snapshot was taken. It allows one more second, because a snapshot's time is rounded to
+     * seconds.
+     */
     boolean isDeletedBy(Instant takenAt) {
       return deletion.isAfter(Instant.EPOCH) && !deletion.isAfter(takenAt.plusSeconds(1));
     }
   }
 
   /**
-   * The settings that secrets and engines have in common.
+   * The settings that both a KV v2 secret and a KV v2 engine have.
    *
-   * @param unknown the numbers of the fields that a newer version has added
+   * @param unknown the numbers of the protobuf fields that this CLI doesn't know, which a newer
+   *     server has added
    */
   private record Settings(
       long maxVersions,
@@ -90,13 +98,17 @@ public final class KvMetadata {
               duration(deleteAfterSeconds),
               "metadata_cas_required",
               metadataCasRequired ? Optional.of(true) : Optional.empty());
-      // No server returns fields with these names, so a recovery reports them as lost.
+      // Add a placeholder for each unknown field. No server returns fields with these names, so a
+      // recovery through the API reports the unknown settings as lost.
       unknown.forEach(field -> json.addProperty("unknown_field_" + field, true));
       return json;
     }
   }
 
-  /** Like {@link #read}, but throws an unchecked exception for an unknown format. */
+  /**
+   * Parses a secret's decrypted metadata entry. Unlike {@link #read}, it throws an unchecked
+   * exception if the entry is malformed.
+   */
   public KvMetadata(byte[] content) {
     this(ProtobufMessage.parse(content));
   }
@@ -121,7 +133,11 @@ public final class KvMetadata {
         .forEach(pair -> custom.put(pair.text(MapEntryField.KEY), pair.text(MapEntryField.VALUE)));
   }
 
-  /** Reads the decrypted content of the entry {@code key}. */
+  /**
+   * Parses a secret's decrypted metadata entry.
+   *
+   * @param key the entry's storage key, for the error message
+   */
   public static KvMetadata read(String key, byte[] content) throws ExplainedException {
     return ProtobufMessage.read(key, content, KvMetadata::new);
   }
@@ -131,22 +147,25 @@ public final class KvMetadata {
     return name;
   }
 
-  /** Returns 0 if the secret has no version yet. */
+  /** Returns the number of the newest version, or 0 if the secret has no version yet. */
   public long currentVersion() {
     return currentVersion;
   }
 
   /**
-   * Returns whether the newest version was deleted or destroyed when the snapshot was taken, or is
-   * missing.
+   * Returns whether the newest version was soft-deleted or destroyed when the snapshot was taken,
+   * or the secret had no version.
    *
-   * @param takenAt the archive's time, which is rounded to seconds
+   * @param takenAt the snapshot's time, which is rounded to seconds
    */
   public boolean isDeleted(Instant takenAt) {
     return isDeleted(currentVersion, takenAt);
   }
 
-  /** Like {@link #isDeleted(Instant)}, for any version. */
+  /**
+   * Returns whether the version with this number was soft-deleted or destroyed when the snapshot
+   * was taken, or didn't exist.
+   */
   boolean isDeleted(long number, Instant takenAt) {
     Optional<Version> version = version(number);
     if (version.isEmpty() || version.get().destroyed()) {
@@ -170,7 +189,7 @@ public final class KvMetadata {
         .map(version -> new ListedSecret.Version(version.number(), time(version.created())));
   }
 
-  /** Returns the number of a version that a user asks for. As in Vault, 0 is the newest. */
+  /** Returns the number of the requested version. As in Vault, no version or 0 means the newest. */
   public long numberOf(Optional<Long> version) {
     return version.filter(chosen -> chosen != 0).orElse(currentVersion);
   }
@@ -187,7 +206,10 @@ public final class KvMetadata {
     return readable;
   }
 
-  /** Returns whether the newest version has a time of deletion, which can be in the future. */
+  /**
+   * Returns whether the newest version has a deletion time, either in the past or scheduled by
+   * {@code delete_version_after}.
+   */
   public boolean hasEnd() {
     return version(currentVersion)
         .filter(newest -> !newest.deletion().equals(Instant.EPOCH))
@@ -195,8 +217,9 @@ public final class KvMetadata {
   }
 
   /**
-   * Returns the deletion time, by version, of each version written after the given time with
-   * exactly this {@code delete_version_after}.
+   * Finds the versions that were written after {@code writtenSince} while {@code
+   * delete_version_after} was exactly {@code lifetime}, and returns their deletion times by version
+   * number. Destroyed versions are left out.
    */
   public Map<Long, Instant> endsAfter(Duration lifetime, Instant writtenSince) {
     Map<Long, Instant> ends = new TreeMap<>();
@@ -208,9 +231,9 @@ public final class KvMetadata {
   }
 
   /**
-   * Returns when versions were written or deleted since an earlier state. The list is empty if any
-   * change has no timestamp: a changed setting, or a version that was destroyed, undeleted, or both
-   * written and pruned between the two states.
+   * Returns the sorted times at which versions were written or deleted since an earlier state of
+   * the secret's metadata. The list is empty if any change has no timestamp: a changed setting, or
+   * a version that was destroyed, undeleted, or both written and pruned between the two states.
    */
   public List<Instant> changeTimesSince(KvMetadata earlier, Instant takenAt) {
     if (!settings().equals(earlier.settings())
@@ -242,13 +265,17 @@ public final class KvMetadata {
     return times.stream().sorted().toList();
   }
 
-  /** Returns the first version that {@code max_versions} hasn't removed. */
+  /**
+   * Returns the oldest version that {@code max_versions} hasn't removed, or 0 if there is no
+   * version.
+   */
   public long oldestVersion() {
     return versions.stream().mapToLong(Version::number).min().orElse(0);
   }
 
   /**
-   * Returns the field {@code oldest_version}. Use {@link #oldestVersion} for a version that exists.
+   * Returns the stored field {@code oldest_version}, which doesn't always name an existing version.
+   * {@link #oldestVersion} returns the oldest version that exists.
    */
   public long storedOldestVersion() {
     return storedOldestVersion;
@@ -260,7 +287,10 @@ public final class KvMetadata {
         .filter(Instant.EPOCH::isBefore);
   }
 
-  /** Returns when the newest version was deleted, or else when it was written. */
+  /**
+   * Returns when the newest version was deleted, if that was before the snapshot was taken, or else
+   * when it was written.
+   */
   public Optional<Instant> changedAt(Instant takenAt) {
     return versions.stream()
         .max(Comparator.comparingLong(Version::number))
@@ -300,24 +330,30 @@ public final class KvMetadata {
     return version(number).map(version -> time(version.created())).orElse("");
   }
 
-  /** Returns the custom metadata and all settings, as the API has them. */
+  /** Returns the secret's custom metadata and all its settings, in the API's format. */
   public JsonObject settings() {
     JsonObject json = settings.json();
     json.add("custom_metadata", custom());
     return json;
   }
 
-  /** Reads a KV v2 engine's settings, and returns them as the API has them. */
+  /** Converts the stored configuration of a KV v2 engine to the API's format. */
   public static JsonObject engineSettings(ProtobufMessage config) {
     return Settings.ofEngine(config).json();
   }
 
-  /** Reads a setting that only OpenBao has, from a secret's metadata or an engine's settings. */
+  /**
+   * Returns OpenBao's {@code metadata_cas_required} setting from a secret's metadata or an engine's
+   * configuration. Vault doesn't have this setting.
+   */
   public static boolean requiresMetadataCas(ProtobufMessage message) {
     return message.number(OpenBaoKvField.METADATA_CAS_REQUIRED) > 0;
   }
 
-  /** Formats seconds as the server does, such as {@code 1h0m0s}. -1 means never. */
+  /**
+   * Formats a number of seconds as the server does, such as {@code 1h0m0s}. The value -1, which
+   * means never, becomes {@code -1s}.
+   */
   private static String duration(long seconds) {
     String minutes = seconds < 60 ? "" : seconds / 60 % 60 + "m";
     String hours = seconds < 3_600 ? "" : seconds / 3_600 + "h";
@@ -330,7 +366,9 @@ public final class KvMetadata {
     return json;
   }
 
-  /** Formats a timestamp as Vault does. A missing one is an empty string. */
+  /**
+   * Formats a protobuf timestamp as Vault's API does, or returns an empty string if it isn't set.
+   */
   public static String time(ProtobufMessage timestamp) {
     return time(instant(timestamp));
   }

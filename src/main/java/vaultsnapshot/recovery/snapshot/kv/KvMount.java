@@ -7,13 +7,13 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 /**
  * A KV secrets engine.
  *
- * @param path the mount path, with a slash at its end
- * @param storage the prefix of its entries' keys
- * @param versioned whether it is KV v2
+ * @param path the mount path, with a trailing slash
+ * @param storage the storage prefix of the engine's entries
+ * @param versioned whether the engine is KV v2
  */
 public record KvMount(String path, String storage, boolean versioned) {
 
-  /** Returns the engine if it is a KV engine. */
+  /** Returns the mount as a KV engine, or nothing if it has another type. */
   public static Optional<KvMount> of(Mount engine, Namespace namespace) {
     String folder = namespace.folderOf(engine);
     return switch (engine.kind()) {
@@ -24,12 +24,18 @@ public record KvMount(String path, String storage, boolean versioned) {
     };
   }
 
-  /** Returns the mount's whole storage prefix. KV v2 keeps its data in one subprefix of it. */
+  /**
+   * Returns the mount's whole storage prefix. For KV v2, this is the parent of {@code storage},
+   * because that engine keeps its entries one level deeper, under a second UUID.
+   */
   String folder() {
     return versioned ? storage.replaceFirst("[^/]+/$", "") : storage;
   }
 
-  /** Returns the key prefix of the entries that contain the secrets' names. */
+  /**
+   * Returns the storage prefix under which each secret has exactly one entry: its metadata in KV
+   * v2, or the secret itself in KV v1.
+   */
   public String namePrefix() {
     return versioned ? storage + "metadata/" : storage;
   }

@@ -16,25 +16,32 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
- * Computes where KV v2 stores a secret's metadata, so that a single secret is found without
- * decrypting all others. The engine encrypts each path segment deterministically.
+ * Computes the storage key of a KV v2 secret's metadata from the secret's path, so that one secret
+ * can be found without decrypting all the others. This works because the engine encrypts each path
+ * segment deterministically.
  */
 public final class KvNames {
   private static final String DIGITS =
       "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
   private static final int BASE = DIGITS.length();
 
-  /** Dividing a large number is slow, so each division gives as many digits as fit into an int. */
+  /**
+   * The number of base-62 digits that one division produces, which is the most that fit into an
+   * int. Dividing a BigInteger once per digit would be slow.
+   */
   private static final int GROUP_DIGITS = 5;
 
   private static final BigInteger GROUP = BigInteger.valueOf(BASE).pow(GROUP_DIGITS);
 
-  /** The engine never rotates the key that encrypts secret names. */
+  /** The version of the key that encrypts secret names. The engine never rotates that key. */
   private static final String KEY_VERSION = "1";
 
   private final KvMount mount;
 
-  /** The first step of HKDF, which is the same for all names. */
+  /**
+   * The result of HKDF's extract step for the key that encrypts secret names. It is the same for
+   * all names, so it is computed once.
+   */
   private final byte[] extractedKey;
 
   private record Policy(Map<String, Key> keys) {}
@@ -51,8 +58,8 @@ public final class KvNames {
   }
 
   /**
-   * Reads the key that encrypts the engine's secret names. Returns nothing if it is missing or has
-   * an unknown format.
+   * Creates an instance from the key with which the engine encrypts secret names. Returns nothing
+   * if that key is missing from the snapshot or has an unknown format.
    */
   public static Optional<KvNames> of(Namespace namespace, KvMount mount) throws IOException {
     try (EntryReader reader = namespace.open()) {
@@ -69,12 +76,12 @@ public final class KvNames {
     }
   }
 
-  /** Returns the key of the entry with the metadata of the secret {@code name}. */
+  /** Returns the storage key of a secret's metadata, given the secret's path below its mount. */
   public String metadataKey(String name) {
     String prefix = mount.namePrefix().substring(0, mount.namePrefix().length() - 1);
     StringBuilder key = new StringBuilder(prefix);
-    // The encryption context is relative to the mount's storage prefix, so it starts with
-    // UUID/metadata.
+    // Each segment is encrypted with its parent path as the context. That path is relative to the
+    // mount's storage prefix, so it starts with UUID/metadata.
     String parent = prefix.substring(prefix.lastIndexOf('/', prefix.lastIndexOf('/') - 1) + 1);
     for (String part : name.split("/", -1)) {
       key.append('/').append(base62(encrypt(parent, part.getBytes(StandardCharsets.UTF_8))));
@@ -83,7 +90,10 @@ public final class KvNames {
     return key.toString();
   }
 
-  /** The reverse of {@link #metadataKey}. Returns nothing if the key has another form. */
+  /**
+   * Decrypts the storage key of a secret's metadata, and returns the secret's path below its mount.
+   * Returns nothing if the storage key can't be decrypted.
+   */
   public Optional<String> nameOf(String metadataKey) {
     String parent = mount.namePrefix().substring(mount.folder().length()).replaceFirst("/$", "");
     List<String> parts = new ArrayList<>();
@@ -123,7 +133,10 @@ public final class KvNames {
     return KEY_VERSION + ":" + Base64.getEncoder().encodeToString(encrypted);
   }
 
-  /** Returns a block of HKDF-SHA256 (RFC 5869). */
+  /**
+   * Returns one output block of HKDF-SHA256's expand step (RFC 5869), with the parent path as its
+   * info.
+   */
   private byte[] expand(byte[] previous, String parent, int block) {
     byte[] info = (parent + (char) block).getBytes(StandardCharsets.UTF_8);
     byte[] message = Arrays.copyOf(previous, previous.length + info.length);

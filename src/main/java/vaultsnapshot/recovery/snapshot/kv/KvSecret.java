@@ -5,14 +5,14 @@ import com.google.gson.JsonObject;
 import java.util.Optional;
 
 /**
- * One version of a secret.
+ * One version of a KV secret, with its data.
  *
- * @param path the secret's path, including the mount's
- * @param value the secret's fields; KV v2 also stores {@code null}
- * @param metadata the {@code metadata} that Vault's API returns; nothing for KV v1
- * @param settings all settings such as {@code max_versions}, and the custom metadata; empty for KV
- *     v1
- * @param isDeleted whether Vault returned no data for this version when the snapshot was taken
+ * @param path the secret's path, including the mount path
+ * @param value the secret's data as a JSON object, or JSON null, which KV v2 can also store
+ * @param metadata the version's {@code metadata} as Vault's API returns it, or empty for KV v1
+ * @param settings the secret's custom metadata and its settings, such as {@code max_versions};
+ *     empty for KV v1
+ * @param isDeleted whether this version was soft-deleted when the snapshot was taken
  */
 public record KvSecret(
     String path,
@@ -24,7 +24,7 @@ public record KvSecret(
     this(path, data, Optional.empty(), new JsonObject(), false);
   }
 
-  /** Returns the secret's fields. */
+  /** Returns the secret's key-value pairs, or an empty object if its stored value is null. */
   public JsonObject data() {
     return value instanceof JsonObject fields ? fields : new JsonObject();
   }

@@ -27,17 +27,19 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 /** Reads the KV secrets of a namespace in a snapshot. */
 public record KvSecrets(Namespace namespace) {
   /**
-   * Matches the secret names that neither the server nor the CLI could read as a different name, or
-   * as the engine's settings.
+   * Matches the secret paths that are safe to look up directly, because neither the server nor the
+   * CLI could interpret them as a different path, or as the engine's {@code config}.
    */
   private static final Pattern PLAIN_NAME =
       Pattern.compile("(?!data/|metadata/|config/?$)\\w[\\w.-]*(/\\w[\\w.-]*)*/?");
 
   /**
-   * Lists the secrets at and below {@code path}, without their data. An empty path lists all.
+   * Lists the secrets at and below {@code path}, without their data. An empty path lists all
+   * secrets in the namespace.
    *
-   * @param found receives each secret; they are unsorted, because KV v2 encrypts the names
-   * @throws ExplainedException after the last one, if the list is incomplete
+   * @param found receives each secret. The secrets are unsorted, because KV v2 encrypts their names
+   * @throws ExplainedException after all readable secrets were passed on, if an engine is
+   *     incomplete in the snapshot, for example during an upgrade to KV v2
    */
   public void list(String path, Consumer<ListedSecret> found) throws IOException {
     for (KvMount mount : listReadable(path, found)) {
@@ -68,8 +70,8 @@ public record KvSecrets(Namespace namespace) {
     }
     try (EntryReader sample = namespace.open();
         EntryReader lookup = namespace.open()) {
-      // First test the computed key on an existing secret, because a server may encrypt names
-      // differently.
+      // First check that the computed storage key is right for an existing secret, because another
+      // server version may encrypt names differently.
       return sample.next(mount.get().namePrefix())
           && names
               .get()
@@ -80,7 +82,8 @@ public record KvSecrets(Namespace namespace) {
   }
 
   /**
-   * Lists the secrets without checking that their engines are complete, and returns those engines.
+   * Lists the secrets at and below a path, and returns the KV engines that were searched. It
+   * doesn't check whether the snapshot has all of those engines' secrets.
    */
   private List<KvMount> listReadable(String path, Consumer<ListedSecret> found) throws IOException {
     String folder = path.isEmpty() ? "" : path + "/";
@@ -157,24 +160,25 @@ public record KvSecrets(Namespace namespace) {
       return new JsonObject();
     }
     try (EntryReader reader = namespace.open()) {
-      // An engine whose settings were never changed has no such entry.
+      // An engine whose settings were never changed has no config entry. An empty message gives the
+      // defaults.
       byte[] settings =
           reader.find(mount.get().storage() + "config") ? namespace.decrypt(reader) : new byte[0];
       return ProtobufMessage.read(engine.path(), settings, KvMetadata::engineSettings);
     }
   }
 
-  /** Chooses among the secrets of an engine. */
+  /** Selects which secrets of a KV engine to read and, for KV v2, which version of each. */
   public interface SecretFilter extends KvVersions.VersionFilter {
-    /** Returns whether to read a secret of KV v1. */
+    /** Returns whether to read the KV v1 secret with this path below its mount. */
     boolean wants(String name);
   }
 
   /**
-   * Reads the chosen secrets in one pass.
+   * Reads the secrets of an engine that the filter selects, in one pass over the snapshot.
    *
-   * @param names the paths below the engine under which the filter may select secrets. One that is
-   *     empty or ends with a slash is a prefix
+   * @param names the paths, relative to the engine, that limit the search. A path that is empty or
+   *     ends with a slash stands for all secrets under it
    */
   public void read(
       Mount engine,
@@ -220,17 +224,20 @@ public record KvSecrets(Namespace namespace) {
   }
 
   /**
-   * Reads a secret.
+   * Reads one version of a secret.
    *
-   * @param version the version to read, or nothing for the newest
-   * @throws IOException if the snapshot doesn't contain the secret
+   * @param version the version to read, or empty for the newest
+   * @throws IOException if the snapshot doesn't contain the secret or the version
    */
   public KvSecret read(String path, Optional<Long> version)
       throws IOException, InterruptedException {
     return find(path, version).read();
   }
 
-  /** Like {@link #read}, but only checks that the secret exists, and decrypts its data lazily. */
+  /**
+   * Finds one version of a secret, and fails if the snapshot doesn't contain it. The secret's data
+   * is decrypted only when the result is read.
+   */
   public Content<KvSecret> find(String path, Optional<Long> version)
       throws IOException, InterruptedException {
     KvMount mount = mountOf(path);
@@ -271,7 +278,12 @@ public record KvSecrets(Namespace namespace) {
     return metadata.numberOf(version);
   }
 
-  /** Says why the snapshot lacks a version of a secret, or its newest one. */
+  /**
+   * Returns an error message if the snapshot has no data for the requested version of a secret, or
+   * nothing if it has.
+   *
+   * @param version the requested version, or empty for the newest
+   */
   public static Optional<String> whyUnreadable(
       String path, KvMetadata metadata, Optional<Long> version) {
     long number = metadata.numberOf(version);
@@ -311,15 +323,14 @@ public record KvSecrets(Namespace namespace) {
     return new MissingFromSnapshotException(absence(path));
   }
 
-  /** Returns the error message for a secret that isn't in the snapshot. */
   public static String absence(String path) {
     return "%s isn't in this snapshot. Choose another snapshot with --snapshot, or find the path and its namespace with 'kv list'."
         .formatted(path);
   }
 
   /**
-   * Fails if a lookup may have missed these secrets: the engine was being upgraded to KV v2, or a
-   * path looks mistyped.
+   * Confirms that secrets which a lookup didn't find are really missing from the snapshot. Fails if
+   * the engine was being upgraded to KV v2, or if a path looks like a mistake for one that exists.
    */
   public void requireAbsent(Mount engine, Collection<String> paths) throws IOException {
     requireUpgraded(mountOf(engine.path()));
@@ -329,7 +340,8 @@ public record KvSecrets(Namespace namespace) {
   private void requireNoneMistyped(Collection<String> paths) throws IOException {
     Map<String, String> mistakes = new HashMap<>();
     for (String path : paths) {
-      // The path of Vault's API, which people copy from policies and logs.
+      // Check for the API's form of the path, with data/ or metadata/, which people copy from
+      // policies and logs.
       String withoutData = path.replaceFirst("/(data|metadata)/", "/");
       if (!withoutData.equals(path)) {
         mistakes.put(

@@ -28,8 +28,9 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.KvVersionField;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
- * Reads the data of a KV v2 engine. Each version is in an entry of its own, whose key is a salted
- * hash. In archive order, the metadata comes first, then the salt, and then the versions.
+ * Reads the secret versions of a KV v2 engine. Each version has its own storage entry, whose key is
+ * a salted hash of the secret's path and the version number. One pass is enough, because an archive
+ * has the metadata first, then the salt, and then the versions.
  */
 public final class KvVersions {
   private static final byte[] NO_DATA = "null".getBytes(StandardCharsets.US_ASCII);
@@ -54,8 +55,8 @@ public final class KvVersions {
   }
 
   /**
-   * Reads one version of each selected secret. If its data is missing, the receiver gets content
-   * that throws when read.
+   * Reads, for each of the engine's secrets, the version that the filter selects. If a version's
+   * data is missing from the snapshot, the receiver gets content that throws when it is read.
    */
   void read(VersionFilter filter, Content.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
@@ -63,14 +64,17 @@ public final class KvVersions {
   }
 
   /**
-   * Like {@link #read(VersionFilter, Content.Visitor)}, for a filter that wants only these secrets.
+   * Reads, for each named secret, the version that the filter selects. The secrets are looked up
+   * directly where possible. Otherwise the filter sees all of the engine's secrets, so it must
+   * reject those that aren't named.
    */
   void readSome(Collection<String> names, VersionFilter filter, Content.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     Set<String> keys = new HashSet<>();
     KvNames.of(namespace, mount)
         .ifPresent(known -> names.forEach(name -> keys.add(known.metadataKey(name))));
-    // If a computed key is missing, search all secrets: a server may encrypt names differently.
+    // If a computed storage key isn't in the snapshot, search all secrets, because the server may
+    // encrypt names differently.
     boolean hasAll = namespace.snapshot().getAll(keys).size() == names.size();
     read(hasAll ? keys : List.of(mount.namePrefix()), filter, receiver);
   }
@@ -109,8 +113,8 @@ public final class KvVersions {
   }
 
   /**
-   * Passes on the stored JSON of some secrets' newest versions, with the secrets' names. Missing
-   * data is empty.
+   * Passes the name of each given secret to the receiver, with the stored JSON data of its newest
+   * version. The data is an empty array if it is missing from the snapshot.
    */
   public static void readNewest(
       Namespace namespace,
@@ -131,8 +135,8 @@ public final class KvVersions {
                       content.read(),
                       message -> message.bytes(KvVersionField.DATA))));
     }
-    // Report missing data as empty: writing that secret later fails with the reason, and the others
-    // continue.
+    // Pass missing data as empty instead of failing, so that the other secrets can still be
+    // recovered. Writing the affected secret later fails with an explanation.
     versions.unsalted.forEach(lost -> receiver.accept(lost.secret().name(), new byte[0]));
   }
 
@@ -141,7 +145,10 @@ public final class KvVersions {
     void accept(Version version, Content<byte[]> content) throws IOException, InterruptedException;
   }
 
-  /** Reads the chosen versions. Those whose data is missing stay in {@link #unsalted}. */
+  /**
+   * Passes the data of each selected version, listed in {@link #unsalted}, to the receiver.
+   * Afterwards, that list has only the versions whose data is missing from the snapshot.
+   */
   private void readData(EntryReader reader, DataReceiver receiver)
       throws IOException, InterruptedException {
     if (reader.find(mount.storage() + "salt")) {
@@ -180,9 +187,9 @@ public final class KvVersions {
   }
 
   /**
-   * Matches versions to their data by creation time, in nanoseconds, because the salt is missing.
-   * If the first write to an engine was rejected as too large, OpenBao never stores the salt, and
-   * can't read the engine itself after a restart.
+   * Prepares to find each version's data by its creation time, in nanoseconds, for an engine whose
+   * salt is missing. If the first write to an engine was rejected as too large, OpenBao never
+   * stores the salt, and can't read the engine itself after a restart.
    */
   private void useTimes() {
     hasNoSalt = true;
@@ -218,7 +225,7 @@ public final class KvVersions {
     unsalted.clear();
   }
 
-  /** Returns the key of the entry with a version's data. */
+  /** Returns the storage key of the data of one version of a secret. */
   public static String key(KvMount mount, String salt, String name, long version) {
     String hash = HexFormat.of().formatHex(hash(Sha256.newDigest(), salt, name, version));
     return mount.storage() + "versions/" + hash.substring(0, 3) + "/" + hash.substring(3);

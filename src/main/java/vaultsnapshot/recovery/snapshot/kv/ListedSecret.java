@@ -3,13 +3,14 @@ package vaultsnapshot.recovery.snapshot.kv;
 import java.util.Optional;
 
 /**
- * A secret in a list, without its data.
+ * A KV secret in a listing, without its data.
  *
- * @param path the secret's path, including the mount's
- * @param newest nothing for KV v1, or if the secret has no version yet
- * @param isDeleted whether Vault returned no data for it when the snapshot was taken
+ * @param path the secret's path, including the mount path
+ * @param newest the newest version, or empty for KV v1 or if the secret has no version yet
+ * @param isDeleted whether the newest version was soft-deleted, destroyed or missing when the
+ *     snapshot was taken
  */
 public record ListedSecret(String path, Optional<Version> newest, boolean isDeleted) {
-  /** A version of a KV v2 secret, with its time as Vault's API prints it. */
+  /** A version of a KV v2 secret, with its creation time as Vault's API formats it. */
   public record Version(long number, String createdTime) {}
 }

@@ -6,37 +6,48 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Finds policies that let a client list a path in only one of the products. Among the rules with
- * wildcards, Vault first looks for one that matches {@code a/b}, and OpenBao for one that matches
- * {@code a/b/}. So in Vault, {@code a/*} overrules {@code a/b/*} for this one request.
+ * Finds ACL policies that allow a LIST request in Vault but not in OpenBao, or the reverse.
+ *
+ * <p>For a LIST of {@code a/b/}, both products choose among the policy's rules with wildcards.
+ * Vault first looks for a rule that matches {@code a/b}, and OpenBao for a rule that matches {@code
+ * a/b/}. So in Vault, a rule for {@code a/*} overrules a rule for {@code a/b/*} for this request.
  */
 public final class ListingRules {
-  /** A path in HCL or JSON. JSON also quotes the names of the blocks in a rule. */
+  /**
+   * Matches the quoted path that begins a rule, in HCL or JSON. It excludes blocks such as {@code
+   * allowed_parameters}, whose names are quoted too in JSON.
+   */
   private static final Pattern PATH =
       Pattern.compile("\"(?!\\w+_parameters\")([^\"\\n]*+)\"\\s*+[=:]?\\s*+\\[?\\s*+\\{");
 
   private static final Pattern LISTS = grants("list", "read|write|sudo");
   private static final Pattern DENIES = grants("deny", "deny");
 
-  /** The check is quadratic in the number of rules, so a longer policy is flagged without it. */
+  /**
+   * The most wildcard rules that a policy can have and still be checked. The check takes quadratic
+   * time, so a policy with more rules is assumed to behave differently in the two products.
+   */
   private static final int MAX_RULES = 1_000;
 
   private ListingRules() {}
 
   private record Rule(List<String> segments, boolean lists, boolean denies) {
-    /** Returns whether the rule matches a listed path with its trailing slash, but not without. */
+    /** Returns whether the rule matches the path of a LIST request only with its trailing slash. */
     boolean needsSlash() {
       return segments.size() > 1 && segments.getLast().matches("[*+]?");
     }
 
     /**
-     * Returns whether the rule matches a listed path without its trailing slash, but not with it.
+     * Returns whether the rule matches the path of a LIST request only without its trailing slash.
      */
     boolean refusesSlash() {
       return !segments.getLast().matches("|.*\\*");
     }
 
-    /** Returns whether the rule matches one of the paths that these segments stand for. */
+    /**
+     * Returns whether this rule can match a path with these segments. In both the rule and the
+     * path, {@code +} or a template stands for any segment.
+     */
     boolean canMatch(List<String> path) {
       boolean isPrefix = segments.getLast().endsWith("*");
       if (isPrefix ? path.size() < segments.size() : path.size() != segments.size()) {
@@ -62,8 +73,10 @@ public final class ListingRules {
   }
 
   /**
-   * Returns whether the policy may allow a LIST request in the given product that the other product
+   * Returns whether the policy may allow a LIST request in one product that the other product
    * denies.
+   *
+   * @param openBao true to look for requests that only OpenBao allows, false for only Vault
    */
   public static boolean allowMoreIn(boolean openBao, PolicyText policy) {
     List<Rule> rules = withWildcards(policy.rules());
@@ -81,11 +94,17 @@ public final class ListingRules {
   }
 
   /**
-   * @param wins true if the target product matches this rule first, false if the source product did
-   * @param otherForm the listed path in the form that the other product matches first
+   * Returns whether the target product may allow a LIST request that the source product denies,
+   * because only one of them applies this rule to the request.
+   *
+   * @param wins true if the target product matches this rule first, false if the source product
+   *     does
+   * @param otherForm the segments of the request's path in the form, with or without the trailing
+   *     slash, that this rule doesn't match
    */
   private static boolean competes(Rule rule, boolean wins, List<String> otherForm, List<Rule> all) {
-    // A token often gets its denials from one policy, and its permissions from another.
+    // If only the source product applies a deny rule, always report the policy. The rule that then
+    // allows the request in the target is often in another of the token's policies.
     return (!wins && rule.denies())
         || (rule.lists() == wins
             && all.stream().anyMatch(other -> other.lists() != wins && other.canMatch(otherForm)));
@@ -108,8 +127,10 @@ public final class ListingRules {
   }
 
   /**
-   * Matches a rule that grants a capability. Both products still accept the older form {@code
-   * policy = "read"}.
+   * Returns a pattern that finds a capability in the body of a policy rule.
+   *
+   * @param olderValues a regex for the values that imply the capability in the older syntax {@code
+   *     policy = "read"}, which both products still accept
    */
   private static Pattern grants(String capability, String olderValues) {
     return Pattern.compile(

@@ -7,11 +7,11 @@ import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
- * An entry of a secrets engine or auth method, or of {@code sys/}.
+ * A storage entry of a secrets engine or auth method, or of {@code sys/}.
  *
- * @param mountPath the mount's path with its namespace, such as {@code team/transit/}
+ * @param mountPath the mount's path, including its namespace, such as {@code team/transit/}
  * @param folder the mount's storage prefix
- * @param name the rest of this entry's key, such as {@code policy/payments}
+ * @param name the entry's storage key relative to that prefix, such as {@code policy/payments}
  */
 public record MountEntry(
     Mount mount, String mountPath, String folder, String name, Content<byte[]> content) {
@@ -23,14 +23,18 @@ public record MountEntry(
     return folder + name;
   }
 
-  /** Returns whether the mount has this type, and the entry's name begins with the prefix. */
+  /**
+   * Returns whether the entry's mount has this type, and the entry's storage key, relative to the
+   * mount, begins with the prefix.
+   */
   public boolean is(String type, String prefix) {
     return name.startsWith(prefix) && mount.rootType().equals(type);
   }
 
   /**
-   * Returns the entry's API path, replacing the first segment of its storage key with the given API
-   * prefix.
+   * Returns the entry's full API path, given the API prefix that corresponds to the first segment
+   * of its name. With {@code keys/}, the entry {@code policy/payments} becomes {@code
+   * transit/keys/payments}.
    */
   public String pathIn(String apiFolder) {
     return mountPath + apiFolder + name.substring(name.indexOf('/') + 1);

@@ -6,9 +6,9 @@ import java.util.regex.Pattern;
 import vaultsnapshot.core.text.Json;
 
 /**
- * Finds the ACL policy features in which Vault and OpenBao differ.
+ * The text of an ACL policy, with checks for the features in which Vault and OpenBao differ.
  *
- * @param rules a policy in HCL or JSON, without comments
+ * @param rules the policy in HCL or JSON, with its comments removed
  */
 public record PolicyText(String rules) {
   private static final String STRING = "\"(?:\\\\.|[^\"\\\\])*+\"";
@@ -16,15 +16,18 @@ public record PolicyText(String rules) {
       Pattern.compile("(" + STRING + ")|#.*|//.*|(?s:/\\*.*?\\*/)");
 
   /**
-   * Capabilities and settings that only Vault knows. A server rejects all requests of a token if it
-   * can't parse one of the token's policies.
+   * Matches the policy capabilities and settings that only Vault knows. A server rejects all
+   * requests of a token if it can't parse one of the token's policies.
    */
   private static final Pattern VAULTS_WORDS = words("subscribe|recover", "subscribe_event_types");
 
   private static final Pattern OPENBAOS_WORDS =
       words("scan", "pagination_limit|expiration|list_scan_response_keys_filter_path");
 
-  /** The templated paths in every default policy, which let an entity read itself. */
+  /**
+   * Matches the templated paths that every {@code default} policy has, which let a token read its
+   * own entity.
+   */
   private static final Pattern OWN_ENTITY =
       Pattern.compile("\"identity/entity/(id|name)/\\{\\{identity\\.entity\\.\\1}}\"");
 
@@ -40,7 +43,11 @@ public record PolicyText(String rules) {
         "\"(%s)\"\\s*[,\\]]|\\b(%s)\"?\\s*[=:]".formatted(capabilities, settings));
   }
 
-  /** Returns the policy's capabilities and settings that the given product doesn't support. */
+  /**
+   * Returns the capabilities and settings in this policy that the given product doesn't support.
+   *
+   * @param openBao true for OpenBao, false for Vault
+   */
   public List<String> unknownTo(boolean openBao) {
     return (openBao ? VAULTS_WORDS : OPENBAOS_WORDS)
         .matcher(rules)
@@ -57,7 +64,10 @@ public record PolicyText(String rules) {
     return IDENTITY_TEMPLATE.matcher(OWN_ENTITY.matcher(rules).replaceAll("")).find();
   }
 
-  /** Vault compares each value in a list that a client sends. OpenBao compares only whole lists. */
+  /**
+   * Returns whether {@code denied_parameters} names specific values. If a client sends a list,
+   * Vault checks each element against those values, while OpenBao compares only the whole list.
+   */
   boolean deniesValues() {
     return listsValues("denied_parameters");
   }
@@ -66,7 +76,10 @@ public record PolicyText(String rules) {
     return listsValues("allowed_parameters");
   }
 
-  /** An empty list means all values, in both products. */
+  /**
+   * Returns whether a block such as {@code allowed_parameters} has a parameter with a non-empty
+   * list of values. An empty list means all values, in both products.
+   */
   private boolean listsValues(String block) {
     return Pattern.compile(start(block) + "(?:" + STRING + "|[^}\"\\[]|\\[\\s*])*+\\[")
         .matcher(rules)

@@ -9,8 +9,8 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
 /**
- * The options that only Vault or only OpenBao has, and what happens to them in the other product.
- * {@code ProductOptionsIT} compares this table with both servers.
+ * A table of the options that only Vault or only OpenBao has, and of what happens when the other
+ * product gets data that uses them. {@code ProductOptionsIT} compares the table with both servers.
  */
 public final class ProductOptions {
   private static final Place APPROLE = new Place("approle", "role/", "role/");
@@ -35,10 +35,13 @@ public final class ProductOptions {
   public static final Place TRANSIT = new Place("transit", "policy/", "keys/");
   public static final Place POLICY = new Place("system", "policy/", "policies/acl/");
 
-  /** The settings of KV v2, which aren't stored as JSON. */
+  /**
+   * The location of the settings of a KV v2 engine or secret. They are stored as protobuf, so the
+   * caller converts them to JSON.
+   */
   public static final Place KV = new Place("kv", "", "config");
 
-  /** The settings of any mount, in the mount table. */
+  /** The location of any mount's tuning options, which are stored in the mount table. */
   public static final Place MOUNT = new Place("", "", "tune");
 
   private static final long ACME_MAX_TTL = Duration.ofDays(90).toNanos();
@@ -152,17 +155,19 @@ public final class ProductOptions {
   private ProductOptions() {}
 
   /**
-   * Where options are stored.
+   * A kind of storage entry that can contain product-specific options, such as the roles of PKI
+   * engines.
    *
-   * @param type the mount's type
-   * @param key the storage key or prefix, relative to the mount
-   * @param path the corresponding API path
+   * @param type the type of the mounts that have such entries
+   * @param key the entries' storage key or prefix, relative to the mount
+   * @param path the corresponding API path, relative to the mount
    */
   public record Place(String type, String key, String path) {
     boolean contains(MountEntry entry) {
-      // The auth method oidc is another name of jwt.
+      // The oidc auth method is jwt under another name, so it has the same options.
       boolean hasType = entry.mount().rootType().replaceFirst("^oidc$", "jwt").equals(type);
-      // Kubernetes is an auth method and an engine.
+      // The type kubernetes is both an auth method and a secrets engine. Only the auth method has
+      // options in this table.
       return hasType
           && (entry.mount().isAuthMethod() || !type.equals("kubernetes"))
           && (key.endsWith("/") ? entry.name().startsWith(key) : entry.name().equals(key));
@@ -170,23 +175,31 @@ public final class ProductOptions {
   }
 
   /**
-   * An option that only one of the products has.
+   * An option that only Vault or only OpenBao has.
    *
-   * @param widensAccess true if losing the option grants more access, false if something stops
-   *     working
+   * @param place the kind of storage entry that contains the option
+   * @param widensAccess true if losing the option grants more access, false if it makes something
+   *     stop working
    * @param isUsed tests whether a stored entry uses the option
    */
   public record Option(
       Place place, String name, boolean widensAccess, Predicate<JsonObject> isUsed) {}
 
-  /** Returns the options of this entry that the target doesn't have. */
+  /**
+   * Returns the options that a stored entry uses and the target product doesn't have.
+   *
+   * @param openBao true if the target product is OpenBao, false if it is Vault
+   */
   public static List<Option> lostIn(boolean openBao, Place place, JsonObject stored) {
     return of(!openBao).stream()
         .filter(option -> option.place().equals(place) && option.isUsed().test(stored))
         .toList();
   }
 
-  /** Returns where the entry is, if it can have options that the target lacks. */
+  /**
+   * Returns the kind of a storage entry, or nothing if such entries have no options that the target
+   * product lacks.
+   */
   public static Optional<Place> placeOf(boolean toOpenBao, MountEntry entry) {
     return of(!toOpenBao).stream()
         .map(Option::place)
@@ -215,15 +228,21 @@ public final class ProductOptions {
   }
 
   /**
-   * Returns an option that restricts access when it is false, so that access widens in the product
+   * Returns an option that restricts access while it is false, so that access widens in the product
    * that lacks it.
+   *
+   * @param field the option's name in storage
+   * @param matters tests whether a stored entry is affected by the option at all
    */
   private static Option off(Place place, String name, String field, Predicate<JsonObject> matters) {
     return widens(place, name + "=false", matters.and(isSet(field).negate()));
   }
 
   /**
-   * @param neutral the values with which the option does what the other product always does
+   * Returns a predicate that tests whether a field is set in a stored entry.
+   *
+   * @param neutral the values that count as unset, because with them the option does what the other
+   *     product always does
    */
   private static Predicate<JsonObject> isSet(String field, String... neutral) {
     return json ->

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Set;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
-/** Finds the fields of a stored entry that are set. */
+/** Finds the fields of a stored JSON entry that are set to something other than a zero value. */
 public final class StoredFields {
 
   private StoredFields() {}
 
-  /** Returns the names of the fields that are set, apart from the known ones. */
+  /** Returns the names of the fields of {@code stored} that are set and aren't in {@code known}. */
   public static List<String> otherThan(Set<String> known, JsonObject stored) {
     return stored.keySet().stream()
         .filter(name -> !known.contains(name) && Fields.isSet(stored.get(name)))

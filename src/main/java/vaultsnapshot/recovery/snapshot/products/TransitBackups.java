@@ -12,18 +12,26 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
- * The keys of a transit engine, in the form that {@code transit/restore} accepts.
+ * Reads the keys of a transit engine from a snapshot, in the backup format that {@code
+ * transit/restore} accepts.
  *
- * <p>A key's current versions are in the entry {@code policy/NAME}, all versions in {@code
- * archive/NAME}.
+ * <p>A key's current versions are in the storage entry {@code policy/NAME}, and all its versions
+ * are in {@code archive/NAME}.
  */
 public record TransitBackups(Namespace namespace, Mount engine) {
-  /** Key types are stored as numbers. Vault and OpenBao use the same numbers below this one. */
+  /**
+   * OpenBao's number for the transit key type {@code hmac}. Key types are stored as numbers, and
+   * all lower numbers mean the same type in Vault and OpenBao.
+   */
   private static final int OPENBAOS_HMAC = 10;
 
   private static final int VAULTS_HMAC = 11;
 
-  /** Reads all keys that users created, for OpenBao or for Vault. */
+  /**
+   * Passes the backup of each transit key that users created to the receiver.
+   *
+   * @param openBao true if the backups are for OpenBao, false if they are for Vault
+   */
   public void readFor(boolean openBao, Content.Visitor<JsonObject> receiver)
       throws IOException, InterruptedException {
     String folder = namespace.folderOf(engine);
@@ -31,10 +39,11 @@ public record TransitBackups(Namespace namespace, Mount engine) {
         EntryReader policies = namespace.open()) {
       while (policies.next(folder + "policy/")) {
         String name = policies.key().substring((folder + "policy/").length());
-        // The server creates import/wrapping-key itself, whenever it needs one.
+        // Skip import/wrapping-key, which the server creates itself whenever it needs one.
         if (!name.contains("/")) {
           Content<byte[]> policy = namespace.content(policies);
-          // policy/ and archive/ are sorted alike, so the archive reader only moves forward.
+          // The entries under policy/ and archive/ have the same order, so one forward-only reader
+          // finds the archive entry of every key.
           Optional<Content<byte[]>> archive =
               archives.find(folder + "archive/" + name)
                   ? Optional.of(namespace.content(archives))
@@ -76,9 +85,10 @@ public record TransitBackups(Namespace namespace, Mount engine) {
   }
 
   /**
-   * Converts a transit key's numeric type to the other product's numbering.
+   * Converts the numeric type of a stored transit key to the other product's numbering, in place.
    *
-   * @return false if that product doesn't have the type, or if the key names none
+   * @param policy the content of the transit key's {@code policy/NAME} entry
+   * @return false if the other product doesn't have the key type, or if the entry has no type
    */
   public static boolean convert(JsonObject policy, boolean toOpenBao) {
     long type = Json.wholeNumber(policy, "type").orElse(Long.MAX_VALUE);

@@ -40,8 +40,9 @@ final class AwsKms implements KeyService {
   }
 
   /**
-   * Tries the shell's AWS credentials before the stack's profile, because a deployment profile may
-   * lack access to the key.
+   * Decrypts the wrapped AES key with KMS. It tries the shell's AWS credentials first, and the
+   * stack's AWS profile only if they fail, because a profile for deployments may lack access to the
+   * KMS key.
    */
   @Override
   public byte[] unwrap(
@@ -82,7 +83,8 @@ final class AwsKms implements KeyService {
           "The snapshot doesn't reference a valid KMS key, so it can't be decrypted. Use"
               + " another snapshot.");
     }
-    // The key's own Region may be down. A multi-Region replica in AWS_REGION has the same key ID.
+    // For a multi-Region key, first try the replica in the user's Region, because the key's own
+    // Region may be down. All replicas have the same key ID.
     Optional<String> usersRegion =
         isMultiRegion(keyArn) ? aws.region(profile) : aws.namedRegion(profile);
     AwsSession session = aws.session(profile, usersRegion.orElse(arn.group(1)));
@@ -136,7 +138,10 @@ final class AwsKms implements KeyService {
         + explain(failure, replicaArn);
   }
 
-  /** Leaves out the key's ARN, which the user has seen before the request. */
+  /**
+   * Explains a failed KMS request, with advice. The text omits the key's ARN, which was shown to
+   * the user before the request.
+   */
   private static String explain(SdkException failure, String keyArn) {
     return switch (failure) {
       case DisabledException _ -> "The KMS key is disabled. If you can, enable it.";

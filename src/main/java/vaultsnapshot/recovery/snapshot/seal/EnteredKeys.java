@@ -7,20 +7,29 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The unseal or recovery keys that the user entered. A wrong key can't be identified on its own, so
- * {@link #open} tries all combinations.
+ * The unseal, recovery or static seal keys that the user entered. A wrong key share can't be
+ * identified on its own, so {@link #open} tries all combinations.
  */
 public final class EnteredKeys implements AutoCloseable {
-  /** With more keys, trying all combinations would take too long. */
+  /**
+   * The most keys that are kept, unless the threshold is higher. Beyond that, the oldest keys are
+   * dropped, because trying all combinations would take too long.
+   */
   private static final int MAX_KEYS = 12;
 
   private final List<Integer> thresholds;
   private final List<byte[]> keys = new ArrayList<>();
 
-  /** Decrypts something with a set of keys. It must not keep references to them. */
+  /**
+   * Tries to decrypt something, such as a snapshot, with one combination of keys. An implementation
+   * must not keep references to the keys.
+   */
   @FunctionalInterface
   public interface Opener<T> {
-    /** Throws {@link WrongKeyException} if the keys are wrong. */
+    /**
+     * Decrypts with these keys and returns the result, or throws {@link WrongKeyException} if they
+     * are wrong.
+     */
     T open(List<byte[]> keys) throws IOException;
   }
 
@@ -36,7 +45,10 @@ public final class EnteredKeys implements AutoCloseable {
     this.thresholds = request.thresholds();
   }
 
-  /** Adds the keys in this line and erases it. Returns why it contains no new one, if so. */
+  /**
+   * Adds the keys in a line of input, and zeroes the line. Returns the reason if the line had no
+   * new key, and nothing otherwise.
+   */
   public Optional<Problem> add(byte[] line) {
     Problem problem = KeyLine.looksEncrypted(line) ? Problem.ENCRYPTED : Problem.NO_KEY;
     int before = keys.size();
@@ -59,8 +71,8 @@ public final class EnteredKeys implements AutoCloseable {
   }
 
   /**
-   * A Shamir share is 32 bytes plus an x coordinate. With a threshold of 1, the key has no
-   * coordinate.
+   * Returns the length of a key in bytes. A Shamir share has 32 bytes plus an x coordinate. With a
+   * threshold of 1, the key isn't split, and has no coordinate.
    */
   private static int length(int threshold) {
     return threshold == 1 ? 32 : 33;
@@ -70,7 +82,7 @@ public final class EnteredKeys implements AutoCloseable {
     return keys.size();
   }
 
-  /** Returns whether {@link #open} has something to try. */
+  /** Returns whether enough keys were entered to reach at least one of the possible thresholds. */
   public boolean areEnough() {
     return thresholds.stream().anyMatch(required -> fitting(required).size() >= required);
   }
@@ -85,9 +97,10 @@ public final class EnteredKeys implements AutoCloseable {
   }
 
   /**
-   * Returns the result for the first combination of the keys that is right.
+   * Tries the opener with each combination of the entered keys, and returns its first successful
+   * result.
    *
-   * @throws WrongKeyException if there is none
+   * @throws WrongKeyException if no combination works
    */
   public <T> T open(Opener<T> opener) throws IOException {
     WrongKeyException failure = new WrongKeyException("Enter more keys.");
@@ -103,7 +116,12 @@ public final class EnteredKeys implements AutoCloseable {
     throw failure;
   }
 
-  /** Tries all combinations of {@code chosen} with {@code missing} keys of {@code rest}. */
+  /**
+   * Tries the opener with the keys in {@code chosen} plus each combination of further keys from
+   * {@code rest}.
+   *
+   * @param missing the number of keys to add
+   */
   private static <T> T open(Opener<T> opener, List<byte[]> chosen, List<byte[]> rest, int missing)
       throws IOException {
     if (missing == 0) {

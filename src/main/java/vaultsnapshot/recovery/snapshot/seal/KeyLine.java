@@ -8,15 +8,17 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Finds keys in a line as people store them, such as {@code "KEY",}, {@code NAME=KEY} or {@code
- * Unseal Key 1: KEY}. It works on bytes, because Strings can't be zeroed.
+ * Finds unseal, recovery and static seal keys in a line of input, in the forms in which people
+ * store them, such as {@code "KEY",}, {@code NAME=KEY} or {@code Unseal Key 1: KEY}. It works on
+ * bytes, because Strings can't be zeroed.
  */
 public final class KeyLine {
   private static final int KEY_BYTES = ShamirShares.KEY_BYTES;
   private static final int SHARE_BYTES = KEY_BYTES + 1;
 
   /**
-   * A longer value is probably PGP-encrypted, because no plain encoding of one key is this long.
+   * The decoded length above which a value is assumed to be a PGP-encrypted key. No plain encoding
+   * of one key is this long.
    */
   private static final int MIN_PGP_BYTES = 120;
 
@@ -29,13 +31,14 @@ public final class KeyLine {
   public static List<byte[]> keysIn(byte[] line) {
     List<byte[]> keys = plainKeysIn(line);
     if (keys.isEmpty()) {
-      // The key may be written in space-separated groups.
+      // Retry without spaces, because a key may be written in space-separated groups.
       byte[] joined = withoutSpaces(line);
       keys.addAll(plainKeysIn(joined));
       erase(joined);
     }
     if (keys.isEmpty()) {
-      // A Kubernetes Secret contains the key's text in base64.
+      // Retry after decoding once more, because a Kubernetes Secret contains the key's text in
+      // base64.
       for (byte[] value : decodeWords(line)) {
         keys.addAll(plainKeysIn(value));
         erase(value);
@@ -50,7 +53,7 @@ public final class KeyLine {
     return !keys.isEmpty();
   }
 
-  /** Returns whether a line without keys has a value as long as a PGP-encrypted key. */
+  /** Returns whether the line has a value that is long enough to be a PGP-encrypted key. */
   static boolean looksEncrypted(byte[] line) {
     List<byte[]> values = decodeWords(line);
     values.forEach(KeyLine::erase);
@@ -64,7 +67,8 @@ public final class KeyLine {
       if (value.length == KEY_BYTES || value.length == SHARE_BYTES) {
         keys.add(value.clone());
       } else if (isHex(word) && value.length % SHARE_BYTES == 0 && !isPgpMessage(value)) {
-        // 'gpg -d' prints each share without a line break.
+        // Split the value, because 'gpg -d' prints no line break after a share, so that several
+        // shares run together.
         for (int start = 0; start < value.length; start += SHARE_BYTES) {
           keys.add(Arrays.copyOfRange(value, start, start + SHARE_BYTES));
         }
@@ -75,7 +79,10 @@ public final class KeyLine {
     return keys;
   }
 
-  /** Checks for the two packets that Vault writes, as RFC 4880, sections 4.2 and 5.1, has them. */
+  /**
+   * Returns whether the value begins like a key that Vault has encrypted with PGP: a session key
+   * packet, followed by an encrypted data packet (RFC 4880, sections 4.2 and 5.1).
+   */
   private static boolean isPgpMessage(byte[] value) {
     int first = value[1] & 0xff;
     int header = first < 192 ? 2 : 3;
@@ -93,7 +100,10 @@ public final class KeyLine {
     return values;
   }
 
-  /** An equals sign ends a word too, because base64 can be decoded without its padding. */
+  /**
+   * Splits a line into runs of base64 characters. An equals sign also ends a run, which splits
+   * {@code NAME=KEY} and does no harm, because base64 can be decoded without its padding.
+   */
   private static List<byte[]> words(byte[] line) {
     List<byte[]> words = new ArrayList<>();
     int start = 0;
@@ -110,7 +120,7 @@ public final class KeyLine {
     return Character.isLetterOrDigit(character) || character == '+' || character == '/';
   }
 
-  /** Returns no bytes for a word that is neither hexadecimal nor base64. */
+  /** Decodes a word as hexadecimal or base64. Returns an empty array if it is neither. */
   private static byte[] decode(byte[] word) {
     if (!isHex(word)) {
       return word.length % 4 == 1 ? new byte[0] : Base64.getDecoder().decode(word);

@@ -3,22 +3,23 @@ package vaultsnapshot.recovery.snapshot.seal;
 import java.util.List;
 
 /**
- * The keys that the user must enter.
+ * Describes the keys that a prompt asks the user for.
  *
- * @param thresholds the numbers of keys that can be enough, in ascending order
- * @param staticKeyId the ID of a static seal's key; otherwise empty
+ * @param thresholds the possible numbers of required keys, in ascending order. Spare keys can have
+ *     different thresholds, so there may be several
+ * @param staticKeyId the ID of the requested static seal key, or empty for other kinds of keys
  */
 public record KeyRequest(Kind kind, Owner owner, List<Integer> thresholds, String staticKeyId) {
   public enum Kind {
     UNSEAL,
     RECOVERY,
-    /** The key in the server's configuration. */
+    /** The key of a static seal, which is set in the server's configuration. */
     STATIC
   }
 
-  /** Whose keys are meant. */
+  /** Whose keys a prompt asks for: the snapshot's or the running cluster's. */
   public enum Owner {
-    /** The command needs no other keys, so the user can't confuse them. */
+    /** The command needs only one set of keys, so the prompt doesn't say whose they are. */
     OBVIOUS,
     SNAPSHOT,
     RUNNING_CLUSTER
@@ -36,7 +37,7 @@ public record KeyRequest(Kind kind, Owner owner, List<Integer> thresholds, Strin
     return new KeyRequest(Kind.STATIC, owner, List.of(1), id);
   }
 
-  /** Returns what people call one of the keys. */
+  /** Returns the term for one such key in prompts, such as "unseal key". */
   public String noun() {
     return switch (kind) {
       case UNSEAL -> "unseal key";

@@ -16,13 +16,13 @@ import java.util.function.Consumer;
  *       AwsKmsTest} tests it with a fake server.
  *   <li>Add the class to {@link #all}.
  *   <li>If it needs a library, add that to {@code pom.xml} with the scope {@code provided}, so that
- *       only the command gets it. {@code ./test --all} prints its line for {@code
+ *       only the CLI gets it. {@code ./test --all} prints the library's line for {@code
  *       tools/requirements/libraries.txt}.
  *   <li>Name the seal in {@code README.md} (Limits), {@code docs/recover/keys.md} and {@code
  *       docs/operate/move.md}.
  * </ol>
  *
- * No other class or test changes. Every command then opens the seal's snapshots and restores into
+ * No other class or test needs to change. Every command then opens the seal's snapshots and restores into
  * its clusters, because the messages have one format for all services. Spare keys work only with
  * AWS KMS.
  */
@@ -32,9 +32,10 @@ interface KeyService {
   }
 
   /**
-   * Returns the key's ID without its version, for a seal that has no {@code KeyService}. With it,
-   * {@code restore} recognises the same key. Most seals store only the version, so it is empty.
-   * When you add a service, remove its seal here.
+   * Returns the ID of a seal's key without its version, for a seal type that has no {@code
+   * KeyService}. {@code restore} uses the result to recognize that two clusters have the same key.
+   * It is empty for most seal types, because they store only the version. When you add a service,
+   * remove its seal type from this method.
    */
   static String keyWithoutService(String type, String keyId) {
     return type.equals("gcpckms") ? keyId.replaceFirst("/cryptoKeyVersions/.*", "") : "";
@@ -44,21 +45,25 @@ interface KeyService {
   String type();
 
   /**
-   * Returns the key that {@link #unwrap} uses for this ID, without its version or replica. A forger
-   * can name a key of their own, so the commands compare it with that of earlier snapshots.
+   * Returns the name of the service's key that {@link #unwrap} would use for a key ID from a
+   * snapshot, without its version or replica Region. A forged snapshot can name the forger's own
+   * key, so the CLI compares this name with that in earlier snapshots.
    *
-   * @return nothing if the user's settings choose the key, because the ID is only its version
+   * @return the name, or nothing if the stored ID is only a version, and the user's settings choose
+   *     the key
    */
   Optional<String> keyChosenBy(String keyId);
 
   /**
-   * Asks the service for the AES key of one message. The caller erases it after use.
+   * Asks the service to decrypt the wrapped AES key of one message. The caller zeroes the result
+   * after use.
    *
-   * @param keyId as the server stored it, such as an ARN. Check it, because it can be forged
-   * @param beforeUse call it with the key's name before each request, so that the user sees it
-   * @throws UnavailableKeyException with advice for the user, if the key is disabled, deleted,
-   *     denied or out of reach, or if the settings name another key. The commands add which
-   *     snapshot or cluster is meant
+   * @param keyId the ID of the service's key as the server stored it, such as an ARN. Validate it,
+   *     because it can be forged
+   * @param beforeUse a callback that shows the key's name to the user. Call it before each request
+   * @throws UnavailableKeyException with advice for the user, if the service's key is disabled,
+   *     deleted, denied or unreachable, or if the user's settings name a different key. The caller
+   *     adds to the message which snapshot or cluster is affected
    */
   byte[] unwrap(String keyId, byte[] wrappedKey, SealAccess access, Consumer<String> beforeUse)
       throws IOException;

@@ -5,18 +5,18 @@ import java.util.Optional;
 import vaultsnapshot.core.text.Printable;
 
 /**
- * The seal of a cluster, which encrypts the cluster's own keys. {@link KeyService} says how to add
- * one.
+ * The seal of a cluster, which encrypts the cluster's root key. {@link KeyService} explains how to
+ * support another seal type.
  *
- * @param type such as {@code shamir} or {@code awskms}
- * @param keyId the key outside the cluster, such as the ARN of a KMS key; empty if there is none
- * @param rootKey the encrypted root key. It changes with each rekey of the unseal keys
+ * @param type the seal type, such as {@code shamir} or {@code awskms}
+ * @param keyId the ID of the seal's key, such as the ARN of a KMS key, or empty if it has no ID
+ * @param rootKey the root key, encrypted by the seal. It changes with each rekey of the unseal keys
  */
 public record Seal(String type, String keyId, ByteBuffer rootKey) {
 
   /**
-   * A placeholder for a seal whose records weren't found in the snapshot. Its key matches no other
-   * seal's.
+   * A placeholder for a seal whose records weren't found in the snapshot. It never counts as having
+   * the same key as another seal.
    */
   public static final Seal NOT_FOUND = new Seal("unknown", "", ByteBuffer.allocate(0));
 
@@ -29,12 +29,11 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
     return !equals(NOT_FOUND);
   }
 
-  /** Returns whether people unseal the cluster with their keys. */
   public boolean isShamir() {
     return type.equals("shamir");
   }
 
-  /** Returns whether the key is in the server's configuration. */
+  /** Returns whether this is a static seal, whose key is set in the server's configuration. */
   public boolean isStatic() {
     return type.equals("static");
   }
@@ -47,36 +46,40 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
     return KeyService.all().stream().filter(service -> service.type().equals(type)).findFirst();
   }
 
-  /** Returns whether a spare key can stand in for this seal. Its format is only for AWS KMS. */
+  /** Returns whether a spare key can replace this seal's key. Spare keys support only AWS KMS. */
   public boolean allowsSpareKey() {
     return type.equals("awskms");
   }
 
   /**
-   * Returns whether the snapshot itself names the external key that decrypts it, which could be a
-   * forger's key.
+   * Returns whether the snapshot, and not the user's settings, determines which external key
+   * decrypts it, as with AWS KMS. A forged snapshot can then name the forger's own key.
    */
   public boolean choosesItsKey() {
     return chosenKey().isPresent();
   }
 
   /**
-   * Returns the key's name for messages, or a generic phrase if the seal stores only the key's
-   * version.
+   * Returns the ID of the seal's key for use in a message. If the seal doesn't store which key it
+   * uses, returns the phrase "used by the source cluster".
    */
   public String keyName() {
     return stableKeyId().isEmpty() ? "used by the source cluster" : Printable.line(keyId);
   }
 
   /**
-   * Returns whether the user must enter keys to decrypt a snapshot. Otherwise, an external service
-   * holds the key.
+   * Returns whether the user must enter keys to decrypt a snapshot with this seal. Otherwise, an
+   * external service holds the seal's key.
    */
   public boolean hasEnteredKeys() {
     return isShamir() || isStatic();
   }
 
-  /** Returns whether a cluster with this seal can restore data of the seal {@code other}. */
+  /**
+   * Returns whether a cluster with this seal can unseal a snapshot that was taken with the seal
+   * {@code other}. Shamir seals must have the same encrypted root key, and other seals the same
+   * type and key.
+   */
   public boolean opens(Seal other) {
     return isShamir() ? other.isFound() && rootKey.equals(other.rootKey) : hasKeyOf(other);
   }
@@ -86,14 +89,19 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
    * may have been disabled since.
    */
   public boolean hasOtherVersionThan(Seal other) {
-    // The ID of an AWS key has no version, but differs between its replicas.
+    // Exclude KMS keys: their ARNs have no version, and differ only between the replicas of one
+    // key.
     return !hasEnteredKeys()
         && !keyId.startsWith("arn:")
         && hasKeyOf(other)
         && !keyId.equals(other.keyId);
   }
 
-  /** Returns whether a cluster with the seal {@code other} unseals with the same external key. */
+  /**
+   * Returns whether both seals have the same type and key ID, ignoring the key's version and
+   * replica. For seal types that don't store which key they use, such as Shamir and transit, this
+   * compares only the type.
+   */
   public boolean hasKeyOf(Seal other) {
     return isFound() && type.equals(other.type) && stableKeyId().equals(other.stableKeyId());
   }
@@ -108,7 +116,10 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
     return keyService().flatMap(service -> service.keyChosenBy(keyId));
   }
 
-  /** Returns the key's ID without the parts that change with its version or replica. */
+  /**
+   * Returns the ID of the seal's key without its version or replica Region, or an empty string if
+   * the seal doesn't store which key it uses.
+   */
   private String stableKeyId() {
     return isStatic()
         ? keyId

@@ -6,10 +6,12 @@ import java.util.function.Supplier;
 import vaultsnapshot.account.AwsProfileChoice;
 
 /**
- * The user's settings for reaching the key of a seal.
+ * The user's settings for reaching a seal's external key, such as a KMS or transit key.
  *
- * @param variables the environment, for settings that a snapshot doesn't contain
- * @param stackProfile the AWS profile of the stack whose bucket the command reads, once it is known
+ * @param variables the environment variables, which supply the settings that a snapshot doesn't
+ *     contain
+ * @param stackProfile supplies the AWS profile of the stack whose S3 bucket the command reads, or
+ *     nothing while that isn't known
  */
 public record SealAccess(
     Map<String, String> variables, AwsProfileChoice aws, Supplier<Optional<String>> stackProfile) {

@@ -3,37 +3,45 @@ package vaultsnapshot.recovery.snapshot.seal;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Provides the AES keys that the cluster's seal encrypts with. */
+/**
+ * Gives access to a seal's key, to decrypt and encrypt the messages that the seal protects, such as
+ * the root key and a snapshot's checksums.
+ */
 @FunctionalInterface
 public interface SealKeyUnwrapper {
   /**
-   * Returns the AES key of one message. The caller overwrites it after use.
+   * Returns the AES key that encrypts one message. The caller zeroes it after use.
    *
-   * @param keyId the key that encrypted {@code wrappedKey}, such as the ARN of a KMS key
-   * @param wrappedKey the encrypted AES key; empty for seals that have only one key
+   * @param keyId the ID of the seal key that encrypted {@code wrappedKey}, such as the ARN of a KMS
+   *     key
+   * @param wrappedKey the message's encrypted AES key, or an empty array if the seal doesn't create
+   *     a key for each message
    */
   byte[] unwrap(String keyId, byte[] wrappedKey) throws IOException;
 
   /**
-   * Returns a message's content, or nothing if the key is wrong. Seals that use no AES key override
-   * this and {@link #encrypt}.
+   * Returns a message's decrypted content, or nothing if the key is wrong. The transit seal uses no
+   * AES key, so it overrides this method and {@link #encrypt}.
    *
-   * @param key what {@link #unwrap} returned for the message
+   * @param key the AES key that {@link #unwrap} returned for the message
    */
   default Optional<byte[]> decrypt(SealedMessage message, byte[] key) throws IOException {
     return message.decrypt(key);
   }
 
   /**
-   * Encrypts new content with the same seal key as an existing message.
+   * Encrypts new content with the same seal key as the existing message {@code like}.
    *
-   * @param key what {@link #unwrap} returned for {@code like}
+   * @param key the AES key that {@link #unwrap} returned for the existing message
    */
   default SealedMessage encrypt(SealedMessage like, byte[] content, byte[] key) throws IOException {
     return like.withContent(content, key);
   }
 
-  /** Says what to do if {@link #decrypt} returns nothing for a message without a wrapped key. */
+  /**
+   * Returns the error message, with advice, for when {@link #decrypt} fails because the user
+   * supplied the wrong unseal keys or transit key.
+   */
   default String wrongKeyAdvice() {
     return "These unseal keys don't decrypt the snapshot. Check for typos, and use the keys"
         + " that were valid when the snapshot was taken. Each rekey changes them.";

@@ -9,13 +9,18 @@ import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.text.Printable;
 
 /**
- * Decrypts with the keys that are outside a cluster: in a transit engine or a {@link KeyService}.
+ * Gives access to the seal keys that external services hold: a transit engine, or a {@link
+ * KeyService} such as AWS KMS.
  *
- * @param beforeUse receives the name of a key before each request, such as {@code KMS key ARN}
+ * @param beforeUse receives a description of the seal key before each request, such as "KMS key"
+ *     followed by its ARN
  */
 public record SealServices(SealAccess access, Consumer<String> beforeUse) {
 
-  /** Returns the unwrapper for a seal. For an unsupported seal type, every call of it fails. */
+  /**
+   * Returns the unwrapper for a seal's external key. If the seal type is unsupported, the unwrapper
+   * throws when it is used.
+   */
   public SealKeyUnwrapper of(Seal seal) {
     if (seal.isTransit()) {
       return new TransitSeal(access.variables(), beforeUse);
@@ -40,12 +45,18 @@ public record SealServices(SealAccess access, Consumer<String> beforeUse) {
         && !access.variables().getOrDefault(TransitSeal.PREFIX + "ADDR", "").isBlank();
   }
 
-  /** Returns whether the user's credentials can decrypt snapshots with this seal. */
+  /**
+   * Returns whether the user's credentials can use this seal's external key to decrypt the root
+   * key. This is false for a Shamir seal.
+   */
   public boolean opens(Seal seal) {
     return !seal.keyId().isEmpty() && whyNotOpened(seal).isEmpty();
   }
 
-  /** Returns why the user's credentials don't decrypt the root key that this seal has encrypted. */
+  /**
+   * Tries to decrypt the seal's root key with the user's credentials. Returns the reason for a
+   * failure, including tampering, or nothing on success.
+   */
   public Optional<String> whyNotOpened(Seal seal) {
     try {
       return whyUnavailable(seal);
@@ -54,7 +65,12 @@ public record SealServices(SealAccess access, Consumer<String> beforeUse) {
     }
   }
 
-  /** Like {@link #whyNotOpened}, but fails if the service shows that the root key was changed. */
+  /**
+   * Tries to decrypt the seal's root key with the user's credentials. Returns the reason why the
+   * seal's external key can't be used, or nothing on success.
+   *
+   * @throws DamagedArchiveException if the encrypted root key was tampered with
+   */
   public Optional<String> whyUnavailable(Seal seal) throws DamagedArchiveException {
     SealKeyUnwrapper key = of(seal);
     SealedMessage rootKey = new SealedMessage(seal.rootKeyBytes());
@@ -63,7 +79,8 @@ public record SealServices(SealAccess access, Consumer<String> beforeUse) {
         return Optional.empty();
       }
       if (rootKey.hasWrappedKey()) {
-        // The key service has unwrapped the right key, so a failed decryption means tampering.
+        // The key service has decrypted the message's AES key, so that key is right, and a failed
+        // decryption means tampering.
         throw SealedChecksums.changed();
       }
       return Optional.of(key.wrongKeyAdvice());

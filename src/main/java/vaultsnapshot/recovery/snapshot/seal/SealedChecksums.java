@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 
 /**
- * SHA256SUMS and its encrypted copy. An attacker who changes the archive can recompute the first,
- * but not the second.
+ * A snapshot's {@code SHA256SUMS} file and its seal-encrypted copy, {@code SHA256SUMS.sealed}. An
+ * attacker who changes the archive can recompute the plain file, but not the encrypted copy.
  */
 @SuppressWarnings("ArrayRecordComponent") // They are never compared as records.
 public record SealedChecksums(byte[] plain, SealedMessage message) {
@@ -34,7 +34,10 @@ public record SealedChecksums(byte[] plain, SealedMessage message) {
     return DamagedArchiveException.unusable("the archive was changed after the cluster wrote it");
   }
 
-  /** The order of the lines differs between SHA256SUMS and its encrypted copy. */
+  /**
+   * Returns the lines of a checksum file as a set, because their order differs between SHA256SUMS
+   * and its encrypted copy.
+   */
   private static Set<String> lines(byte[] text) {
     return new String(text, StandardCharsets.UTF_8).lines().collect(Collectors.toSet());
   }

@@ -12,13 +12,17 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.BlobInfoField;
 import vaultsnapshot.recovery.snapshot.storage.Protos.KeyInfoField;
 
 /**
- * A message that the cluster's seal encrypted. It is the protobuf message {@code BlobInfo}. With
- * Shamir, the ciphertext begins with the nonce.
+ * A value that the cluster's seal encrypted, such as the root key, in the form of the protobuf
+ * message {@code BlobInfo}. With a Shamir seal, the nonce is at the start of the ciphertext instead
+ * of in its own field.
  */
 @SuppressWarnings("ArrayRecordComponent") // Messages are never compared.
 public record SealedMessage(byte[] bytes) {
 
-  /** Returns whether Vault Enterprise wrote the message. It adds text around it. */
+  /**
+   * Returns whether the message seems to come from Vault Enterprise, which wraps the protobuf
+   * message in extra text.
+   */
   public boolean isFromEnterprise() {
     return !isWellFormed() || (bytes.length > 0 && bytes[0] == 'm');
   }
@@ -32,7 +36,10 @@ public record SealedMessage(byte[] bytes) {
     }
   }
 
-  /** Returns whether the message has an AES key of its own, which a service must decrypt. */
+  /**
+   * Returns whether the message carries its own AES key, encrypted by a key service such as AWS
+   * KMS.
+   */
   public boolean hasWrappedKey() {
     return isWellFormed() && wrappedKey().length > 0;
   }
@@ -68,7 +75,7 @@ public record SealedMessage(byte[] bytes) {
     return ProtobufMessage.parse(bytes).message(BlobInfoField.KEY_INFO).text(KeyInfoField.KEY_ID);
   }
 
-  /** Returns the AES key of this message. The caller overwrites it after use. */
+  /** Returns the AES key that encrypts this message. The caller zeroes it after use. */
   public byte[] unwrapKey(SealKeyUnwrapper sealKey) throws IOException {
     return sealKey.unwrap(keyId(), wrappedKey());
   }
@@ -92,7 +99,10 @@ public record SealedMessage(byte[] bytes) {
     return content.isPresent();
   }
 
-  /** Returns the content, or nothing if the key is wrong. */
+  /**
+   * Decrypts the message with this AES key. Returns nothing if the key is wrong or the message is
+   * malformed.
+   */
   Optional<byte[]> decrypt(byte[] key) {
     if (!isWellFormed()) {
       return Optional.empty();
@@ -105,7 +115,10 @@ public record SealedMessage(byte[] bytes) {
     return AesGcm.decrypt(key, nonceAndCiphertext, 0, new byte[0]);
   }
 
-  /** Encrypts new content with the given AES key, and keeps this message's key information. */
+  /**
+   * Returns a message with new content, encrypted with the given AES key. It keeps this message's
+   * key ID and wrapped key.
+   */
   public SealedMessage withContent(byte[] content, byte[] key) {
     byte[] encrypted = AesGcm.encrypt(key, content, new byte[0]);
     int nonceBytes = ProtobufMessage.parse(bytes).bytes(BlobInfoField.IV).length;

@@ -10,10 +10,10 @@ public final class ShamirShares {
   private ShamirShares() {}
 
   /**
-   * Combines the shares into the seal's key.
+   * Combines Shamir shares into the seal's key.
    *
-   * @param shares the parsed unseal keys, each with 32 values and an x coordinate. A single unseal
-   *     key is the seal's key itself.
+   * @param shares the decoded unseal keys, each with 32 bytes followed by its x coordinate. If
+   *     there is only one, it is the seal's key itself
    */
   public static byte[] combine(List<byte[]> shares) throws WrongKeyException {
     if (shares.size() == 1) {
@@ -39,7 +39,7 @@ public final class ShamirShares {
     return key;
   }
 
-  /** Multiplies in the field of AES, which has the polynomial 0x11B. */
+  /** Multiplies two elements of GF(2^8), modulo the polynomial 0x11B, as AES does. */
   private static int multiply(int left, int right) {
     int product = 0;
     for (int bit = 7; bit >= 0; bit--) {

@@ -26,11 +26,13 @@ import vaultsnapshot.core.vault.http.VaultRequest;
 import vaultsnapshot.core.vault.http.VaultResponse;
 
 /**
- * Uses the transit engine of the server that unseals a cluster. Its messages have no AES key: the
- * engine encrypts their content itself.
+ * Decrypts and encrypts through the transit engine of the Vault server that auto-unseals a cluster.
+ * Messages of a transit seal have no AES key, because the engine encrypts their content directly.
  *
- * @param variables the environment. A message names neither the server nor the key
- * @param beforeUse receives the key's name and address before each request
+ * @param variables the environment variables, which name the transit server and the transit key,
+ *     because a snapshot contains neither
+ * @param beforeUse receives the transit key's name and the server's address before each request to
+ *     decrypt
  */
 record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
     implements SealKeyUnwrapper {
@@ -82,7 +84,8 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
   }
 
   /**
-   * Tries each configured key name, because the snapshot and the target cluster can use different
+   * Decrypts a message with the first configured transit key that fits, or returns nothing if none
+   * does. There can be several, because the snapshot and the target cluster can use different
    * transit keys.
    */
   private Optional<Decrypted> decrypt(Settings settings, SealedMessage message) throws IOException {
@@ -133,7 +136,10 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
             .formatted(PREFIX, response.request().path().substring("/v1/".length()));
   }
 
-  /** Never falls back to VAULT_ADDR or VAULT_TOKEN, which belong to another server. */
+  /**
+   * Reads the transit server's settings from the {@code VAULT_TRANSIT_SEAL_*} variables. It never
+   * falls back to {@code VAULT_ADDR} or {@code VAULT_TOKEN}, which belong to a different server.
+   */
   private Settings settings() throws UnavailableKeyException {
     Map<String, String> own = new HashMap<>(variables);
     own.keySet().removeIf(name -> name.startsWith("VAULT_"));

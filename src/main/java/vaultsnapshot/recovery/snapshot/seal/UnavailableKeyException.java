@@ -2,7 +2,10 @@ package vaultsnapshot.recovery.snapshot.seal;
 
 import vaultsnapshot.core.errors.ExplainedException;
 
-/** The seal's key is disabled, deleted, denied or out of reach. The snapshot may be intact. */
+/**
+ * Thrown if a seal's key can't be used, for example because it is disabled, deleted, denied or
+ * unreachable. The snapshot itself may be intact.
+ */
 public final class UnavailableKeyException extends ExplainedException {
   public UnavailableKeyException(String message) {
     super(message);

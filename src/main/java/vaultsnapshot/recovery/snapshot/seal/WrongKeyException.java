@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.snapshot.seal;
 
 import vaultsnapshot.core.errors.ExplainedException;
 
-/** The unseal keys are invalid or don't open the snapshot. */
+/** Thrown if the keys that the user supplied are invalid, or don't decrypt the snapshot. */
 public final class WrongKeyException extends ExplainedException {
   public WrongKeyException(String message) {
     super(message);

@@ -1,6 +1,7 @@
 /**
- * The seals that encrypt a cluster's own keys: unseal keys, a static key, transit, and the key
- * services of clouds. {@link vaultsnapshot.recovery.snapshot.seal.KeyService} says how to add one.
+ * The seals that encrypt a cluster's root key: Shamir, static, transit, and cloud key services such
+ * as AWS KMS. {@link vaultsnapshot.recovery.snapshot.seal.KeyService} explains how to support
+ * another seal type.
  */
 @NullMarked
 package vaultsnapshot.recovery.snapshot.seal;

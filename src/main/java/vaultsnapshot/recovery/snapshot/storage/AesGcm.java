@@ -10,14 +10,20 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Decrypts AES-256-GCM in Vault's format: nonce (12 bytes), ciphertext, tag (16 bytes). */
+/**
+ * Encrypts and decrypts with AES-GCM in Vault's format: nonce (12 bytes), ciphertext, tag (16
+ * bytes).
+ */
 public final class AesGcm {
   public static final int NONCE_BYTES = 12;
   private static final int TAG_BYTES = 16;
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final Set<Integer> KEY_BYTES = Set.of(16, 24, 32);
 
-  /** Creating a cipher takes longer than decrypting an entry. */
+  /**
+   * Each thread's cipher for decryption. It is reused, because creating a cipher takes longer than
+   * decrypting a storage entry.
+   */
   private static final ThreadLocal<Cipher> DECRYPTOR = ThreadLocal.withInitial(AesGcm::newCipher);
 
   private AesGcm() {}
@@ -43,7 +49,7 @@ public final class AesGcm {
     }
   }
 
-  /** Encrypts with a new nonce, and returns the result in the same format. */
+  /** Encrypts with a random nonce, and returns the nonce, the ciphertext and the tag. */
   public static byte[] encrypt(byte[] key, byte[] content, byte[] additionalData) {
     byte[] nonce = new byte[NONCE_BYTES];
     RANDOM.nextBytes(nonce);

@@ -15,22 +15,27 @@ import vaultsnapshot.core.archive.ArchiveReader;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.recovery.snapshot.storage.Protos.StorageEntryField;
 
-/** Reads the entries of an archive, one at a time. */
+/**
+ * Reads the storage entries of a snapshot archive in key order, one at a time, without decrypting
+ * them.
+ */
 public final class EntryReader implements Closeable {
   private final InputStream in;
   private final ArchiveContent archive;
   private byte[] bytes = {};
 
   /**
-   * Whether the last search read past its prefix, so that the next search must start with the
-   * current entry.
+   * Whether the last call of {@code next} stopped at an entry beyond its prefix. The following call
+   * must then examine that entry before it reads another.
    */
   private boolean isAhead;
 
   private ProtobufMessage entry = ProtobufMessage.parse(bytes);
   private byte[] key = {};
 
-  /** The key as a String, decoded lazily because most entries are skipped. */
+  /**
+   * The current entry's storage key as a String, decoded lazily because most entries are skipped.
+   */
   private @Nullable String keyText;
 
   /** Creates a reader. Closing it closes {@code in}. */
@@ -45,9 +50,9 @@ public final class EntryReader implements Closeable {
   }
 
   /**
-   * Moves to the next entry whose key begins with {@code prefix}. Returns false if there is none.
-   * Entries are sorted by the bytes of their keys, so it doesn't need to read the rest of the
-   * archive.
+   * Moves to the next entry whose storage key begins with {@code prefix}, and returns false if
+   * there is none. Entries are sorted by the bytes of their keys, so the search stops at the first
+   * key beyond the prefix.
    */
   public boolean next(String prefix) throws IOException {
     byte[] wanted = prefix.getBytes(StandardCharsets.UTF_8);
@@ -63,7 +68,10 @@ public final class EntryReader implements Closeable {
     return false;
   }
 
-  /** Sorts keys or prefixes as an archive does, so that one reader can find all of them. */
+  /**
+   * Sorts storage keys or prefixes in the order of an archive, so that one reader, which only moves
+   * forward, can find all of them.
+   */
   public static List<String> inStoredOrder(Collection<String> keys) {
     return keys.stream()
         .map(key -> key.getBytes(StandardCharsets.UTF_8))
@@ -98,12 +106,15 @@ public final class EntryReader implements Closeable {
     return next.isPresent();
   }
 
-  /** Moves to the entry with this key. Entries are sorted, so earlier ones can't be found. */
+  /**
+   * Moves to the entry with this storage key, and returns false if there is none. The reader only
+   * moves forward, so it can't find an entry that it has already passed.
+   */
   public boolean find(String key) throws IOException {
     return next(key) && key().equals(key);
   }
 
-  /** Returns the entry as it is stored. */
+  /** Returns the current entry as a serialized protobuf message, with its key and its value. */
   public byte[] entry() {
     return bytes;
   }

@@ -15,15 +15,26 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.errors.ExplainedException;
 
-/** Decrypts entries. Every 'vault operator rotate' adds a key to the cluster's keyring. */
+/**
+ * A cluster's keyring, which encrypts and decrypts its storage entries. Every {@code vault operator
+ * rotate} adds an encryption key to it.
+ */
 public final class Keyring implements AutoCloseable {
-  /** The entry that contains the keyring, encrypted with the root key. */
+  /**
+   * The storage key of the entry that holds the keyring. That entry is encrypted with the root key.
+   */
   public static final String ENTRY = "core/keyring";
 
-  /** Each encrypted value begins with its key's term and the format version. */
+  /**
+   * The size of an encrypted value's header: the term (number) of the encryption key, and one byte
+   * for the format version.
+   */
   private static final int HEADER_BYTES = Integer.BYTES + 1;
 
-  /** In this format version, the storage key is the AES-GCM additional authenticated data. */
+  /**
+   * The format version that this class writes. From this version on, the storage key is the AES-GCM
+   * additional authenticated data.
+   */
   private static final byte VERSION = 2;
 
   private final Map<Integer, byte[]> keys = new HashMap<>();
@@ -31,7 +42,7 @@ public final class Keyring implements AutoCloseable {
   private record Stored(@SerializedName("Keys") List<Key> keys) {}
 
   private record Key(@SerializedName("Term") int term, @SerializedName("Value") String value) {
-    /** Leaves out the key. */
+    /** Returns only the term, so that logs never contain the encryption key. */
     @Override
     public String toString() {
       return "key " + term;
@@ -57,12 +68,15 @@ public final class Keyring implements AutoCloseable {
     }
   }
 
-  /** Creates a copy that is erased separately. */
+  /** Creates an independent copy. Closing either keyring doesn't erase the other's keys. */
   public Keyring(Keyring original) {
     original.keys.forEach((term, key) -> keys.put(term, key.clone()));
   }
 
-  /** Returns the key in an entry that contains a single one, and erases {@code content}. */
+  /**
+   * Parses a decrypted storage entry that holds a single encryption key, such as {@code
+   * core/master}, and returns that key. Zeroes {@code content}.
+   */
   public static byte[] keyIn(String entryKey, byte[] content) throws IOException {
     byte[] key = StoredJson.read(entryKey, content, Key.class).bytes(entryKey);
     Arrays.fill(content, (byte) 0);
@@ -76,8 +90,8 @@ public final class Keyring implements AutoCloseable {
   }
 
   /**
-   * Key terms are small 4-byte integers, so an encrypted value begins with a zero byte. Unencrypted
-   * values are text.
+   * Returns whether a stored value looks encrypted by a keyring. An encrypted value begins with its
+   * key's term, a small 4-byte integer, so its first byte is zero. Unencrypted values are text.
    */
   public static boolean isEncrypted(byte[] value) {
     return value.length > HEADER_BYTES && value[0] == 0;
@@ -102,8 +116,8 @@ public final class Keyring implements AutoCloseable {
   }
 
   /**
-   * Derives a key for the given purpose from the oldest encryption key, so that every later keyring
-   * of the cluster derives the same one.
+   * Derives a key for the given purpose from the oldest encryption key, so that the result stays
+   * the same after the cluster's keyring is rotated.
    */
   public byte[] deriveKey(String purpose) {
     return Sha256.hmac(
@@ -111,7 +125,10 @@ public final class Keyring implements AutoCloseable {
         purpose.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Encrypts with the newest key. */
+  /**
+   * Encrypts the content of a storage entry with the keyring's newest key, and returns the value to
+   * store.
+   */
   public byte[] encrypt(String entryKey, byte[] content) {
     int newest = Collections.max(keys.keySet());
     byte[] key = keys.getOrDefault(newest, new byte[0]);

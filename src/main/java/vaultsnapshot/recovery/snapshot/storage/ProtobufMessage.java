@@ -15,7 +15,8 @@ import java.util.function.IntPredicate;
 import vaultsnapshot.core.errors.ExplainedException;
 
 /**
- * Reads a protobuf message. {@link Protos} has the field numbers. Missing fields are 0 or empty.
+ * An immutable protobuf message, parsed without generated classes. Fields are addressed by the
+ * numbers in {@link Protos}, and a missing field reads as 0 or empty.
  */
 public final class ProtobufMessage {
   private static final Field MISSING = new Field(0, 0, 0, 0, 0);
@@ -23,12 +24,12 @@ public final class ProtobufMessage {
   private final byte[] bytes;
   private final List<Field> fields = new ArrayList<>(4);
 
-  /** How far the constructor has read. */
+  /** The offset of the next byte to parse. Only used during construction. */
   private int position;
 
   /**
-   * A varint value, or the offsets of a length-delimited value, whose bytes are copied only on
-   * demand.
+   * One parsed field: a varint value, or the offsets of a length-delimited value, whose bytes are
+   * copied only on demand.
    */
   private record Field(int tag, long number, int tagStart, int start, int end) {}
 
@@ -51,20 +52,21 @@ public final class ProtobufMessage {
   }
 
   /**
-   * Parses a message, whose bytes must stay unchanged. Vault's messages have only varint and
-   * length-delimited fields.
+   * Parses a message without copying it, so the caller must not modify the array afterwards. Only
+   * varint and length-delimited fields are supported, because Vault's messages have no others.
    *
-   * @throws BufferUnderflowException if the message has another format
+   * @throws BufferUnderflowException if the bytes aren't such a message
    */
   public static ProtobufMessage parse(byte[] bytes) {
     return new ProtobufMessage(bytes, 0, bytes.length);
   }
 
   /**
-   * Reads a stored message into a value.
+   * Parses a stored message, and converts it to a value with the function {@code form}.
    *
-   * @param name the entry's key or the item's path, for the error message
-   * @throws ExplainedException if the message, or one that {@code form} reads, has another format
+   * @param name the entry's storage key or the item's path, for the error message
+   * @throws ExplainedException if the message, or a nested message that {@code form} reads, is
+   *     malformed
    */
   public static <T> T read(String name, byte[] bytes, Function<ProtobufMessage, T> form)
       throws ExplainedException {
@@ -84,7 +86,7 @@ public final class ProtobufMessage {
         .toList();
   }
 
-  /** Returns the numbers of those fields of the message that match. */
+  /** Returns the field numbers that occur in this message and match the predicate. */
   public List<Integer> fieldNumbers(IntPredicate wanted) {
     List<Integer> numbers = new ArrayList<>(0);
     for (Field field : fields) {
@@ -114,7 +116,7 @@ public final class ProtobufMessage {
     return new ProtobufMessage(bytes, text.start(), text.end());
   }
 
-  /** Returns a repeated message, or the entries of a map. */
+  /** Returns the values of a repeated message field, or the entries of a map field. */
   public List<ProtobufMessage> messages(int field) {
     List<ProtobufMessage> messages = new ArrayList<>();
     for (Field text : fields) {
@@ -135,7 +137,10 @@ public final class ProtobufMessage {
   }
 
   /**
-   * Returns a copy of a message in which these fields have other bytes. Others stay as they are.
+   * Returns a copy of a serialized message in which some length-delimited fields have new values. A
+   * field that the message lacks isn't added.
+   *
+   * @param fields the new values, by field number
    */
   public static byte[] replace(byte[] message, Map<Integer, byte[]> fields) {
     ByteArrayOutputStream copy = new ByteArrayOutputStream();
@@ -150,22 +155,22 @@ public final class ProtobufMessage {
     return copy.toByteArray();
   }
 
-  /** Returns a message without fields, to which the methods below add some. */
+  /** Returns a message without fields, as the starting point for building one. */
   public static ProtobufMessage empty() {
     return parse(new byte[0]);
   }
 
-  /** Returns a copy in which a field has these texts. */
+  /** Returns a copy in which a string field, single or repeated, has exactly these values. */
   public ProtobufMessage withTexts(int field, Collection<String> texts) {
     return with(field, texts.stream().map(text -> text.getBytes(StandardCharsets.UTF_8)).toList());
   }
 
-  /** Returns a copy in which a field has these messages. */
+  /** Returns a copy in which a message field, single or repeated, has exactly these values. */
   public ProtobufMessage withMessages(int field, Collection<ProtobufMessage> messages) {
     return with(field, messages.stream().map(ProtobufMessage::toBytes).toList());
   }
 
-  /** Returns a copy in which a field is true or false. */
+  /** Returns a copy in which the boolean field with this number has the given value. */
   public ProtobufMessage withFlag(int number, boolean value) {
     ByteArrayOutputStream copy = copyOf(field -> field != number);
     writeNumber(copy, number << 3);
@@ -173,14 +178,16 @@ public final class ProtobufMessage {
     return parse(copy.toByteArray());
   }
 
-  /** Returns a copy in which a field is as in another message. */
+  /**
+   * Returns a copy in which the field with this number has the value that it has in {@code other}.
+   */
   public ProtobufMessage withFieldOf(ProtobufMessage other, int number) {
     ByteArrayOutputStream copy = copyOf(field -> field != number);
     copy.writeBytes(other.copyOf(field -> field == number).toByteArray());
     return parse(copy.toByteArray());
   }
 
-  /** Returns a copy without these fields. */
+  /** Returns a copy without the fields that have these numbers. */
   public ProtobufMessage without(Integer... removed) {
     Set<Integer> numbers = Set.of(removed);
     return parse(copyOf(field -> !numbers.contains(field)).toByteArray());

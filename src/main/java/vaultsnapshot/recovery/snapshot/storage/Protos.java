@@ -34,7 +34,10 @@ public final class Protos {
     private BlobInfoField() {}
   }
 
-  /** {@code KeyInfo} in the same file as {@link BlobInfoField}. */
+  /**
+   * {@code KeyInfo} in go-kms-wrapping, next to {@code BlobInfo}: the seal key that encrypted a
+   * message.
+   */
   public static final class KeyInfoField {
     public static final int KEY_ID = 3;
     public static final int WRAPPED_KEY = 5;
@@ -152,7 +155,7 @@ public final class Protos {
 
   /**
    * The fields that OpenBao's {@code internal/builtin/logical/kv/types.proto} adds to {@code
-   * KeyMetadata}. It adds the first to {@code Configuration} too.
+   * KeyMetadata}. It adds {@code METADATA_CAS_REQUIRED} to {@code Configuration} too.
    */
   public static final class OpenBaoKvField {
     public static final int METADATA_CAS_REQUIRED = 400;
@@ -178,7 +181,9 @@ public final class Protos {
     private KvVersionField() {}
   }
 
-  /** {@code UpgradeInfo} in the KV plugin's {@code types.proto}: the upgrade to KV v2. */
+  /**
+   * {@code UpgradeInfo} in the KV plugin's {@code types.proto}: the status of an upgrade to KV v2.
+   */
   public static final class UpgradeInfoField {
     public static final int DONE = 2;
 

@@ -23,9 +23,10 @@ public final class StoredJson {
   private StoredJson() {}
 
   /**
-   * Parses decrypted JSON. If it begins with {@code G}, the rest is compressed with gzip.
+   * Parses the decrypted content of a storage entry as a JSON object. If the first byte is {@code
+   * G}, the rest is compressed with gzip.
    *
-   * @param name the entry's key or the secret's path, for the error message
+   * @param name the entry's storage key or the secret's path, for the error message
    */
   public static JsonObject parse(String name, byte[] content) throws IOException {
     byte[] json = content;
@@ -49,17 +50,20 @@ public final class StoredJson {
                     .formatted(name, Json.MAX_DEPTH)));
   }
 
-  /** Like {@link #read(String, JsonObject, Class)}, for the decrypted content of an entry. */
+  /**
+   * Parses the decrypted content of a storage entry as JSON, and deserializes it into a Java record
+   * of the class {@code form}.
+   */
   public static <T extends Record> T read(String name, byte[] content, Class<T> form)
       throws IOException {
     return read(name, parse(name, content), form);
   }
 
   /**
-   * Reads a record.
+   * Deserializes a JSON object into a Java record of the class {@code form}.
    *
-   * @param name the entry's key or the item's path, for the error message
-   * @throws ExplainedException if a field is missing or has another type
+   * @param name the entry's storage key or the item's path, for the error message
+   * @throws ExplainedException if a required field is missing, or a field has the wrong type
    */
   public static <T extends Record> T read(String name, JsonObject json, Class<T> form)
       throws ExplainedException {

@@ -17,20 +17,22 @@ import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /**
- * Compares the key of a snapshot's seal with that of earlier snapshots in the bucket.
+ * Detects a forged snapshot by comparing its seal key with that of earlier snapshots in the S3
+ * bucket.
  *
- * <p>With a seal such as AWS KMS, a snapshot names its key itself. So anybody who can write to the
- * bucket can add one that a key of their own opens. Keys that the user enters or names need no such
- * check.
+ * <p>With a seal such as AWS KMS, the snapshot itself names the key that decrypts it. Anybody who
+ * can write to the S3 bucket can therefore add a snapshot that is sealed with their own KMS key.
+ * Seal keys that the user enters or configures need no such check.
  */
 public record EarlierKeys(SnapshotCatalog catalog) {
   /**
-   * Also compares with a snapshot from a day earlier, because the immediately preceding one could
-   * be forged too.
+   * The minimum time between the checked snapshot and each earlier snapshot that it is compared
+   * with. The immediately preceding snapshot could be forged too, so a snapshot from a day earlier
+   * is also compared.
    */
   private static final List<Duration> DISTANCES = List.of(Duration.ZERO, Duration.ofDays(1));
 
-  /** What the comparison has found. */
+  /** The result of comparing a snapshot's seal key with that of earlier snapshots. */
   public sealed interface KeyHistory {}
 
   public record SameKey() implements KeyHistory {}
@@ -39,13 +41,19 @@ public record EarlierKeys(SnapshotCatalog catalog) {
 
   public record OtherKey(SnapshotName earlier, Seal seal) implements KeyHistory {}
 
-  /** The earlier snapshot is unreadable, which a forger can cause too. */
+  /**
+   * The seal key of an earlier snapshot can't be read. A forger could have caused that, so it
+   * doesn't count as a match.
+   */
   public record UnknownKey(SnapshotName earlier, String reason) implements KeyHistory {}
 
   /** The earlier snapshots can't be listed. */
   public record NoListing(BucketException failure) implements KeyHistory {}
 
-  /** Returns whether a snapshot with this seal needs the comparison. */
+  /**
+   * Returns whether a snapshot with this seal must be compared with earlier snapshots, because the
+   * snapshot itself names the key that decrypts it.
+   */
   public static boolean matterFor(Seal seal) {
     return seal.choosesItsKey();
   }
@@ -53,8 +61,8 @@ public record EarlierKeys(SnapshotCatalog catalog) {
   /**
    * Compares the seal key of the snapshot at this S3 URI with that of earlier snapshots.
    *
-   * @param seal the seal that will decrypt it. A forged archive can show another one at its
-   *     beginning
+   * @param seal the seal that will actually decrypt the snapshot. The caller supplies it, because
+   *     the beginning of a forged archive can show a different seal
    */
   public KeyHistory compare(String location, Seal seal) throws IOException, InterruptedException {
     List<ListedSnapshot> witnesses;
@@ -74,7 +82,8 @@ public record EarlierKeys(SnapshotCatalog catalog) {
           return new OtherKey(earlier.name(), other);
         }
       } catch (ExplainedException unreadable) {
-        // One unreadable snapshot must not hide a key mismatch with the other earlier snapshot.
+        // Keep comparing, so that an unreadable snapshot doesn't hide a different seal key in the
+        // next one.
         history = new UnknownKey(earlier.name(), unreadable.getMessage());
       }
     }
@@ -82,7 +91,8 @@ public record EarlierKeys(SnapshotCatalog catalog) {
   }
 
   /**
-   * Selects the earlier snapshots to compare with. Uses S3's upload times, because anyone who can
+   * Selects the earlier snapshots whose seal keys are compared with that of the snapshot at this S3
+   * URI. It goes by S3's upload times and not by the times in the names, because anyone who can
    * write to the bucket can choose any object name.
    */
   List<ListedSnapshot> witnesses(List<ListedSnapshot> all, String location)

@@ -13,17 +13,20 @@ import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
 import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 
 /**
- * Opens snapshots of Shamir and static seals. It asks for keys only if the last ones don't fit.
- * Closing it erases them.
+ * Decrypts snapshots that have a Shamir or static seal, with keys that the user enters. It prompts
+ * only if the previously entered keys don't work. Closing it erases the remembered keys.
  */
 final class EnteredKeyUnsealer implements AutoCloseable {
   private final UnsealDialog dialog;
   private final RememberedKeys lastKeys = new RememberedKeys();
 
-  /** All static keys that were entered. One that was wrong for its prompt can fit a later one. */
+  /**
+   * All static seal keys that the user has entered. A key that was wrong at one prompt can be the
+   * right one for a later prompt.
+   */
   private final RememberedKeys staticKeys = new RememberedKeys();
 
-  /** The IDs of the static keys that the user doesn't have. */
+  /** The IDs of the static seal keys that the user has skipped, which aren't asked for again. */
   private final Set<String> skippedIds = new HashSet<>();
 
   EnteredKeyUnsealer(UnsealDialog dialog) {
@@ -61,7 +64,10 @@ final class EnteredKeyUnsealer implements AutoCloseable {
     }
   }
 
-  /** Returns one key of a static seal. The caller erases it. */
+  /**
+   * Returns the static seal key with this ID, and prompts for it unless it was already entered. The
+   * caller zeroes the result.
+   */
   byte[] staticKey(SealedSnapshot snapshot, String id, KeyRequest.Owner owner)
       throws IOException, InterruptedException {
     try {
@@ -74,8 +80,8 @@ final class EnteredKeyUnsealer implements AutoCloseable {
   }
 
   /**
-   * Decrypts a snapshot with the static seal key of its time. Returns nothing if the user no longer
-   * has that key.
+   * Decrypts an older snapshot with the static seal key that the cluster used at that time, and
+   * prompts for the key if needed. Returns nothing if the user no longer has that key.
    */
   Optional<OpenSnapshot> unsealWithFormerKey(SealedSnapshot snapshot)
       throws IOException, InterruptedException {
@@ -105,7 +111,10 @@ final class EnteredKeyUnsealer implements AutoCloseable {
     return staticKeys.get();
   }
 
-  /** Returns whether the entered keys include the one that encrypted a static seal's root key. */
+  /**
+   * Returns whether the user has already entered the static seal key that encrypted the snapshot's
+   * root key.
+   */
   private boolean hasStaticKeyOf(SealedSnapshot snapshot) throws IOException {
     try {
       snapshot.staticKey(snapshot.seal().keyId(), staticKeys.get());

@@ -4,7 +4,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A copy of entered keys, so that the user enters them only once. */
+/**
+ * Keeps copies of the unseal, recovery or static seal keys that the user entered, so that the user
+ * enters each key only once.
+ */
 final class RememberedKeys {
   private List<byte[]> keys = List.of();
 

@@ -19,8 +19,9 @@ import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
 import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 
 /**
- * Decrypts the snapshots of one command with the keys that unseal their clusters. It asks for keys
- * only if the last ones don't fit. Closing it erases them. The caller closes each opened snapshot.
+ * Decrypts the snapshots that one CLI command reads, using each snapshot's seal or a spare key. It
+ * prompts for keys only if the previously entered keys don't work. Closing it erases the remembered
+ * keys, but the caller must close each opened snapshot.
  */
 public final class SnapshotUnsealer implements AutoCloseable {
   private final UnsealDialog dialog;
@@ -28,10 +29,16 @@ public final class SnapshotUnsealer implements AutoCloseable {
   private final EnteredKeyUnsealer entered;
   private final SpareKeyUnsealer spare;
 
-  /** Concurrent, because two threads use the seal during a pause. */
+  /**
+   * The names of the external seal keys that were already shown to the user. The set is concurrent,
+   * because two threads use the seal during a pause.
+   */
   private final Set<String> shownKeys = ConcurrentHashMap.newKeySet();
 
-  /** The seal of the last stored snapshot that was opened with its own keys. */
+  /**
+   * The seal of the last snapshot that {@code unseal} decrypted, not counting snapshots of the
+   * running cluster. Another snapshot with the same seal needs no further keys.
+   */
   private Optional<Seal> knownSeal = Optional.empty();
 
   public SnapshotUnsealer(UnsealDialog dialog, SpareKeySource spareKeys, SealAccess access) {
@@ -46,7 +53,12 @@ public final class SnapshotUnsealer implements AutoCloseable {
     return unseal(snapshot, Owner.OBVIOUS);
   }
 
-  /** Like {@link #unseal(SealedSnapshot)}, for a command that needs the keys of two clusters. */
+  /**
+   * Decrypts a snapshot, with a spare key if its KMS key is unavailable.
+   *
+   * @param owner whose keys a prompt asks for, which matters if a command needs the keys of two
+   *     clusters
+   */
   public OpenSnapshot unseal(SealedSnapshot snapshot, Owner owner)
       throws IOException, InterruptedException {
     OpenSnapshot opened = unsealWithSealOrSpareKey(snapshot, owner);
@@ -71,7 +83,7 @@ public final class SnapshotUnsealer implements AutoCloseable {
       }
     }
     try {
-      // The first failure can have been a short outage.
+      // The cluster's KMS key works, so try again: the first failure may have been a short outage.
       return unsealWithSeal(snapshot, owner);
     } catch (UnavailableKeyException onlyForThisSnapshot) {
       throw DamagedArchiveException.ofOtherFile(
@@ -80,13 +92,18 @@ public final class SnapshotUnsealer implements AutoCloseable {
     }
   }
 
-  /** Decrypts a snapshot as if its KMS key was lost. */
+  /**
+   * Decrypts a snapshot with a spare key even if KMS works, to rehearse the loss of the KMS key.
+   */
   public OpenSnapshot unsealWithSpareKey(SealedSnapshot snapshot)
       throws IOException, InterruptedException {
     return spare.rehearse(snapshot);
   }
 
-  /** Like {@link #unseal}, but never with a spare key. The result can seal other archives. */
+  /**
+   * Decrypts a snapshot with its seal's key, and never with a spare key. The result can therefore
+   * also encrypt with the seal, which a rewritten archive needs.
+   */
   public OpenSnapshot unsealWithSeal(SealedSnapshot snapshot, Owner owner)
       throws IOException, InterruptedException {
     Seal seal = snapshot.seal();
@@ -111,9 +128,10 @@ public final class SnapshotUnsealer implements AutoCloseable {
   }
 
   /**
-   * Decrypts an older snapshot to compare it with a newer one, and asks for as few keys as
-   * possible. After a rekey, the old keys may be gone, but the newer snapshot still opens it. A
-   * snapshot of another cluster needs its own keys.
+   * Decrypts an older snapshot to compare it with a newer one, and prompts for as few keys as
+   * possible. After a rekey, the old unseal keys may be gone, but the newer snapshot's keyring
+   * still decrypts the older snapshot. For a snapshot of another cluster, it uses that snapshot's
+   * own seal.
    */
   public OpenSnapshot unsealOlder(SealedSnapshot older, OpenSnapshot newer)
       throws IOException, InterruptedException {
@@ -129,11 +147,16 @@ public final class SnapshotUnsealer implements AutoCloseable {
   }
 
   /**
-   * Decrypts an older snapshot of a cluster with its current keys, also after a rekey. Unlike
-   * {@link #unsealOlder}, it asks for no key that is only needed to check the snapshot, because in
-   * scripts for {@code recover}, the next line is the answer to a question.
+   * Decrypts an older snapshot with the keyring of a current snapshot of the same cluster, which
+   * works even after a rekey.
    *
-   * @throws OtherClusterException if these keys don't open it
+   * <p>If the older snapshot was sealed with a former static seal key, {@link #unsealOlder} prompts
+   * for that key to check for tampering. This method only warns, because the prompt would consume a
+   * line that a script pipes to {@code recover} as the answer to another question. It does prompt
+   * if the older snapshot has two static seal keys, and the cluster no longer has the one that
+   * sealed the checksums.
+   *
+   * @throws OtherClusterException if the current keyring doesn't decrypt the older snapshot
    */
   public OpenSnapshot unsealWith(SealedSnapshot older, OpenSnapshot current)
       throws IOException, InterruptedException {
@@ -165,8 +188,8 @@ public final class SnapshotUnsealer implements AutoCloseable {
   }
 
   /**
-   * Handles an older snapshot whose tamper check needs an unavailable seal key: asks for the static
-   * key, or tries a spare key.
+   * Decrypts an older snapshot whose tamper check failed because its seal key is unavailable. For a
+   * static seal, it prompts for that key. For AWS KMS, it tries a spare key.
    */
   private OpenSnapshot unsealWithoutService(
       SealedSnapshot older, OpenSnapshot current, UnavailableKeyException unavailable)
@@ -180,7 +203,8 @@ public final class SnapshotUnsealer implements AutoCloseable {
       }
     }
     if (!current.isAuthentic()) {
-      // KMS didn't open the current snapshot either.
+      // The current snapshot wasn't verified with its seal key either, as when a spare key opened
+      // it. So decrypt the older snapshot on its own, which can also use a spare key.
       return unseal(older);
     }
     String failure =

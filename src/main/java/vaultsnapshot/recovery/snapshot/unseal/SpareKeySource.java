@@ -5,14 +5,15 @@ import java.util.List;
 import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 
-/** Finds spare keys, for example in the bucket. */
+/** Finds the spare keys that may decrypt a snapshot, for example in the S3 bucket. */
 @FunctionalInterface
 public interface SpareKeySource {
   /**
-   * What a search has found.
+   * The result of a search for spare keys.
    *
-   * @param keys they may belong to other KMS keys than the snapshot's
-   * @param adviceIfNone what the user can do if there are no keys
+   * @param keys the spare keys that were found, which can include spare keys for a different KMS
+   *     key than the snapshot's
+   * @param adviceIfNone the advice to show to the user if no spare key was found
    */
   record Found(List<SpareKey> keys, String adviceIfNone) {}
 

@@ -14,7 +14,10 @@ import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 
-/** Opens snapshots with spare keys, and asks for the recovery keys. Closing it erases them. */
+/**
+ * Decrypts snapshots with spare keys, and prompts for the recovery keys that a spare key needs.
+ * Closing it erases the remembered recovery keys.
+ */
 final class SpareKeyUnsealer implements AutoCloseable {
   private final UnsealDialog dialog;
   private final SpareKeySource source;
@@ -26,10 +29,11 @@ final class SpareKeyUnsealer implements AutoCloseable {
   }
 
   /**
-   * Uses a spare key, or returns nothing if the cluster's KMS key works after all. A forger can
-   * make KMS fail for one snapshot, to avoid the check of its checksums.
+   * Decrypts a snapshot with a spare key after KMS has failed to decrypt it. Returns nothing if the
+   * cluster's KMS key turns out to work. A spare key skips the tamper check, so a forger could
+   * otherwise avoid that check by making KMS fail for one snapshot.
    *
-   * @param failure why KMS didn't open the snapshot
+   * @param failure the error message that says why KMS didn't decrypt the snapshot
    */
   Optional<OpenSnapshot> insteadOf(SealKeyUnwrapper kms, SealedSnapshot snapshot, String failure)
       throws IOException, InterruptedException {
@@ -47,7 +51,9 @@ final class SpareKeyUnsealer implements AutoCloseable {
     return !lastKeys.isEmpty();
   }
 
-  /** Uses a spare key even if KMS works. */
+  /**
+   * Decrypts a snapshot with a spare key even if KMS works, to rehearse the loss of the KMS key.
+   */
   OpenSnapshot rehearse(SealedSnapshot snapshot) throws IOException, InterruptedException {
     SpareKeyMaker.requireKms(snapshot.seal());
     String ifNone =
@@ -56,9 +62,9 @@ final class SpareKeyUnsealer implements AutoCloseable {
   }
 
   /**
-   * Returns the spare keys for a snapshot's KMS key.
+   * Returns the spare keys for a snapshot's KMS key, and fails if there are none.
    *
-   * @param failure begins the message if there is none
+   * @param failure the start of the error message if no such spare key is found
    */
   private SpareKeys find(SealedSnapshot snapshot, String failure)
       throws IOException, InterruptedException {

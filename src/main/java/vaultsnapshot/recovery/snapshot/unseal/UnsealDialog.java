@@ -5,13 +5,16 @@ import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.seal.EnteredKeys;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
 
-/** What {@link SnapshotUnsealer} needs from the user. */
+/** The prompts and notices through which {@link SnapshotUnsealer} talks to the user. */
 public interface UnsealDialog {
-  /** Asks for keys until {@code opener} accepts them, and returns its result. */
+  /** Prompts for keys until {@code opener} accepts them, and returns the opener's result. */
   <T> T ask(KeyRequest request, EnteredKeys.Opener<T> opener)
       throws IOException, InterruptedException;
 
-  /** Like {@link #ask}, but returns nothing if the user doesn't have the keys. */
+  /**
+   * Prompts for keys until {@code opener} accepts them, and returns the opener's result, or nothing
+   * if the user skips the prompt because they don't have the keys.
+   */
   <T> Optional<T> askOrSkip(KeyRequest request, EnteredKeys.Opener<T> opener)
       throws IOException, InterruptedException;
 

@@ -7,26 +7,32 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
 /** A message for the user about how a snapshot was decrypted. */
 public sealed interface UnsealNotice {
   /**
-   * An external seal key is about to be used. Its name comes from the archive, so the user must
-   * check that it is the cluster's key.
+   * An external seal key, such as a KMS key, is about to be used. Its name can come from the
+   * snapshot, which could be forged, so the user must check that it is the cluster's key.
    */
   record UsesServiceKey(String name) implements UnsealNotice {}
 
-  /** The checksums are sealed with another key than the data, which a forger can do. */
+  /**
+   * The snapshot's checksums are sealed with a different key than its root key. Either the
+   * cluster's seal key was changed before the snapshot was taken, or the snapshot is forged.
+   */
   record HasTwoKeys() implements UnsealNotice {}
 
   /**
-   * A newer snapshot's keyring decrypts the snapshot, but without its own seal key it can't be
-   * checked for tampering.
+   * An older snapshot was decrypted with a newer snapshot's keyring, but can't be checked for
+   * tampering, because the older snapshot's seal key is unavailable.
    */
   record NotChecked(Seal seal) implements UnsealNotice {}
 
-  /** A newer snapshot's keyring doesn't decrypt the snapshot, so its own keys are needed. */
+  /**
+   * A newer snapshot's keyring doesn't decrypt an older snapshot, so the older snapshot's own seal
+   * keys are needed.
+   */
   record NeedsOtherKeys(Instant takenAt) implements UnsealNotice {}
 
   /**
-   * A newer snapshot's keyring decrypts the snapshot, but the tamper check needs this former static
-   * seal key.
+   * A newer snapshot's keyring decrypts an older snapshot, but checking the older one for tampering
+   * needs the former static seal key with this ID.
    */
   record NeedsFormerKey(Instant takenAt, String staticKeyId) implements UnsealNotice {}
 
@@ -36,11 +42,15 @@ public sealed interface UnsealNotice {
   /** The snapshot is decrypted with a spare key, which skips the tamper check. */
   record UsesSpareKey(SealedSnapshot.Source source) implements UnsealNotice {}
 
-  /** The recovery keys that were entered before have opened one more snapshot. */
+  /**
+   * Another snapshot was decrypted with a spare key, using the recovery keys that the user had
+   * already entered.
+   */
   record UsedSpareKeyAgain(SealedSnapshot.Source source) implements UnsealNotice {}
 
   /**
    * No spare key was created with the recovery keys that were valid when the snapshot was taken.
+   * The user must enter the recovery keys from the time when a spare key was created.
    */
   record RecoveryKeysReplaced(String timesOfSpareKeys) implements UnsealNotice {}
 }

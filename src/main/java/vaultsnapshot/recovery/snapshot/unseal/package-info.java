@@ -1,6 +1,7 @@
 /**
- * Chooses the keys that open a command's snapshots, and has the rules against forged ones. Start
- * with {@link vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer}.
+ * Chooses the keys that decrypt a command's snapshots (entered keys, external seal keys or spare
+ * keys), and guards against forged snapshots. Start reading at {@link
+ * vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer}.
  */
 @NullMarked
 package vaultsnapshot.recovery.snapshot.unseal;
