@@ -17,9 +17,10 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 
 /**
- * Merges the aliases of entities and groups, one at a time. An alias has an ID of its own, and
- * links its owner to an auth method. Two owners must never have an alias with the same name and
- * auth method: the server would merge them at startup, and either one can lose its ID.
+ * Merges the aliases of entities and groups, one at a time. An alias has an ID of its own, and ties
+ * its owner, an entity or group, to an auth method. Two owners must never have an alias with the
+ * same name and auth method: the server would merge the two at startup, and either one could lose
+ * its ID.
  */
 final class AliasMerge {
   private final IdentityDraft draft;
@@ -27,13 +28,19 @@ final class AliasMerge {
   private final ThreeStates states;
   private final Set<String> returning;
 
-  /** The aliases of each state by their IDs. */
+  /**
+   * The aliases before the incident, by alias ID. The next two fields hold those after the incident
+   * and now.
+   */
   private final Map<String, Owned> from;
 
   private final Map<String, Owned> to;
   private final Map<String, Owned> now;
 
-  /** The auth methods of all three states by accessor, each from the earliest state that has it. */
+  /**
+   * The auth methods by accessor. Each is taken from the first state that has it: before the
+   * incident, after it, or now.
+   */
   private final Map<String, MountState> methods = new HashMap<>();
 
   /** The IDs of the aliases that the incident added and that the merge removes. */
@@ -50,7 +57,10 @@ final class AliasMerge {
       return owner.loginKey(alias);
     }
 
-    /** An entity can have one alias per auth method, and a group only one in total. */
+    /**
+     * Returns a key that two aliases share if their owner can't have both. An entity can have one
+     * alias per auth method, and a group only one in total.
+     */
     String slot() {
       return owner.id() + (owner.isEntity() ? alias.accessor() : "");
     }
@@ -64,7 +74,9 @@ final class AliasMerge {
   }
 
   /**
-   * @param returning the UUIDs of the auth methods that are recovered
+   * Creates the merge of one namespace's aliases.
+   *
+   * @param returning the UUIDs of the deleted auth methods that this run recovers
    */
   AliasMerge(
       IdentityDraft draft, UndoSelection selection, ThreeStates states, Set<String> returning) {
@@ -91,7 +103,10 @@ final class AliasMerge {
     apply();
   }
 
-  /** An entity or group that the incident has added stays, with its aliases. */
+  /**
+   * Removes an alias that the incident added. If the incident also added the alias's entity or
+   * group, both are kept.
+   */
   private void revertAddition(Owned added) {
     Owned current = now.get(added.id());
     if (current == null
@@ -110,8 +125,9 @@ final class AliasMerge {
   }
 
   /**
-   * Returns whether an added alias replaces one with the same name whose auth method is gone. The
-   * user then needs the added alias to log in.
+   * Returns whether an alias that the incident added stands in for an old alias of the same owner
+   * and name, whose auth method is gone. The added alias is then kept, because the user needs it to
+   * log in.
    */
   private boolean replacesDeadAlias(Owned added) {
     Identity owner = draft.from.get(added.owner().id()).orElseThrow();
@@ -150,9 +166,10 @@ final class AliasMerge {
   }
 
   /**
-   * Handles an alias that the incident moved, and whose old owner won't exist afterwards. If that
-   * owner was deleted after the incident, the alias is removed so that it doesn't keep the new
-   * owner's permissions. Otherwise it stays until the old owner is recovered.
+   * Handles an alias that the incident moved to another entity or group, and whose old owner won't
+   * exist after the merge. If the old owner was deleted after the incident, the alias is removed,
+   * so that its logins don't keep the new owner's permissions. If the incident itself deleted the
+   * old owner or created the new one, the alias stays where it is, and is reported as not reverted.
    */
   private void takeFromNewOwner(Owned old, Owned moved) {
     String owner = old.owner().id();
@@ -166,7 +183,10 @@ final class AliasMerge {
     }
   }
 
-  /** Returns whether the incident replaced an alias, and somebody has removed that login since. */
+  /**
+   * Returns whether the incident replaced this alias with a new one for the same name and auth
+   * method, and somebody has deleted the new alias since.
+   */
   private boolean hasDeletedSuccessor(Owned old) {
     return draft.to.get(old.owner().id()).stream()
         .flatMap(owner -> owner.aliases().stream())
@@ -176,10 +196,14 @@ final class AliasMerge {
                 && !now.containsKey(alias.id()));
   }
 
-  /** An alias that the incident moved is selected through either its old or its new owner. */
+  /**
+   * Returns whether the user's selection includes the incident's change to an alias. An alias that
+   * the incident moved is selected through either its old or its new owner.
+   */
   private boolean isChosen(Owned old, @Nullable Owned after) {
     if (!draft.scope.overwrites()) {
-      // A local alias is an item of its own, so it can be missing by itself.
+      // An alias of a local auth method is an item of its own, so it can be recovered even if its
+      // entity was never deleted.
       return wants(old)
           && (draft.wasDeleted(old.owner().id())
               ? draft.get(old.owner().id()).isPresent()
@@ -202,7 +226,10 @@ final class AliasMerge {
         .anyMatch(alias -> !to.containsKey(alias.id()) && old.isSame(now.get(alias.id())));
   }
 
-  /** An alias that can't be reverted stays where it is, and may block the next one. */
+  /**
+   * Gives up reverting each alias that would conflict with an alias that stays. This repeats until
+   * nothing changes, because an alias that isn't reverted can block another one.
+   */
   private void dropBlocked() {
     for (boolean hasChanged = true; hasChanged; ) {
       hasChanged = false;
@@ -219,7 +246,10 @@ final class AliasMerge {
     }
   }
 
-  /** Identifies the alias by its auth method, because its name can be a role ID. */
+  /**
+   * Reports that an alias can't be reverted because of another alias. The report gives the other
+   * alias's owner and auth method but not its name, which can be a secret AppRole role ID.
+   */
   private void reportConflict(Owned old, Owned blocker) {
     draft.leave(
         old.owner().id(),
@@ -244,8 +274,9 @@ final class AliasMerge {
       }
       Owned old = goingBack.get(current.id());
       if (old != null) {
-        // The alias returns to its original entity. While that entity is listed as merged, the
-        // server treats it as part of the current owner.
+        // The alias returns to its original entity, so take that entity off the current owner's
+        // list of merged entities. Otherwise the server would treat it as part of the current
+        // owner.
         List<String> merged = new ArrayList<>(current.owner().mergedIds());
         if (merged.remove(old.owner().id())) {
           draft.change(current.owner().id(), owner -> owner.withMergedIds(merged));
@@ -275,9 +306,9 @@ final class AliasMerge {
   }
 
   /**
-   * Returns whether a conflicting alias may be removed: a login or the incident created it, and it
-   * wasn't edited since. A disabled entity from a login keeps its alias, because removing it would
-   * let the user log in again.
+   * Returns whether a conflicting alias may be removed, which requires that a login or the incident
+   * created it, and that it wasn't edited since. If a login created its entity and somebody has
+   * disabled that entity, the alias stays, because removing it would let the user log in again.
    */
   private boolean givesWay(Owned rival) {
     String owner = rival.owner().id();
@@ -334,7 +365,11 @@ final class AliasMerge {
     return refsOf(owned).anyMatch(selection::wants) && refsOf(owned).noneMatch(selection::excludes);
   }
 
-  /** {@code diff} shows the alias of a local auth method as an item of its own. */
+  /**
+   * Returns the items through which the user can select an alias: its entity or group and, if its
+   * auth method is local, the alias itself. The {@code diff} command lists a local alias as an item
+   * of its own.
+   */
   private Stream<ItemRef> refsOf(Owned owned) {
     ItemRef owner = draft.refOf(owned.owner().id());
     return owned.alias().isLocal()

@@ -15,7 +15,10 @@ import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
-/** Special handling for the issuers and keys of PKI and SSH engines. */
+/**
+ * The merge rules for the issuers and keys of PKI and SSH engines, whose storage records refer to
+ * each other.
+ */
 public final class CaRecords {
   private static final Pattern NAMES = Pattern.compile("config/(issuers|keys|(issuer|key)/.+)");
 
@@ -23,15 +26,21 @@ public final class CaRecords {
   private final Map<String, StoredItem> now;
 
   /**
-   * Takes the old and the current items by ID. Both maps must include every record that {@link
-   * #isNeeded} selects.
+   * Creates the rules for one pair of states. Both maps are keyed by item ID, and must include
+   * every record that {@link #isNeeded} selects.
+   *
+   * @param old the items in the snapshot to recover from
+   * @param now the items in the later state that the snapshot is compared with
    */
   public CaRecords(Map<String, StoredItem> old, Map<String, StoredItem> now) {
     this.old = old;
     this.now = now;
   }
 
-  /** Returns whether to read a record although the user didn't ask for its item. */
+  /**
+   * Returns whether this class needs a storage record even if the user didn't select it. It needs
+   * all issuers and keys, and the settings that name the default issuer and key.
+   */
   public static boolean isNeeded(RecordName name) {
     return (name.type().isKey() || name.type().form().hasDefaults())
         && NAMES.matcher(name.name()).matches();
@@ -51,20 +60,24 @@ public final class CaRecords {
     }
     return Json.text(item.fields(), "certificate")
         .or(() -> Json.text(item.fields(), "private_key"))
-        // An external key has an empty private key.
+        // A key that is held in an external KMS or HSM has an empty private_key, so its public key
+        // identifies it.
         .filter(text -> !text.isEmpty())
         .or(() -> Json.text(item.fields(), "public_key"))
         .map(text -> item.source().folder() + text.strip());
   }
 
-  /** Returns whether both are the same issuer or key, under any IDs. */
+  /**
+   * Returns whether two items have the same certificate or key material, even if their IDs differ.
+   */
   public static boolean haveSameMaterial(StoredItem one, StoredItem other) {
     return materialOf(one).isPresent() && materialOf(one).equals(materialOf(other));
   }
 
   /**
-   * Returns the old items without which an issuer doesn't work as it did: its key, and the settings
-   * that make both the default where the engine has none.
+   * Returns the items from the snapshot that must be recovered along with an issuer: its private
+   * key if that is missing, and the settings that made the issuer and its key the defaults, if the
+   * engine now has no default.
    */
   public List<StoredItem> neededBy(StoredItem issuer) {
     if (!isIssuer(issuer)) {
@@ -96,8 +109,8 @@ public final class CaRecords {
   }
 
   /**
-   * Returns the ID of the default issuer or key, if the item is {@code config/issuers} or {@code
-   * config/keys}.
+   * Returns the storage key of the default issuer or key, if the item is {@code config/issuers} or
+   * {@code config/keys}.
    */
   public static Optional<String> defaultOf(StoredItem settings) {
     if (!settings.source().name().matches("config/(issuers|keys)")) {
@@ -107,7 +120,10 @@ public final class CaRecords {
         .map(id -> settings.source().key().replaceFirst("s$", "/") + id);
   }
 
-  /** Returns whether the old record would lift a revocation. */
+  /**
+   * Returns whether the item is an issuer that has been revoked since the snapshot, so that writing
+   * its old storage record would lift the revocation.
+   */
   public static boolean isRevokedSince(StoredItem old, StoredItem now) {
     return isIssuer(old)
         && Fields.isSet(now.fields().get("revoked"))
@@ -115,8 +131,9 @@ public final class CaRecords {
   }
 
   /**
-   * Gives the other issuers their old chains, if a missing issuer was in them. The server computes
-   * chains only when it imports or deletes an issuer.
+   * Returns the record changes that give other issuers their old {@code ca_chain} back, if it
+   * included this deleted issuer. The server recomputes chains only when its API imports or deletes
+   * an issuer, so it won't do so after a restore.
    */
   public List<RecordChange> chainsWith(StoredItem issuer, String path, String engineId)
       throws IOException {

@@ -9,16 +9,19 @@ import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /**
- * A cluster at one time: all its mounts, and those items that an incident has touched.
+ * A cluster at one point in time: all its mounts, and those items that an incident has touched.
  *
- * @param mounts by their UUIDs
- * @param namespaces the paths of all namespaces except the root namespace, by their folders
- * @param items roles, users, keys, policies and the like, by their IDs
- * @param parts by their IDs: the items with a special storage format, such as autopilot and audit
- *     devices
- * @param secrets by their IDs
- * @param identities by the folders of the {@code identity/} mounts
- * @param quotaPaths what each quota limits, by the quota's path. Only a running server knows that
+ * @param mounts the mounts, by UUID
+ * @param namespaces the paths of all namespaces except the root namespace, by their storage
+ *     prefixes
+ * @param items roles, users, keys, policies and the like, by item ID
+ * @param parts the items with a special storage format, such as the autopilot settings and audit
+ *     devices, by item ID
+ * @param secrets the KV secrets, by item ID
+ * @param identities each namespace's entities and groups, by the storage prefix of its
+ *     {@code identity/} mount
+ * @param quotaPaths the path that each rate limit quota applies to, by the quota's own path. Only a
+ *     running server reports this reliably, so the map is empty for past states
  */
 public record ClusterState(
     Map<String, MountState> mounts,
@@ -33,7 +36,10 @@ public record ClusterState(
     return new ClusterState(mounts, namespaces, items, parts, others, identities, quotaPaths);
   }
 
-  /** Returns a mount, unless the server has begun to disable it. */
+  /**
+   * Returns the mount with this UUID, or empty if there is none or the server has begun to disable
+   * it.
+   */
   public Optional<MountState> mount(String uuid) {
     return Optional.ofNullable(mounts.get(uuid))
         .filter(found -> !found.mount().entry().isHalfRemoved());
@@ -63,7 +69,7 @@ public record ClusterState(
     return identities.getOrDefault(folder, IdentityStore.of(List.of()));
   }
 
-  /** Leaves out the cluster's data. */
+  /** Returns a fixed text, to keep the cluster's data out of logs and error messages. */
   @Override
   public String toString() {
     return "state of a cluster";

@@ -27,13 +27,13 @@ import vaultsnapshot.recovery.snapshot.items.Fields;
  *   <tr><td>changed it<td>something else<td>a conflict: it stays
  * </table>
  *
- * <p>Only a few fields are merged independently. All others are merged as one unit. A pause writes
- * records without the server's checks, and two valid sets of settings can give a dangerous mixture:
- * an AppRole with its old, empty list of networks and a later {@code bind_secret_id=false} lets
- * anybody in.
+ * <p>Only a few fields, such as policies, TTLs and descriptions, are merged independently. All
+ * others are merged as one unit, because a pause writes storage records without the server's
+ * checks, and mixing two valid sets of settings can be dangerous: an AppRole with its old, empty
+ * list of bound CIDRs and a later {@code bind_secret_id=false} lets anybody in.
  */
 public final class FieldMerge {
-  /** The field with the data of a KV secret. */
+  /** The name of the synthetic field that holds the hash of a KV secret's data. */
   static final String VALUE = "value";
 
   private static final Pattern ALONE =
@@ -53,8 +53,8 @@ public final class FieldMerge {
           "config.default_lease_ttl", "config.max_lease_ttl");
 
   /**
-   * The former names of fields. Auth methods store both, and use the former field if the new one is
-   * empty.
+   * Maps the current names of token settings to their deprecated names. Auth methods store both
+   * fields, and use the deprecated one if the current one is empty.
    */
   private static final Map<String, List<String>> FORMER_NAMES =
       Map.of(
@@ -75,9 +75,11 @@ public final class FieldMerge {
   /**
    * The result of merging an item's fields.
    *
-   * @param fields all its fields afterwards
-   * @param writes whether these differ from the current ones
-   * @param conflicts the fields that stay, although the incident has changed them
+   * @param fields all fields of the item after the merge
+   * @param writes whether the item must be written, because the merged fields differ from the
+   *     current ones
+   * @param conflicts the fields that the incident changed, but that aren't reverted because of a
+   *     later edit
    * @param editedBeside the other fields that were edited later, and are merged as one unit with
    *     the conflicting ones
    * @param boundToPassword the fields, such as a username or URL, that aren't reverted because
@@ -92,12 +94,15 @@ public final class FieldMerge {
       List<String> editedBeside,
       List<String> boundToPassword,
       List<String> boundToSettings) {
-    /** Returns this result marked as a write, for an item whose other records must be written. */
+    /**
+     * Returns this result marked as needing a write even if no field changes, for example because
+     * the item's secret IDs must be recovered.
+     */
     Result writing() {
       return new Result(fields, true, conflicts, editedBeside, boundToPassword, boundToSettings);
     }
 
-    /** Leaves out the cluster's data. */
+    /** Returns a fixed text, to keep the fields' values out of logs and error messages. */
     @Override
     public String toString() {
       return "merged fields";
@@ -106,7 +111,8 @@ public final class FieldMerge {
 
   private FieldMerge(Fields rules, JsonObject from, JsonObject to, JsonObject now) {
     this.rules = rules;
-    // A record from before Vault 1.2 has only the former names, until it is written again.
+    // A record from before Vault 1.2 has only the deprecated field names until it is written again.
+    // So if any state has the current names, convert all three states to them.
     boolean hasTwoNames = Stream.of(from, to, now).anyMatch(state -> state.has("token_policies"));
     this.from = hasTwoNames ? withCurrentNames(from) : from.deepCopy();
     this.to = hasTwoNames ? withCurrentNames(to) : to.deepCopy();
@@ -115,10 +121,10 @@ public final class FieldMerge {
   }
 
   /**
-   * Merges the fields of an item before the incident, after it, and now.
+   * Merges three states of an item's fields: before the incident, after it, and now.
    *
-   * @param oldCredentials whether its passwords and keys are reverted too, with all that belongs to
-   *     them
+   * @param oldCredentials whether to revert the item's passwords and keys too, along with the
+   *     fields that are tied to them, such as a username or URL
    */
   public static Result of(
       Fields rules, JsonObject from, JsonObject to, JsonObject now, boolean oldCredentials) {
@@ -126,8 +132,9 @@ public final class FieldMerge {
   }
 
   /**
-   * Like {@link #of}, for a user, a role or an auth method. Its policies are reverted only together
-   * with its settings, which say who may log in.
+   * Merges three states of the fields of a user, a role or an auth method's configuration. Unlike
+   * {@link #of}, it reverts the item's policies only if it can also revert the settings that say
+   * who may log in.
    */
   static Result ofLogin(
       Fields rules, JsonObject from, JsonObject to, JsonObject now, boolean oldCredentials) {
@@ -145,8 +152,8 @@ public final class FieldMerge {
   }
 
   /**
-   * Merges the credentials and the fields tied to them. Returns the fields that need no further
-   * merge.
+   * Merges the credentials and the fields that are tied to them, such as a username or URL. Returns
+   * the names of the fields that this has settled.
    */
   private Set<String> mergeCredentials(boolean oldCredentials) {
     Set<String> settled = new HashSet<>(rules.credentials());
@@ -218,7 +225,8 @@ public final class FieldMerge {
       return;
     }
     if (elements.equals(Set.copyOf(old))) {
-      // Terraform compares the order too.
+      // Copy the old list with its original order, because Terraform would report a different order
+      // as drift.
       Fields.copy(List.of(field), from, merged);
     } else {
       JsonArray list = new JsonArray();
@@ -228,8 +236,9 @@ public final class FieldMerge {
   }
 
   /**
-   * Keeps the current policies if other settings aren't reverted. This includes removals, because a
-   * policy can deny access.
+   * Keeps the item's current policies if some of its other settings can't be reverted, because the
+   * mixture could grant unintended access. No policy is removed either, because a policy can deny
+   * access.
    */
   private void keepPoliciesWithSettings() {
     List<String> policies = rules.differing(POLICIES, merged, now);
@@ -257,7 +266,10 @@ public final class FieldMerge {
     });
   }
 
-  /** Returns a copy with one field for each setting that has two names. */
+  /**
+   * Returns a copy without the deprecated field names, such as {@code policies}. A deprecated
+   * field's value moves to the current name, unless that is already set.
+   */
   private static JsonObject withCurrentNames(JsonObject stored) {
     JsonObject fields = stored.deepCopy();
 

@@ -16,32 +16,45 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 
-/** The entities and groups of a namespace in all three states, and as the merge leaves them. */
+/**
+ * The working state of the merge for one namespace: its entities and groups before the incident,
+ * after it and now, and the changes that the merge has decided on so far.
+ */
 final class IdentityDraft {
   final IdentityStore from;
   final IdentityStore to;
   final IdentityStore now;
   final IdentityScope scope;
 
-  /** Maps the ID of each deleted original to the ID of the recreated copy that represents it. */
+  /**
+   * Maps the ID of each deleted entity or group to the ID of an exact copy that was created since,
+   * and that the merge accepts in its place.
+   */
   private final Map<String, String> copies;
 
   private final Set<String> copyIds;
   private final Set<String> withFailures = new HashSet<>();
   private final MountState mount;
 
-  /** What differs from {@link #now}, by the IDs. An empty value means that it is removed. */
+  /**
+   * The entities and groups that the merge has changed, by ID. An empty value means that the merge
+   * removes the entity or group.
+   */
   private final Map<String, Optional<Identity>> changed = new LinkedHashMap<>();
 
-  /** Maps the ID of each removed entity or group to the ID of the original that replaces it. */
+  /**
+   * Maps the ID of each entity or group that the merge removes to the ID of the original that
+   * replaces it.
+   */
   private final Map<String, String> replacedBy = new HashMap<>();
 
   private final Set<String> withOldMfaSecrets = new HashSet<>();
   private final Set<Leftover> leftovers = new LinkedHashSet<>();
 
   /**
-   * Replaces each original's ID with its copy's in the earlier states, so that the merge rules only
-   * need to compare IDs.
+   * Creates a draft without changes. Where a deleted entity or group has a recreated copy, the
+   * copy's ID replaces the original's in the two past states, so that the merge rules only need to
+   * compare IDs.
    */
   IdentityDraft(
       ThreeStates states, MountState mount, IdentityScope scope, Map<String, String> copies) {
@@ -60,7 +73,10 @@ final class IdentityDraft {
     return copyIds.contains(id);
   }
 
-  /** Returns the different entity or group that will have an original's name after the merge. */
+  /**
+   * Looks up the name that an entity or group had before the incident, and returns the different
+   * entity or group, if any, that has this name after the merge.
+   */
   Optional<Identity> namesakeOf(String id) {
     Identity old = from.get(id).orElseThrow();
     return now.namesakeOf(old)
@@ -121,7 +137,10 @@ final class IdentityDraft {
     return mount.path().resolve(name);
   }
 
-  /** Returns the path that an entity or group has in the running cluster, if it exists there. */
+  /**
+   * Returns the path that an entity or group has in the running cluster, or its earlier path if it
+   * no longer exists.
+   */
   String currentPathOf(String id) {
     return now.get(id)
         .map(current -> pathOf(current.path()))

@@ -15,17 +15,19 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 
 /**
- * Merges the entities and groups of a namespace. They are matched by ID, so a different one with
- * the same name inherits nothing from the original. Only an exact {@link RecreatedIdentities copy}
- * can represent it. This class decides which ones exist, and their names, policies and metadata.
- * The links between them follow in {@link MembershipMerge} and {@link AliasMerge}.
+ * Merges the entities and groups of a namespace. They are matched by ID, so a different entity or
+ * group with the same name inherits nothing from the original, unless it is an exact
+ * {@link RecreatedIdentities copy}.
+ *
+ * <p>This class decides which entities and groups exist, and their names, policies and metadata. It
+ * then runs {@link MembershipMerge} and {@link AliasMerge} for their memberships and aliases.
  */
 public final class IdentityMerge {
   private static final Fields RULES = Fields.ofApi().shows("policies");
 
   /**
-   * An entity's name and its disabled flag count as one field, so both stay if the name can't be
-   * reverted.
+   * The fields of an entity that are merged as one unit. If its name can't be reverted, its
+   * disabled flag isn't reverted either.
    */
   private static final List<String> NAME_AND_DISABLED = List.of("name", "disabled");
 
@@ -40,7 +42,7 @@ public final class IdentityMerge {
   /**
    * Merges the entities and groups of one {@code identity/} mount.
    *
-   * @param returning the UUIDs of the auth methods that are recovered
+   * @param returning the UUIDs of the deleted auth methods that this run recovers
    */
   public static MergedIdentities of(
       ThreeStates states,
@@ -58,8 +60,9 @@ public final class IdentityMerge {
               mount,
               selection,
               returning);
-      // The merge can turn a same-named identity into an exact copy. Repeat, or only the next run
-      // would link it.
+      // The merge's own changes can turn an entity or group into an exact copy of a deleted one
+      // with the same name. Merge again in that case, or the copy would get the original's
+      // memberships only in the next run.
       int before = copies.size();
       findStandingCopies(states, byIds, merged.afterwards(), selection)
           .forEach(copies::putIfAbsent);
@@ -89,8 +92,9 @@ public final class IdentityMerge {
   }
 
   /**
-   * Finds the copies that represent their originals. An original that is excluded, or will itself
-   * be recovered, has none.
+   * Maps the IDs of deleted entities and groups to the IDs of exact copies that the merge accepts
+   * in their place. No copy is accepted for an original that the user has excluded, or that will be
+   * recovered with its own ID.
    */
   private static Map<String, String> findStandingCopies(
       ThreeStates states, IdentityDraft byIds, IdentityStore current, UndoSelection selection) {
@@ -107,7 +111,8 @@ public final class IdentityMerge {
         .entrySet()
         .removeIf(copy -> {
           ItemRef original = byIds.refOf(copy.getKey());
-          // If both existed at the same time, they are distinct identities.
+          // If the original and the supposed copy both existed right after the incident, they are
+          // distinct identities.
           return selection.excludes(original)
               || (byIds.wasDeleted(original.id())
                   ? scope.replacesNamesakes() && selection.wants(original)
@@ -155,7 +160,11 @@ public final class IdentityMerge {
     }
   }
 
-  /** Returns a group's members and parents. Deleting one of those is no edit of the group. */
+  /**
+   * Returns a group's memberships with its member entities and parent groups, leaving out the
+   * members and parents that no longer existed after the incident. Deleting one of them thus
+   * doesn't count as editing the group.
+   */
   private Set<Membership> linksAfterIncident(Identity group) {
     return Membership.storedIn(group)
         .filter(link -> draft.to.get(link.other()).isPresent())
@@ -220,7 +229,8 @@ public final class IdentityMerge {
   static boolean isEditedLater(IdentityDraft draft, String id) {
     Identity after = draft.to.get(id).orElseThrow();
     Identity now = draft.now.get(id).orElseThrow();
-    // Deleting the other end of a membership is no edit of this one.
+    // Ignore the members and groups that have been deleted since, because deleting them isn't an
+    // edit of this entity or group.
     Set<String> linked = new HashSet<>(linkedIds(draft.to, after));
     linked.removeIf(other -> draft.now.get(other).isEmpty());
     return !after
@@ -237,8 +247,9 @@ public final class IdentityMerge {
   }
 
   /**
-   * Repeats until no names collide: an identity that keeps its current name can block another's old
-   * name.
+   * Gives up reverting each entity's or group's name if another one still has that name. This
+   * repeats until no names collide, because an entity or group that keeps its current name can
+   * block another's old name.
    */
   private void keepNamesUnique() {
     for (boolean hasChanged = true; hasChanged; ) {

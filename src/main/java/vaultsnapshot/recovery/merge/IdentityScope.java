@@ -3,16 +3,20 @@ package vaultsnapshot.recovery.merge;
 /**
  * Options for merging entities and groups.
  *
- * @param overwrites whether existing entities and groups are reverted too. They always regain their
- *     memberships with recovered ones
- * @param givesOldIds whether the writer can bring an ID back. The API can't
- * @param trustsNames whether the first state comes from another cluster, which shares no ID with
- *     this one
+ * @param overwrites whether changes to existing entities and groups are reverted too. Even if they
+ *     aren't, existing ones regain their memberships with recovered ones
+ * @param givesOldIds whether recovered entities and groups get their original IDs. A pause can do
+ *     that, but Vault's API can't
+ * @param trustsNames whether entities and groups are matched by name alone, because the snapshot is
+ *     from another cluster, which shares no IDs with the running one
  */
 public record IdentityScope(boolean overwrites, boolean givesOldIds, boolean trustsNames) {
   public static final IdentityScope UNDO = new IdentityScope(true, true, false);
 
-  /** Returns whether a recreated entity or group is replaced by its original. */
+  /**
+   * Returns whether recovering a deleted entity or group may replace a newer one that has the same
+   * name.
+   */
   boolean replacesNamesakes() {
     return overwrites && givesOldIds;
   }

@@ -18,7 +18,10 @@ import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
-/** Merges roles, users, keys, CAs, policies and all other items that have records of their own. */
+/**
+ * Merges roles, users, keys, CAs, policies and all other items that have storage records of their
+ * own.
+ */
 final class ItemMerge {
   private final ThreeStates states;
   private final UndoSelection selection;
@@ -26,7 +29,10 @@ final class ItemMerge {
   private final Successors successorsThen;
   private final Successors successorsNow;
 
-  /** The IDs of the keys and settings without which a chosen CA doesn't work. */
+  /**
+   * The item IDs of the private keys and default settings that are recovered without being
+   * selected, because a selected CA needs them.
+   */
   private final Set<String> implied = new HashSet<>();
 
   ItemMerge(ThreeStates states, UndoSelection selection) {
@@ -44,7 +50,8 @@ final class ItemMerge {
 
   Merge run() {
     Map<String, StoredItem> all = new LinkedHashMap<>(states.from.items());
-    // Settings have defaults without a record, so a new record is an edit, not an added item.
+    // A mount's settings have default values until they get a storage record. So if the incident
+    // created that record, it counts as an edit to revert, not as an added item to keep.
     states.to.items().values().stream()
         .filter(StoredItem::isSettings)
         .forEach(settings -> all.putIfAbsent(settings.id(), settings));
@@ -102,7 +109,8 @@ final class ItemMerge {
     FieldMerge.Result result =
         FieldMerge.of(
             rules, fieldsOf(from), fieldsOf(states.to.item(stored.id())), fieldsOf(now), false);
-    // Without a record of its own, the mount would read the missing fields as empty.
+    // Start with the defaults, because once the storage record exists, the mount reads any field
+    // that it lacks as empty.
     JsonObject fields = rules.defaults();
     fields.asMap().putAll(result.fields().asMap());
     Optional<StoredItem> wanted =
@@ -113,8 +121,8 @@ final class ItemMerge {
   }
 
   /**
-   * Drops the secret IDs that disappeared after the incident, because they were revoked on purpose
-   * or used up.
+   * Returns the item from before the incident without the AppRole secret IDs that disappeared after
+   * the incident. They aren't recovered, because they were revoked on purpose or used up.
    */
   private StoredItem withoutLaterLosses(StoredItem old, StoredItem to) {
     Set<String> lost = new HashSet<>(to.secretIdKeys(_ -> true));
@@ -127,8 +135,8 @@ final class ItemMerge {
   }
 
   /**
-   * Merges an edited transit key. Trimmed versions aren't added back, because nothing proves that
-   * they belong to the current key.
+   * Merges a transit key that the incident has edited. Trimmed versions aren't added back, because
+   * nothing proves that they belong to the current key.
    */
   private Merge revertEditOfKey(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem to) {
@@ -149,7 +157,9 @@ final class ItemMerge {
               revertEdit(item, mount, TransitVersions.usableFrom(oldest, old), to))
           .noting(item, MergeSkipReason.TRIMMED, List.of(Long.toString(oldest)));
     }
-    // Disabling versions takes them out of the key's record, but enabling them puts them back.
+    // Raising min_decryption_version takes versions out of the key's storage record, but lowering
+    // it puts them back. So they aren't lost, and only a manual rotation is reported as kept
+    // credentials.
     Merge merge = revertEdit(item, mount, old, to);
     return TransitVersions.wasRotatedByHand(old, to) ? merge : withoutKeptCredentials(merge);
   }
@@ -162,7 +172,6 @@ final class ItemMerge {
             .toList());
   }
 
-  /** Merges an item that the incident has edited. */
   private Merge revertEdit(ItemRef item, NamespacedMount mount, StoredItem old, StoredItem to) {
     Optional<StoredItem> now = states.now.item(old.id());
     if (now.filter(old::isSameItemAs).isEmpty()) {
@@ -199,13 +208,14 @@ final class ItemMerge {
     List<String> lost = new ArrayList<>(old.credentialsLostIn(now.get()));
     lost.retainAll(old.credentialsLostIn(to));
     if (oldCredentials && !lost.isEmpty() && old.source().type().isKey()) {
-      // Revert the whole key, because its current settings can name versions that the old key
-      // lacks.
+      // Revert the whole key instead of merging its fields, because its current settings can refer
+      // to versions that the old key lacks.
       return Merge.writing(new Revert.Item(item, mount, now, Optional.of(old), true));
     }
     List<String> kept = new ArrayList<>(lost);
     kept.removeAll(Merge.apiNames(rulesOf(old).differing(result.fields(), now.get().fields())));
-    // Secret IDs are records of their own, so the fields don't show that they are recovered.
+    // Secret IDs have storage records of their own, so recovering them needs a write even if none
+    // of the role's fields changes.
     FieldMerge.Result ofAllRecords = oldCredentials && !lost.isEmpty() ? result.writing() : result;
     return Merge.ofFields(
             item,
@@ -226,12 +236,15 @@ final class ItemMerge {
         : MergeSkipReason.KEPT_CREDENTIALS;
   }
 
-  /** Only JSON records are merged by field. All others are reverted as a whole. */
+  /**
+   * Returns the old item with the merged fields if its storage record is JSON. Other formats can't
+   * be merged by field, so the old item is returned unchanged.
+   */
   private static StoredItem withFields(StoredItem old, JsonObject fields) {
     return old.source().type().form().isJson() ? old.withFields(fields) : old;
   }
 
-  /** Merges an item that the incident has deleted, and maybe created again. */
+  /** Merges an item that the incident has deleted, or deleted and recreated. */
   private Merge revertDeletion(ItemRef item, NamespacedMount mount, StoredItem old) {
     Optional<StoredItem> successor = successorsThen.inPlaceOf(old);
     Optional<StoredItem> now = successorsNow.inPlaceOf(old);
@@ -256,8 +269,9 @@ final class ItemMerge {
   }
 
   /**
-   * Merges a deleted item that exists again. If it has no ID, only its settings show whether it is
-   * the original, a manual repair or a new item.
+   * Merges an item that the incident deleted, and that exists again now. If Vault gives such items
+   * no ID, the settings decide: the same settings count as the original or a manual repair, and
+   * other settings as a new item, which is a conflict.
    */
   private Merge mergeWithNamesake(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem now) {
@@ -273,7 +287,10 @@ final class ItemMerge {
         : Merge.NOTHING.noting(item, keptCredentialsOf(old), lost);
   }
 
-  /** Skips reverting an item that is stored by ID if another item will still have its name. */
+  /**
+   * Skips reverting an item that Vault stores by ID, such as a PKI issuer, if another item would
+   * still have the same name after the merge.
+   */
   private Merge withUniqueNames(Merge merge) {
     Map<String, StoredItem> staying = new HashMap<>(states.now.items());
     itemsOf(merge).forEach(write -> write.expected().ifPresent(item -> staying.remove(item.id())));

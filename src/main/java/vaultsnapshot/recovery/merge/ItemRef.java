@@ -7,10 +7,11 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 
 /**
- * Identifies an item or mount across the three states.
+ * Identifies an item or mount across the three states of the merge: before the incident, after it,
+ * and now.
  *
- * @param id stays the same when the item is moved or renamed. If the server assigns IDs, a
- *     different item with the same name has a different ID
+ * @param id an ID that stays the same when the item is moved or renamed. If the server assigns IDs,
+ *     a different item with the same name has a different ID
  * @param path the item's path before the incident, which is only used to select and show the item
  * @param otherPaths further paths that select the item, such as its path after the incident
  */
@@ -29,7 +30,10 @@ public record ItemRef(String id, FullPath path, List<FullPath> otherPaths) {
         : new ItemRef(id, path, Stream.concat(otherPaths.stream(), Stream.of(other)).toList());
   }
 
-  /** Returns a copy that also has the item's path in another state, if the item exists there. */
+  /**
+   * Returns this reference with one more path that selects the item, such as its path after the
+   * incident. An empty argument adds nothing.
+   */
   ItemRef alsoAt(Optional<FullPath> other) {
     return other.map(this::alsoAt).orElse(this);
   }
@@ -38,7 +42,7 @@ public record ItemRef(String id, FullPath path, List<FullPath> otherPaths) {
     return Stream.concat(Stream.of(path), otherPaths.stream());
   }
 
-  /** Leaves out the ID, which can contain the hash of a secret. */
+  /** Returns only the path, because the ID can contain the hash of a secret. */
   @Override
   public String toString() {
     return path.text();

@@ -7,9 +7,10 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * A change from the incident that isn't reverted. It contains no secret.
+ * A change from the incident that isn't reverted, with the reason. It contains no secrets.
  *
- * @param details each {@link MergeSkipReason} says what they are. Paths are complete
+ * @param details the arguments of the reason, as described at each {@link MergeSkipReason}. Paths
+ *     include their namespace
  */
 public record Leftover(ItemRef item, MergeSkipReason reason, List<String> details) {
   public boolean isFailure() {

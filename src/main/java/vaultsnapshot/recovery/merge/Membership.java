@@ -10,14 +10,15 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 
 /**
- * A link between a group and one of its members, by their IDs.
+ * The membership of an entity or subgroup in a group, given by their IDs.
  *
- * @param isNested whether the member is a group. Such a member stores the link itself, and
- *     otherwise the group does
+ * @param isNested whether the member is a group. Vault stores a subgroup's membership in the
+ *     subgroup, as a parent ID, and an entity's membership in the group, as a member ID
  */
 public record Membership(String group, String member, boolean isNested) {
   /**
-   * Returns the memberships that a group stores: those of its entities, and its own in its parents.
+   * Returns the memberships that Vault stores in this group: those of its member entities, and its
+   * own memberships in its parent groups.
    */
   public static Stream<Membership> storedIn(Identity group) {
     return Stream.concat(
@@ -26,8 +27,8 @@ public record Membership(String group, String member, boolean isNested) {
   }
 
   /**
-   * Returns all memberships, ignoring the IDs of deleted parents, which Vault leaves in their
-   * subgroups.
+   * Returns all memberships between existing entities and groups. Vault leaves the ID of a deleted
+   * group in its subgroups, and such IDs are ignored.
    */
   static Set<Membership> allIn(IdentityStore store) {
     return store.all().stream()
@@ -44,12 +45,18 @@ public record Membership(String group, String member, boolean isNested) {
         .collect(Collectors.toSet());
   }
 
-  /** Returns the ID of the group whose record stores this membership. */
+  /**
+   * Returns the ID of the group in which Vault stores this membership: the member if it is a
+   * subgroup, and otherwise the containing group.
+   */
   public String holder() {
     return isNested ? member : group;
   }
 
-  /** Returns the ID that the storing record refers to: the parent group, or the member entity. */
+  /**
+   * Returns the ID of the side that doesn't store this membership: the parent group of a subgroup,
+   * or the member entity.
+   */
   public String other() {
     return isNested ? group : member;
   }

@@ -16,18 +16,22 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
 
 /**
  * Merges which entities and groups belong to which groups, one membership at a time. A membership
- * links two IDs. It is left out if one of them is excluded, or doesn't exist afterwards.
+ * isn't reverted if its group or its member is excluded, or won't exist after the merge.
  */
 final class MembershipMerge {
   private final IdentityDraft draft;
   private final UndoSelection selection;
 
-  /** The new members of each group, and its new parents. A group can have thousands. */
+  /**
+   * The merged member entity IDs of each changed group, by group ID. The next field holds the
+   * merged parent IDs. Both are applied once at the end, because a group can have thousands of
+   * members.
+   */
   private final Map<String, Set<String>> members = new HashMap<>();
 
   private final Map<String, Set<String>> parents = new HashMap<>();
 
-  /** The memberships that the cluster has now, without those that the merge takes out. */
+  /** The memberships in the running cluster, except those that the merge removes. */
   private final Set<Membership> staying;
 
   MembershipMerge(IdentityDraft draft, UndoSelection selection) {
@@ -56,8 +60,9 @@ final class MembershipMerge {
   }
 
   /**
-   * Removes stale references to a deleted parent group that is being recovered, so that it regains
-   * only the memberships that the merge reverts.
+   * Removes the ID of a deleted group from its former subgroups, where Vault has left it, if the
+   * group is being recovered. Otherwise the group would regain all those subgroups, instead of only
+   * the memberships that the merge reverts.
    */
   private void forgetDeletedParents() {
     for (Identity group : draft.now.all()) {
@@ -71,11 +76,11 @@ final class MembershipMerge {
     }
   }
 
-  /** Takes out a membership that the incident has added. */
+  /** Removes a membership that the incident has added. */
   private void revertAddition(Membership link) {
     boolean hasOldGroup = draft.from.get(link.group()).isPresent();
     boolean hasOldHolder = draft.from.get(link.holder()).isPresent();
-    // A group that the incident has added stays, with its entities.
+    // A group that the incident has added is kept, so its member entities stay in it.
     if ((!hasOldGroup && !hasOldHolder) || draft.isRemoved(link.holder())) {
       return;
     }
@@ -95,8 +100,8 @@ final class MembershipMerge {
   }
 
   /**
-   * Puts back a membership that the incident has removed. A recovered entity or group also regains
-   * its memberships.
+   * Restores a membership that the incident has removed. This includes the memberships of a deleted
+   * entity or group that is being recovered.
    */
   private void revertRemoval(Membership link) {
     boolean isOfHolder = isChosenAndExists(link.holder());
@@ -105,11 +110,14 @@ final class MembershipMerge {
     if (!isChosenAndExists(own)) {
       return;
     }
-    // The subgroup stores the link, but the API shows and edits it on the parent.
+    // A subgroup's membership also counts as part of the parent group. Vault stores it in the
+    // subgroup, but the API shows and edits it on the parent.
     boolean isPartOfOwn = isOfHolder || link.isNested();
     boolean isAsked =
         (isPartOfOwn && draft.scope.overwrites()) || impliesLinks(own) || impliesLinks(end);
-    // If the original has its own conflict, that already explains the missing membership.
+    // If the other side of the membership is gone, look for a different entity or group with its
+    // name. Skip this if that side has a conflict of its own, which already explains the missing
+    // membership.
     Optional<Identity> namesake =
         draft.get(end).isPresent() || forbids(end) || draft.hasFailure(end)
             ? Optional.empty()
@@ -130,7 +138,11 @@ final class MembershipMerge {
     }
   }
 
-  /** A run that was interrupted can have left a copy without its memberships. */
+  /**
+   * Returns whether the user's selection of this entity or group includes its old memberships. It
+   * does if the incident deleted it. When overwriting, it also does for a recreated copy, which an
+   * interrupted run may have left without its memberships.
+   */
   private boolean impliesLinks(String id) {
     return wants(id) && (draft.wasDeleted(id) || (draft.isCopy(id) && draft.scope.overwrites()));
   }

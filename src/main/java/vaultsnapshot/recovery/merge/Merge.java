@@ -14,20 +14,24 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
 /**
- * The writes still needed to revert an incident, and the changes that can't be reverted without
- * losing later work. The same merge produces the plan before the writes, and the verdict
- * afterwards.
+ * The result of the three-way merge: the writes still needed to revert an incident, and the changes
+ * that aren't reverted, for example because that would lose later work. The merge runs before the
+ * writes to make the plan, and again afterwards to verify the result.
  *
- * <p>Items that the incident added are kept. An item that it deleted and recreated is replaced by
- * the original, unless it was edited afterwards.
+ * <p>Items that the incident added are kept. An item that the incident deleted and recreated is
+ * replaced by the original, unless it was edited afterwards.
  */
 public record Merge(List<Revert> wanted, List<Leftover> leftovers) {
   static final Merge NOTHING = new Merge(List.of(), List.of());
 
-  /** Merges the cluster before the incident, after it, and now. */
+  /**
+   * Computes the writes that revert the selected changes, from the cluster's states before the
+   * incident, after it, and now.
+   */
   public static Merge of(ThreeStates states, UndoSelection selection) {
     Merge mounts = new MountMerge(states, selection).run();
-    // Quotas and aliases belong to mounts, so they must know which ones are recovered.
+    // A quota or alias can only be reverted if its mount exists afterwards, so collect the mounts
+    // that are recovered.
     Set<String> returning =
         mounts.wanted().stream()
             .filter(Revert.WholeMount.class::isInstance)
@@ -63,9 +67,9 @@ public record Merge(List<Revert> wanted, List<Leftover> leftovers) {
   }
 
   /**
-   * Turns an edit conflict into a note if the secret's changes between the snapshots were all
-   * outside the requested time window, and so not part of the incident. A deleted secret remains a
-   * conflict.
+   * Downgrades a KV secret's "edited later" conflict to an informational note, if the secret's
+   * writes between the two snapshots were all outside the time window that the user gave. Those
+   * writes aren't part of the incident. A deleted secret remains a conflict.
    */
   public Merge omittingEditsOutside(ThreeStates states, Map<FullPath, WriteTimes> writeTimes) {
     return new Merge(
@@ -124,7 +128,10 @@ public record Merge(List<Revert> wanted, List<Leftover> leftovers) {
     return fields.stream().map(Fields::apiName).toList();
   }
 
-  /** Adds a leftover, if there are any details. */
+  /**
+   * Returns this merge with one more unreverted change and its reason. If the details are empty, it
+   * returns this merge unchanged.
+   */
   Merge noting(ItemRef item, MergeSkipReason reason, List<String> details) {
     return details.isEmpty() ? this : plus(List.of(new Leftover(item, reason, details)));
   }
@@ -133,7 +140,7 @@ public record Merge(List<Revert> wanted, List<Leftover> leftovers) {
     return new Merge(wanted, Stream.concat(leftovers.stream(), others.stream()).toList());
   }
 
-  /** Returns whether nothing is left to write, and nothing has failed. */
+  /** Returns whether nothing is left to write, and no unreverted change counts as a failure. */
   public boolean isDone() {
     return wanted.isEmpty() && leftovers.stream().noneMatch(Leftover::isFailure);
   }

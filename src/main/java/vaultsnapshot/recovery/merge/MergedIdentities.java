@@ -9,23 +9,31 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 
 /**
- * What becomes of the entities and groups of a namespace.
+ * The result of merging the entities and groups of a namespace.
  *
- * @param afterwards all of them, after the writes of the merge
- * @param copies maps the ID of each deleted original to the ID of its recreated copy
- * @param replacedBy for each one that is removed, the ID of the original that replaces it
+ * @param afterwards all entities and groups as they will be after the merge's writes
+ * @param copies maps the ID of each deleted entity or group to the ID of the recreated copy that is
+ *     accepted in its place
+ * @param replacedBy maps the ID of each entity or group that the merge removes to the ID of the
+ *     original that replaces it
  */
 public record MergedIdentities(
     Merge merge,
     IdentityStore afterwards,
     Map<String, String> copies,
     Map<String, String> replacedBy) {
-  /** Returns the ID of the original's recreated copy if it has one, and otherwise its own ID. */
+  /**
+   * Returns the ID under which an entity or group from the snapshot is merged: that of its
+   * recreated copy if it has one, and otherwise its own.
+   */
   public String idOf(Identity original) {
     return copies.getOrDefault(original.id(), original.id());
   }
 
-  /** Returns an original or its copy as it will be. */
+  /**
+   * Returns an entity or group from the snapshot, or its recreated copy, as it will be after the
+   * merge. The result is empty if neither will exist.
+   */
   public Optional<Identity> resultOf(Identity original) {
     return afterwards.get(idOf(original));
   }
@@ -35,8 +43,8 @@ public record MergedIdentities(
   }
 
   /**
-   * Returns the writes by the IDs of their items. A removal is listed under the original that
-   * replaces the removed item.
+   * Returns the writes, grouped by entity or group ID. The removal of an entity or group is listed
+   * under the ID of the original that replaces it.
    */
   public Map<String, List<Revert.EntityOrGroup>> writesByOriginal() {
     return writes().stream()

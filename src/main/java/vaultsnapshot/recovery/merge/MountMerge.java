@@ -10,12 +10,15 @@ import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
-/** Merges which mounts exist, and where. Each is known by its UUID. */
+/**
+ * Decides which deleted mounts are recovered, and which moved mounts go back to their old paths.
+ * Mounts are matched by UUID.
+ */
 public final class MountMerge {
   private final ThreeStates states;
   private final UndoSelection selection;
 
-  /** The mounts that get their old paths, by their UUIDs. */
+  /** The planned moves of mounts back to their old paths, by mount UUID. */
   private final Map<String, Revert.Move> moves = new TreeMap<>();
 
   MountMerge(ThreeStates states, UndoSelection selection) {
@@ -24,8 +27,9 @@ public final class MountMerge {
   }
 
   /**
-   * Returns the mount at the temporary path that it uses while another mount occupies its own. If a
-   * run is interrupted and leaves it there, the next run finishes the move.
+   * Returns the mount with the temporary path {@code PATH-undo/}, at which it is recovered while
+   * another mount still occupies its original path. If an interrupted run leaves the mount there,
+   * the next run finishes the move.
    */
   public static NamespacedMount waiting(NamespacedMount original) {
     return original.at(original.entry().path().replaceFirst("/$", "-undo/"));
@@ -52,7 +56,10 @@ public final class MountMerge {
     return Merge.join(parts.stream());
   }
 
-  /** Selecting an item also selects its mount if that was deleted, but not if it was only moved. */
+  /**
+   * Returns whether the user's selection includes a mount. Selecting an item also selects its mount
+   * if the incident deleted that mount, but not if it only moved it.
+   */
   private boolean wantsAnyOf(MountState old) {
     ItemRef item = refOf(old);
     return selection.wants(item)
@@ -89,7 +96,10 @@ public final class MountMerge {
     return Merge.NOTHING;
   }
 
-  /** A mount that can't move keeps its path, and may block the next one. */
+  /**
+   * Gives up each move whose target path is taken, and returns those conflicts. This repeats,
+   * because a mount that can't move keeps its current path, which may block another move.
+   */
   private Merge dropBlockedMoves() {
     for (Revert.Move move : moves.values()) {
       Optional<FullPath> blocker = findBlocker(move.original(), Optional.empty());
@@ -129,8 +139,9 @@ public final class MountMerge {
   }
 
   /**
-   * Returns whether the original may take the path of the mount that replaced it. A replacement
-   * from the incident may have newer data, because the plan only moves it aside.
+   * Returns whether a deleted mount may take its path back from the mount that is there now. It may
+   * if that mount is new and empty, or if the incident enabled it. In the second case, newer data
+   * isn't lost, because the plan only moves that mount aside.
    */
   private boolean givesWay(MountState successor) {
     return successor.isNewAndEmpty()
@@ -141,7 +152,10 @@ public final class MountMerge {
             .isPresent();
   }
 
-  /** Returns the path of a remaining mount or namespace that conflicts with the original's path. */
+  /**
+   * Returns the path of a mount or namespace that will stay where it is, and that conflicts with
+   * the original mount's path.
+   */
   private Optional<FullPath> findBlocker(NamespacedMount original, Optional<MountState> successor) {
     Stream<FullPath> mounts =
         mountsNear(original.path())

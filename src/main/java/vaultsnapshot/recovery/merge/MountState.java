@@ -4,11 +4,11 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
 /**
- * A mount in one state of the cluster.
+ * A mount in one state of the cluster: before the incident, after it, or now.
  *
  * @param folder the mount's storage prefix
- * @param isNewAndEmpty whether it was enabled after the first snapshot, and nobody has stored
- *     anything in it
+ * @param isNewAndEmpty whether the mount was enabled after the snapshot from before the incident,
+ *     and contains no data
  */
 public record MountState(NamespacedMount mount, String folder, boolean isNewAndEmpty) {
   public String uuid() {

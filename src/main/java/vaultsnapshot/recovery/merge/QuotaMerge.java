@@ -16,11 +16,14 @@ import vaultsnapshot.recovery.snapshot.items.Quotas;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /**
- * Merges rate limit quotas. One that limits a mount stores that mount's path, but it belongs to the
- * mount itself: it moves with it, and is deleted with it.
+ * Merges rate limit quotas. A quota for a mount stores that mount's path, but belongs to the mount
+ * itself: Vault moves and deletes the quota along with the mount.
  */
 final class QuotaMerge {
-  /** For comparisons, this field holds the UUID of the quota's mount instead of its path. */
+  /**
+   * The name of a synthetic field that holds the UUID of the quota's mount. It replaces the stored
+   * mount path in comparisons, so that moving the mount doesn't count as editing the quota.
+   */
   private static final String ENGINE = "path";
 
   private static final List<String> PATH = List.of("namespace_path", "mount_path");
@@ -30,7 +33,9 @@ final class QuotaMerge {
   private final Set<String> returning;
 
   /**
-   * @param returning the UUIDs of the mounts that are recovered
+   * Creates the merge of all rate limit quotas.
+   *
+   * @param returning the UUIDs of the deleted mounts that this run recovers
    */
   QuotaMerge(ThreeStates states, UndoSelection selection, Set<String> returning) {
     this.states = states;
@@ -56,7 +61,9 @@ final class QuotaMerge {
       return Merge.NOTHING;
     }
     if (mount.isPresent() && !existsAfterwards(mount.get().uuid())) {
-      // If the incident pointed the quota at another mount, it keeps limiting that mount.
+      // The quota's old mount is gone. That is a conflict if the mount was disabled after the
+      // incident and the quota still exists, because the quota then keeps limiting whatever the
+      // incident pointed it at.
       boolean limitsAnother = now.isPresent() && states.to.mount(mount.get().uuid()).isPresent();
       return Merge.leaving(
           item,
@@ -66,7 +73,9 @@ final class QuotaMerge {
     Optional<StoredItem> current = states.now.item(old.id());
     Optional<NamespacedMount> limited = mount.map(MountState::mount);
     if (now.isEmpty()) {
-      // Disabling a mount's successor to make room for the original deletes its quotas too.
+      // Disabling a mount also deletes its quotas, as when a replacement mount must make room for
+      // the original. So a missing quota doesn't count as deleted on purpose if the mount that it
+      // applied to after the incident is gone.
       boolean wasDeletedLater =
           to.filter(after -> Json.text(after, ENGINE).map(this::existsAfterwards).orElse(true))
               .isPresent();
@@ -82,7 +91,10 @@ final class QuotaMerge {
     return Merge.ofFields(item, result, () -> new Revert.Quota(item, current, old, limited));
   }
 
-  /** Selecting a deleted mount also selects its quotas. */
+  /**
+   * Returns whether the user's selection includes a quota. Selecting a deleted mount, or an item in
+   * it, also selects the mount's quotas.
+   */
   private boolean isChosen(ItemRef item, Optional<MountState> mount) {
     boolean isImplied =
         mount.isPresent()
@@ -105,10 +117,12 @@ final class QuotaMerge {
     if (mount.isPresent()) {
       PATH.forEach(fields::remove);
       fields.addProperty(ENGINE, mount.get().uuid());
-      // The flag means nothing in a mount's quota, and depends on how the quota was written.
+      // Ignore "inheritable": it has no effect on a mount's quota, and its stored value depends on
+      // how the quota was written.
       fields.remove("inheritable");
     }
-    // A move stores this default as an empty text.
+    // Ignore the default group_by=ip, because Vault stores it as an empty string when it moves the
+    // quota's mount.
     fields.asMap().remove("group_by", new JsonPrimitive("ip"));
     return fields;
   }
@@ -120,7 +134,7 @@ final class QuotaMerge {
   private Optional<MountState> mountOf(StoredItem quota, ClusterState state, StoredItem old) {
     Optional<MountState> oldMount = mountAt(old, states.from);
     if (oldMount.isEmpty() && pathOf(quota).equals(pathOf(old))) {
-      return Optional.empty(); // It limits no mount, or its path was already outdated.
+      return Optional.empty(); // The quota has no mount, or had an outdated path all along.
     }
     if (state.quotaPaths().containsKey(quota.path())) {
       return liveMountOf(quota);

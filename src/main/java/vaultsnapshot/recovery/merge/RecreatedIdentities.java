@@ -22,10 +22,10 @@ final class RecreatedIdentities {
   private RecreatedIdentities() {}
 
   /**
-   * Returns the IDs of the copies by those of their originals.
+   * Maps the ID of each deleted entity or group that has an exact copy to the ID of that copy.
    *
-   * @param hasMethod whether an alias's auth method still exists. Without it, no copy can have that
-   *     alias
+   * @param hasMethod tests whether an alias's auth method still exists. Other aliases are ignored
+   *     in the comparison, because no copy can have them
    */
   static Map<String, String> find(
       IdentityStore from, IdentityStore now, IdentityScope scope, Predicate<Alias> hasMethod) {
@@ -57,8 +57,8 @@ final class RecreatedIdentities {
   }
 
   /**
-   * Drops the candidates that have a membership that their original lacked. Repeats, because
-   * dropping one can disqualify those linked to it.
+   * Drops each candidate copy that has a membership which its original lacked. This repeats,
+   * because dropping a candidate can disqualify others that share a membership with it.
    */
   private static void dropThoseWithOtherLinks(
       Map<String, String> originals, Set<Membership> from, Set<Membership> now) {

@@ -11,8 +11,9 @@ import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /**
- * One write that the merge wants. Each has the state that it expects, and isn't made if the cluster
- * has another one by then. An empty state means that the item doesn't exist.
+ * One write that the merge has decided on. A write holds the state that it expects the item to
+ * have, and isn't made if the item has changed by then. An empty expected or wanted state means
+ * that the item doesn't exist.
  */
 public sealed interface Revert {
   ItemRef item();
@@ -32,22 +33,24 @@ public sealed interface Revert {
   }
 
   /**
-   * A mount is recovered with its records.
+   * Recovers a deleted mount with its storage records.
    *
-   * @param successor the mount that was enabled at its path since, and must make room
-   * @param waitsForMove whether its path is free only after another mount has moved back
+   * @param successor the mount that has since been enabled at the same path and must make room, if
+   *     any
+   * @param waitsForMove whether the original path is free only after another mount has moved back
+   *     to its own old path
    */
   record WholeMount(
       ItemRef item, NamespacedMount original, Optional<MountState> successor, boolean waitsForMove)
       implements Revert {}
 
-  /** A mount gets its old path. */
+  /** Moves a mount back to the path that it had before the incident. */
   record Move(ItemRef item, NamespacedMount expected, NamespacedMount original) implements Revert {}
 
   /**
-   * The settings of a mount, of KV v2 or of autopilot.
+   * Reverts a mount's tune settings, a KV v2 engine's configuration, or the autopilot settings.
    *
-   * @param mount as it is now. For autopilot, it is {@code sys/}
+   * @param mount the mount in the running cluster, which is {@code sys/} for autopilot
    */
   record Settings(
       ItemRef item, RecordType type, NamespacedMount mount, JsonObject expected, JsonObject wanted)
@@ -60,9 +63,10 @@ public sealed interface Revert {
   }
 
   /**
-   * A rate limit quota.
+   * Reverts or recreates a rate limit quota.
    *
-   * @param limited the mount to which it applies, if it has one
+   * @param limited the mount that the quota applied to before the incident, or empty if it wasn't
+   *     limited to a mount
    */
   record Quota(
       ItemRef item,
@@ -72,12 +76,14 @@ public sealed interface Revert {
       implements Revert {}
 
   /**
-   * A role, user, key, policy or the like.
+   * Reverts or recreates a role, user, key, policy or the like.
    *
-   * @param mount as it is now
-   * @param expected the item itself, or the newer item that it replaces
-   * @param wanted nothing for settings that get their defaults
-   * @param oldCredentials whether it gets the passwords and keys of {@code wanted}
+   * @param mount the item's mount in the running cluster
+   * @param expected what the running cluster has now: the item itself, or a newer item that it
+   *     replaces
+   * @param wanted the item to write, or empty if settings are reset to their defaults
+   * @param oldCredentials whether the item gets the passwords and keys of {@code wanted}, instead
+   *     of keeping its current ones
    */
   record Item(
       ItemRef item,
@@ -92,10 +98,11 @@ public sealed interface Revert {
   }
 
   /**
-   * A KV secret.
+   * Reverts or recreates a KV secret.
    *
-   * @param mount as it is now
-   * @param getsOldValue whether it gets the value of {@code old}, and not only settings
+   * @param mount the secret's engine in the running cluster
+   * @param getsOldValue whether the write restores the secret's value from before the incident, and
+   *     not only its metadata settings
    */
   record KvSecret(
       ItemRef item,
@@ -119,9 +126,10 @@ public sealed interface Revert {
   }
 
   /**
-   * An entity or group. One that is removed has the path of the original that replaces it.
+   * Reverts, recreates or removes an entity or group. A removal is listed under the path of the
+   * original that replaces the removed entity or group.
    *
-   * @param oldMfaSecrets whether it gets the MFA secrets that it had before the incident
+   * @param oldMfaSecrets whether the entity gets the MFA secrets that it had before the incident
    */
   record EntityOrGroup(
       ItemRef item,
@@ -130,22 +138,31 @@ public sealed interface Revert {
       Optional<Identity> wanted,
       boolean oldMfaSecrets)
       implements Revert {
-    /** Returns this write as a change, under the path that the user would type. */
+    /**
+     * Converts this write to a change of the identity store, labeled with the path that the user
+     * sees.
+     */
     public IdentityChange asChange(String shownPath) {
       return new IdentityChange(shownPath, mount.folder(), item.id(), expected, wanted);
     }
   }
 
-  /** A request that reverts what the incident has done beyond an item's own records. */
+  /**
+   * An API request that reverts a side effect of the incident, such as a missing CRL or a scheduled
+   * deletion. Reverting the item's own data doesn't fix such effects.
+   */
   sealed interface FollowUp extends Revert {
-    /** Returns the item's mount as it is now. */
+    /** Returns the item's mount in the running cluster. */
     NamespacedMount mount();
   }
 
-  /** The last step of recovering an item, which an interrupted run can have missed. */
+  /** The last step of recovering an item, which an earlier, interrupted run may have missed. */
   sealed interface Repair extends FollowUp {}
 
-  /** The held accounts of a recovered LDAP library are checked in. */
+  /**
+   * Checks in the service accounts of a recovered LDAP library, which rotates their passwords. The
+   * recovery leaves them checked out until then.
+   */
   record CheckIn(ItemRef item, NamespacedMount mount, String library) implements Repair {}
 
   /** Rebuilds the CRL of a recovered CA. */
@@ -155,10 +172,10 @@ public sealed interface Revert {
   record NewPassword(ItemRef item, NamespacedMount mount, String role) implements Repair {}
 
   /**
-   * Clears the scheduled deletion of KV versions that got one from the incident's {@code
-   * delete_version_after}.
+   * Cancels the deletion of KV versions that the incident's {@code delete_version_after} has
+   * scheduled.
    *
-   * @param ends the deletion times by version number
+   * @param ends the scheduled deletion times, by version number
    */
   record KeptVersions(ItemRef item, NamespacedMount mount, String secret, Map<Long, Instant> ends)
       implements FollowUp {}

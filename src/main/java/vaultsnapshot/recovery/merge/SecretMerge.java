@@ -8,8 +8,8 @@ import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
 /**
- * Merges KV secrets. A secret is known by its engine and its name. Its value is one field, and the
- * numbers of its versions don't count.
+ * Merges KV secrets. Secrets are matched by their engine and name. A secret's whole value is merged
+ * as a single field, and its version numbers aren't compared.
  */
 final class SecretMerge {
   private final ThreeStates states;
@@ -36,7 +36,8 @@ final class SecretMerge {
       return Merge.NOTHING;
     }
     if (old.hash().isEmpty() && old.version() > 0 && to.isEmpty()) {
-      // People delete secrets on purpose too.
+      // The secret was already soft-deleted before the incident. That may have been intended, so it
+      // isn't recovered.
       return states.hasComeBack(engine)
           ? Merge.NOTHING
           : Merge.leaving(item, MergeSkipReason.ALREADY_DELETED);
@@ -58,8 +59,8 @@ final class SecretMerge {
   }
 
   /**
-   * Merges a deleted secret. Someone may have already rewritten its old value manually, but without
-   * its metadata.
+   * Merges a secret that the incident has deleted. If somebody has since written its old value
+   * again, only its metadata may be left to revert.
    */
   private static Merge revertDeletion(
       ItemRef item, NamespacedMount engine, SecretState old, Optional<SecretState> now) {
@@ -102,8 +103,8 @@ final class SecretMerge {
   }
 
   /**
-   * Returns whether the incident gave the secret a deletion time. Vault sets that when a version is
-   * written, so reverting it takes a new version.
+   * Returns whether the incident scheduled the deletion of the secret's current version. Vault sets
+   * the deletion time when a version is written, so the merge reverts it by writing a new version.
    */
   private static boolean gotAnEnd(SecretState old, SecretState to) {
     return old.hash().isPresent() && !old.hasEnd() && to.hash().isPresent() && to.hasEnd();

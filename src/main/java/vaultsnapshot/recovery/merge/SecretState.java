@@ -13,13 +13,16 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
 /**
- * A KV secret, with only hashes of its value, because all values together may not fit into memory.
+ * A KV secret in one state of the cluster. It holds only hashes of the secret's value, because the
+ * values of all secrets may not fit into memory.
  *
  * @param engine the UUID of the secret's engine
  * @param name the secret's path below the engine
- * @param hash empty if the newest version is deleted
+ * @param hash the hash of the newest version's value, or empty if that version is deleted or there
+ *     is none
  * @param entryHashes a hash for each key in the value, only used to show which keys differ
- * @param settings as the API has them; empty for KV v1
+ * @param settings the secret's metadata settings, such as its version limit, in the API's format;
+ *     empty for KV v1
  * @param version the number of the newest version; 0 for KV v1
  * @param writtenAt when the newest version was written; empty without a version
  * @param hasEnd whether the newest version has a deletion time, past or scheduled
@@ -38,14 +41,20 @@ public record SecretState(
     List<String> destroyed,
     int versionCount) {
 
-  /** Stands for the hash of a value that wasn't read, because no other state has the secret. */
+  /**
+   * The placeholder for the hash of a value that wasn't read, because there is no other value to
+   * compare it with.
+   */
   public static final Optional<String> UNREAD = Optional.of("unread");
 
-  /** How the settings and the value of a secret are compared. */
+  /** The rules for comparing the settings and the value of a secret. */
   public static final Fields FIELDS =
       Fields.ofApi().withDefaults(Json.of("delete_version_after", "0s"));
 
-  /** Returns the same hash for a stored value and for the server's answer with it. */
+  /**
+   * Returns the SHA-256 hash of a secret's value. It hashes the compact JSON form, so that a value
+   * from storage and the same value in an API response get the same hash.
+   */
   public static String hashOf(JsonElement value) {
     return Sha256.hex(value.toString().getBytes(UTF_8));
   }
@@ -74,7 +83,7 @@ public record SecretState(
     return fields;
   }
 
-  /** Leaves out the cluster's data. */
+  /** Returns only the name, to keep the hashes and metadata out of logs and error messages. */
   @Override
   public String toString() {
     return name;

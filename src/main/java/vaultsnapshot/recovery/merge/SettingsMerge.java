@@ -18,8 +18,9 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 import vaultsnapshot.recovery.snapshot.items.Upgrades;
 
 /**
- * Merges the settings of mounts, of KV v2 and of autopilot. It also reports the records that can't
- * be reverted, such as audit devices, for as long as they differ.
+ * Merges mounts' tune settings, KV v2 engines' configurations, and the autopilot settings. It also
+ * reports changes that can't be reverted, such as those to audit devices, for as long as the
+ * running cluster differs from the old snapshot.
  */
 final class SettingsMerge {
   private static final String KV_VERSION = "options.version";
@@ -62,7 +63,8 @@ final class SettingsMerge {
       return Merge.leaving(item, MergeSkipReason.ENGINE_DISABLED, old.path().text());
     }
     JsonObject now = tuningOf(current.get());
-    // A KV mount can't be downgraded, and an upgrade mustn't block reverting its other settings.
+    // Leave the KV version out of the merge. A KV mount can't be downgraded, and an upgrade mustn't
+    // block reverting the mount's other settings.
     Fields.copy(List.of(KV_VERSION), now, from);
     Fields.copy(List.of(KV_VERSION), now, to);
     Merge merge = mergeFields(item, ItemTable.TUNING, current.get(), from, to, now);

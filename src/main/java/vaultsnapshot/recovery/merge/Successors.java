@@ -6,17 +6,23 @@ import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /**
- * Finds the items that have taken the place of old ones. If an item is stored by its ID, as a CA
- * is, recreating it makes another record, which only its name or its key ties to the old one.
+ * Finds the items that have replaced deleted ones. If Vault stores an item by its ID, as it does a
+ * PKI issuer, recreating the item makes a new storage record. Only the name, or the certificate or
+ * key material, then ties it to the old item.
  */
 public final class Successors {
   private final Map<String, StoredItem> old;
   private final Map<String, StoredItem> later;
 
-  /** The later items that are stored by their IDs, by their names and by their keys. */
+  /**
+   * An index of the later items that Vault stores by ID. Each is listed under its name, and under
+   * its certificate or key material.
+   */
   private final Map<String, StoredItem> holders = new HashMap<>();
 
-  /** Takes the old and the later items by ID. */
+  /**
+   * Creates a lookup between two states of the cluster, each given as a map from item ID to item.
+   */
   public Successors(Map<String, StoredItem> old, Map<String, StoredItem> later) {
     this.old = old;
     this.later = later;
@@ -28,7 +34,10 @@ public final class Successors {
     }
   }
 
-  /** Returns the item itself, or a new one with its key or its name. */
+  /**
+   * Returns what the later state has in place of an old item: the item itself, or else a new item
+   * with the same certificate or key material, or else a new item with the same name.
+   */
   public Optional<StoredItem> inPlaceOf(StoredItem item) {
     StoredItem itself = later.get(item.id());
     if (itself != null) {
@@ -41,7 +50,10 @@ public final class Successors {
     return namesakeOf(item).filter(this::isNew);
   }
 
-  /** Returns a different item with the same name in the later state. */
+  /**
+   * Returns a different item that has this item's name in the later of the two states being
+   * compared.
+   */
   public Optional<StoredItem> namesakeOf(StoredItem item) {
     StoredItem holder = holders.get(item.main().orElseThrow().nameKey());
     if (holder == null || holder.id().equals(item.id())) {

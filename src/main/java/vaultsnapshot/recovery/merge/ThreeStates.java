@@ -26,7 +26,10 @@ public final class ThreeStates {
     return Optional.ofNullable(oldByFolder.get(folder));
   }
 
-  /** Returns whether the incident deleted a mount, which exists again. */
+  /**
+   * Returns whether the incident deleted a mount, and the running cluster has that same mount
+   * again, for example from an earlier run.
+   */
   boolean hasComeBack(MountState old) {
     return to.mount(old.uuid()).isEmpty() && now.mount(old.uuid()).isPresent();
   }
@@ -37,7 +40,11 @@ public final class ThreeStates {
         : selection.wants(item);
   }
 
-  /** Merges an item in a mount, or reports that its mount or namespace is no longer available. */
+  /**
+   * Runs the merge of an item, passing it the item's mount in the running cluster. If that mount or
+   * its namespace is no longer available, it reports that instead, unless the item is recovered
+   * with its mount.
+   */
   Merge inMount(MountState old, ItemRef item, Function<NamespacedMount, Merge> merge) {
     Optional<MountState> current = now.mount(old.uuid());
     if (current.isPresent() && current.get().folder().equals(old.folder())) {

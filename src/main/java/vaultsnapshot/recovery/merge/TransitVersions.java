@@ -5,21 +5,22 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
-/** Which versions of a transit key exist, and which ones its settings allow. */
+/** Works out which versions of a transit key exist, and which of them its settings allow. */
 final class TransitVersions {
   private static final String OLDEST_USABLE = "min_decryption_version";
 
   private TransitVersions() {}
 
-  /** Returns the first version that wasn't trimmed. */
+  /** Returns the key's oldest version that hasn't been trimmed. */
   static long oldestStored(StoredItem key) {
     return number(key, "min_available_version");
   }
 
   /**
-   * Returns whether versions are gone that the incident has trimmed or switched off.
+   * Returns whether the key has permanently lost versions that the incident trimmed, or that it
+   * disabled by raising {@code min_decryption_version}.
    *
-   * @param oldestNow the first version that the key still has
+   * @param oldestNow the oldest version that the key still has in the running cluster
    */
   static boolean hasLostAny(StoredItem from, StoredItem to, long oldestNow) {
     return Math.min(oldestStored(to), oldestNow) > oldestStored(from)
@@ -27,8 +28,8 @@ final class TransitVersions {
   }
 
   /**
-   * Returns whether the key was rotated manually. With {@code auto_rotate_period} set, all
-   * rotations count as routine.
+   * Returns whether the key was rotated manually between two states. If it had an
+   * {@code auto_rotate_period}, all rotations count as automatic.
    */
   static boolean wasRotatedByHand(StoredItem from, StoredItem to) {
     return !Fields.isSet(from.fields().get("auto_rotate_period"))
@@ -42,7 +43,8 @@ final class TransitVersions {
   static StoredItem usableFrom(long oldest, StoredItem key) {
     JsonObject fields = key.fields().deepCopy();
     fields.addProperty(OLDEST_USABLE, Math.max(oldest, number(key, OLDEST_USABLE)));
-    // The server trims only a key with this setting, and refuses to unset it afterwards.
+    // Raise min_encryption_version too. The server trims a key only if this is set, and refuses to
+    // unset it afterwards.
     fields.addProperty(
         "min_encryption_version", Math.max(oldest, number(key, "min_encryption_version")));
     return key.withFields(fields);

@@ -9,14 +9,16 @@ import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Which changes the user wants to revert. Without a slash at its end, a path means the item and the
- * folder with that name. With one, it means only the folder.
+ * The changes that the user wants to revert. A path without a trailing slash selects both the item
+ * with that name and everything under it. A path with a trailing slash selects only what is under
+ * it.
  *
- * @param namespace the one in which the user types paths. Nothing outside it is chosen
+ * @param namespace the namespace that the user's paths are relative to. Nothing outside it is
+ *     selected
  * @param paths the values of {@code --path}
- * @param lines the paths of single lines of {@code diff}. Without these and {@code paths}, all
- *     changes are chosen
- * @param oldCredentials the items whose passwords and keys are reverted too
+ * @param lines the exact paths of single changes, as the {@code diff} command lists them. If these
+ *     and {@code paths} are both empty, all changes are selected
+ * @param oldCredentials the paths of the items whose passwords and keys are reverted too
  * @param refused the IDs of items that the plan can't write. The merge skips them
  */
 public record UndoSelection(
@@ -42,7 +44,10 @@ public record UndoSelection(
         namespace, paths, lines, excluded, oldCredentials, refused, exactPaths);
   }
 
-  /** Returns the same selection without some items. */
+  /**
+   * Returns this selection with further items marked as impossible to write, so that the merge
+   * skips them.
+   */
   public UndoSelection refusing(Set<String> ids) {
     Set<String> all = new HashSet<>(refused);
     all.addAll(ids);
@@ -58,20 +63,26 @@ public record UndoSelection(
   }
 
   /**
-   * Like {@link #wants}, for an item in a mount that the incident deleted. {@code diff} shows such
-   * a mount as one line, which selects all its items.
+   * Returns whether an item in a mount that the incident deleted is selected, either directly or
+   * through the mount. The {@code diff} command lists such a mount as a single change, which stands
+   * for all its items.
    */
   public boolean wantsWith(FullPath mount, ItemRef item) {
     return wants(item) || (lines.contains(mount) && !excludes(item));
   }
 
-  /** Returns whether an item must stay unchanged, even if another write implies changing it. */
+  /**
+   * Returns whether an item itself must not be written, even if another write implies changing it.
+   * This applies if the user has excluded it, the plan can't write it, or the saved plan being
+   * applied doesn't list it.
+   */
   public boolean excludes(ItemRef item) {
     return forbids(item) || withheld.contains(item.path());
   }
 
   /**
-   * Returns whether an item must stay as it is, including its memberships and scheduled deletions.
+   * Returns whether the user has excluded an item, or the plan can't write it. Nothing that
+   * involves the item may then change, including its memberships and scheduled deletions.
    */
   public boolean forbids(ItemRef item) {
     return refused.contains(item.id())
@@ -88,7 +99,9 @@ public record UndoSelection(
     return matches(oldCredentials, item);
   }
 
-  /** Returns whether the user has asked for something inside a mount. */
+  /**
+   * Returns whether the user has selected a path inside this mount, as opposed to the mount itself.
+   */
   public boolean wantsPartOf(FullPath mount) {
     return Stream.concat(paths.stream(), lines.stream()).anyMatch(path -> isInside(mount, path));
   }

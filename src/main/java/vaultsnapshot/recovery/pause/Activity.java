@@ -13,13 +13,15 @@ import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
 /**
- * The cluster's activity between a pause's snapshot and the last check before the restore, which
- * reverts all of it. The paths in it are user-defined text.
+ * What the cluster did between the snapshot that a pause takes and the last check before the
+ * restore. The restore reverts all of it. The paths in the descriptions are user-defined text.
  *
- * @param unknownWrites the writes that only the Raft index shows. They can be expiries
- * @param writes what may have written, each with its mount
- * @param requests the requests that were still running
- * @param revoking the engines whose leases have expired. Vault revokes those again
+ * @param unknownWrites the number of writes that only the Raft index shows. They may be harmless
+ *     lease expiries
+ * @param writes descriptions of the operations that may have written data, each with its path
+ * @param requests the client requests that were still running
+ * @param revoking the paths of the engines in which leases have expired. That is harmless, because
+ *     Vault revokes those leases again after the restore
  */
 public record Activity(
     long unknownWrites, List<String> writes, List<String> requests, List<String> revoking) {
@@ -37,10 +39,11 @@ public record Activity(
   }
 
   /**
-   * Reads the counters. They also show requests that write nothing, such as a failed login.
+   * Derives the activity from the request counters of {@code sys/metrics}. These also count
+   * requests that write nothing, such as a failed login.
    *
-   * @param counts the counts without this command's own requests
-   * @param rotations the static roles that were due
+   * @param counts the counters by metric name, without this command's own requests
+   * @param rotations the paths of the static roles whose password rotation was due
    */
   static Activity ofCounters(
       Map<String, Long> counts,
@@ -69,7 +72,8 @@ public record Activity(
     });
     List<String> writes = new ArrayList<>();
     written.forEach((path, count) -> writes.add(describe(path, count, "request")));
-    // A read issues dynamic credentials, and these counters don't name its engine.
+    // The counter of new leases doesn't say which engine issued them. Dynamic credentials are
+    // issued by read requests, so name the engines that had reads.
     String issuers = issuing.isEmpty() ? "sys/leases/" : String.join(" or ", issuing);
     addIfCounted(writes, issuers, counts.getOrDefault("expire.register", 0L), "new lease");
     addIfCounted(writes, "auth/token/", counts.getOrDefault("token.create", 0L), "new token");
@@ -83,12 +87,18 @@ public record Activity(
     return new Activity(0, writes, requests, List.copyOf(revoking));
   }
 
-  /** Derives the activity from the Raft index, for a cluster whose counters can't be used. */
+  /**
+   * Derives the activity from the number of writes that the Raft index shows. Unlike the counters
+   * of {@code sys/metrics}, the index can't tell a client's write from a lease expiry.
+   */
   static Activity ofIndex(long writes, List<String> rotations, List<String> requests) {
     return new Activity(writes, writes == 0 ? List.of() : describe(rotations), requests, List.of());
   }
 
-  /** A metric has dashes for the slashes of a path, so several engines can share one. */
+  /**
+   * Returns whether the mount path in a metric's name matches this mount. Metric names have dashes
+   * instead of slashes, so several mounts can match the same name.
+   */
   private static boolean has(NamespacedMount mount, String metric) {
     return mount.pathText().replace('/', '-').replace(' ', '_').equals(metric);
   }

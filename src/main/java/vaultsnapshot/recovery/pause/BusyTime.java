@@ -12,8 +12,8 @@ import java.util.stream.Stream;
  */
 record BusyTime(Instant from, Instant to) {
   /**
-   * Returns the first start time between {@code earliest} and {@code latest} of a long enough gap
-   * between the busy periods.
+   * Returns the start of the first gap between the busy periods that is at least {@code length}
+   * long, or empty if no such gap starts between {@code earliest} and {@code latest}.
    */
   static Optional<Instant> firstGap(
       Stream<BusyTime> busyTimes, Duration length, Instant earliest, Instant latest) {

@@ -11,7 +11,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 
-/** How a run reaches the cluster, and gets fresh snapshots of it. */
+/** Logs in to the running cluster, and takes and decrypts fresh snapshots of it. */
 public interface ClusterConnection {
   /** Returns a session with the node that is active now. */
   VaultSession logIn() throws IOException, InterruptedException;

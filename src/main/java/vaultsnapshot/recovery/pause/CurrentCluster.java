@@ -12,10 +12,11 @@ import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /**
- * The running cluster with a fresh snapshot of it. Reading it changes nothing, and plans that only
- * compare through the API don't need it.
+ * The running cluster, together with a fresh snapshot of it. Creating this object changes nothing
+ * in the cluster, and plans that only compare items through the API don't need it.
  *
- * @param limits as they were before the snapshot, so that each later change is noticed
+ * @param limits the rate limit quotas, which are read before the snapshot is taken so that any
+ *     later change is noticed
  * @param downloadTime how long the cluster needed to send the snapshot
  * @param sizeBytes the size of the snapshot without compression
  */
@@ -32,7 +33,8 @@ public record CurrentCluster(
   }
 
   /**
-   * Returns the API of the node that is active at its first use, which can be long after the plan.
+   * Returns a task that finds the active node on its first use, and yields an API client for that
+   * node. The lookup is deferred because the writes can begin long after planning.
    */
   public Task<DataApi> activeNode() {
     return Task.once(
@@ -40,9 +42,10 @@ public record CurrentCluster(
   }
 
   /**
-   * Returns whether a pause that happens anyway also writes the policies and identities of this
-   * snapshot, so that all access changes at once. A policy from another server version goes through
-   * the API, which validates it, and grants must then wait for that.
+   * Returns whether a pause that is needed anyway should also write the given snapshot's policies,
+   * entities and groups, so that all access changes at once. This requires that the snapshot is
+   * from the same server version as the cluster. Otherwise policies go through the API, which
+   * validates them, and the writes that attach them must wait for that.
    */
   public boolean takesAccessInPause(OpenSnapshot older) throws IOException {
     return ServerVersion.of(older).equals(ServerVersion.of(snapshot()));

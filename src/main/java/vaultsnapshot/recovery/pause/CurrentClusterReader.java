@@ -18,7 +18,10 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 
-/** Takes a snapshot of the cluster when a plan first needs it, and keeps it until it is closed. */
+/**
+ * Takes a snapshot of the running cluster when a plan first needs one, and reuses it until this
+ * reader is closed or told to forget it.
+ */
 public final class CurrentClusterReader implements Task<CurrentCluster>, AutoCloseable {
   private final ClusterConnection connection;
   private Optional<StagedFile> file = Optional.empty();
@@ -35,7 +38,10 @@ public final class CurrentClusterReader implements Task<CurrentCluster>, AutoClo
     return read(true);
   }
 
-  /** Like {@link #run}, but the token doesn't need to be one that can pause the clients. */
+  /**
+   * Returns the running cluster with a fresh snapshot. Unlike {@link #run}, it doesn't check that
+   * the token is able to pause clients.
+   */
   public CurrentCluster readWithAnyToken() throws IOException, InterruptedException {
     return read(false);
   }
@@ -85,7 +91,7 @@ public final class CurrentClusterReader implements Task<CurrentCluster>, AutoClo
     }
   }
 
-  /** Forgets the snapshot if the cluster has written anything since. */
+  /** Discards the cluster's snapshot if the cluster has written anything since it was taken. */
   public void forgetIfOutdated() throws IOException, InterruptedException {
     VaultSession session = cluster.orElseThrow().session();
     if (session.vault().refreshRaftIndex(session.node()).raftAppliedIndex() != raftIndex) {
@@ -97,13 +103,16 @@ public final class CurrentClusterReader implements Task<CurrentCluster>, AutoClo
     return cluster.isPresent();
   }
 
-  /** Makes the next plan take another snapshot. */
+  /** Discards the cluster's snapshot, so that the next plan takes a new one. */
   public void forget() throws IOException {
     close();
     cluster = Optional.empty();
   }
 
-  /** Frees the disk for the snapshots of the pause. The decryption keys stay in memory. */
+  /**
+   * Deletes the snapshot's temporary file, to free disk space for the snapshots that the pause
+   * takes. The decryption keys stay in memory.
+   */
   public void deleteData() throws IOException {
     if (file.isPresent()) {
       file.get().close();

@@ -20,15 +20,20 @@ import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 
 /**
- * An item that Vault's API must show after a pause.
+ * An item that Vault's API must return after a pause has recovered it.
  *
- * @param owner the path of the {@link MergedItem}, or the complete path of a whole mount
- * @param apiPath with its namespace. Reading it changes nothing, and issues no credentials
- * @param wasMissing whether the cluster's snapshot didn't have its record before the pause
+ * @param owner the path under which a problem is reported: that of the {@link MergedItem}, or of
+ *     the mount if it is recovered as a whole
+ * @param apiPath the path to read, including its namespace. Reading it changes nothing, and issues
+ *     no credentials
+ * @param wasMissing whether the running cluster had no storage record for the item before the pause
  */
 public record ExpectedItem(String owner, String apiPath, boolean wasMissing) {
 
-  /** Returns the items that have an API. Of a whole mount, it returns one of each kind. */
+  /**
+   * Returns the items of a pause that an API read can verify. For a mount that is recovered as a
+   * whole, it returns one sample item of each record type.
+   */
   static List<ExpectedItem> allOf(PauseContent content, OpenSnapshot older, SnapshotMounts current)
       throws IOException {
     List<ExpectedItem> expected = new ArrayList<>();
@@ -36,7 +41,8 @@ public record ExpectedItem(String owner, String apiPath, boolean wasMissing) {
     for (MergedItem item : content.items()) {
       for (RecordChange record : item.records()) {
         RecordName name = names.of(record.key());
-        // The API shows defaults for some settings without a record, but never for a named item.
+        // Settings never count as missing, because the API can return their defaults without a
+        // storage record. It never does that for named items, such as roles.
         boolean wasMissing = record.before().isEmpty() && name.type().hasManyItems();
         record
             .after()
@@ -61,8 +67,8 @@ public record ExpectedItem(String owner, String apiPath, boolean wasMissing) {
   }
 
   /**
-   * Samples one item of each kind. A mount can have millions, but those of one kind share a storage
-   * layout.
+   * Returns the API path of one item of each record type in a mount. A mount can have millions of
+   * items, but those of one type share a storage layout, so one sample is enough.
    */
   private static List<String> oneOfEachKind(
       SnapshotMounts older, NamespacedMount mount, Set<String> leftOut) throws IOException {
@@ -95,7 +101,8 @@ public record ExpectedItem(String owner, String apiPath, boolean wasMissing) {
         name.type().form() == RecordType.Form.KV_METADATA
             ? name.mountPath() + "metadata/" + item.path().substring(name.mountPath().length())
             : item.path();
-    // A record whose format doesn't match its ItemTable row counts as unknown.
+    // Check the type again: if the record's content doesn't match the format that ItemTable
+    // expects, it is parsed as an unknown type.
     return hasApi(item.type()) ? Optional.of(path) : Optional.empty();
   }
 

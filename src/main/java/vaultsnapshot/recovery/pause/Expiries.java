@@ -17,10 +17,16 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /** When the tokens and leases of a fresh snapshot expire, unless clients renew them. */
 public final class Expiries {
-  /** Only expiries within this time are kept, rounded to whole seconds, to bound memory use. */
+  /**
+   * The period after the snapshot in which expiry times are tracked. This limit bounds memory use,
+   * as does rounding the times to whole seconds.
+   */
   private static final Duration HORIZON = Duration.ofHours(2);
 
-  /** Covers the rounding of an expiry to whole seconds, and the revocation itself. */
+  /**
+   * How long after a lease's expiry time the server may still write because of it. This covers the
+   * rounding of that time to whole seconds, and the revocation itself.
+   */
   private static final Duration REVOCATION_TIME = Duration.ofSeconds(2);
 
   private final Instant takenAt;
@@ -37,15 +43,16 @@ public final class Expiries {
     try {
       Leases.forEach(snapshot, expiries::add);
     } catch (ExplainedException unreadable) {
-      // The pause copies leases as they are, so an unreadable one is no reason to stop.
+      // An unreadable lease only makes the forecast incomplete. It needn't stop the pause, which
+      // copies lease records unchanged.
       expiries.isComplete = false;
     }
     return expiries;
   }
 
   void add(Lease lease) {
-    // A lease that expired long ago is one that Vault fails to revoke, and retries only
-    // occasionally.
+    // Ignore leases that expired well before the snapshot: Vault has failed to revoke them, and
+    // retries only occasionally.
     if (lease.endsBy(takenAt.plus(HORIZON)) && !lease.endsBy(takenAt.minus(REVOCATION_TIME))) {
       Instant second = lease.end().orElseThrow().truncatedTo(ChronoUnit.SECONDS);
       ends.add(second);
@@ -63,8 +70,8 @@ public final class Expiries {
   }
 
   /**
-   * Counts, by role, the renewable leases that would have expired if a pause had begun with the
-   * snapshot.
+   * Counts, by role, the renewable leases that expire within the given time after the snapshot.
+   * This estimates how many leases a pause of that length would keep clients from renewing.
    */
   public Map<String, Long> renewableWithin(Duration pause) {
     Map<String, Long> sum = new TreeMap<>();

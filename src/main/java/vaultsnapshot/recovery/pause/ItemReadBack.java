@@ -21,8 +21,9 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultResponse;
 
 /**
- * Reads the items of a pause back through Vault's API. A restore accepts any record, even at a
- * storage path that the server's version no longer reads, and a snapshot doesn't show that.
+ * Verifies the items that a pause has recovered, by reading them through Vault's API. A restore
+ * accepts any record, even under a storage key that this server version no longer reads, and
+ * comparing snapshots wouldn't reveal that.
  */
 public final class ItemReadBack {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
@@ -31,14 +32,18 @@ public final class ItemReadBack {
 
   private final List<ExpectedItem> items;
 
-  /** The hashes of what the API showed for items whose records were missing, by their paths. */
+  /**
+   * The hashes of the API's responses before the pause, by API path, for items that the API
+   * returned although their storage records were missing.
+   */
   private final Map<String, String> earlierAnswers = new ConcurrentHashMap<>();
 
   /**
-   * What the API has shown.
+   * The outcome of reading the items back.
    *
-   * @param problems what the server doesn't use, and what to do about it
-   * @param unread the paths that couldn't be asked, for example without a permission
+   * @param problems a message with a remedy for each item whose recovered record the server doesn't
+   *     use or can't read
+   * @param unread the API paths that couldn't be read, for example for lack of a permission
    */
   record Result(Map<ExpectedItem, String> problems, List<String> unread) {}
 
@@ -47,8 +52,9 @@ public final class ItemReadBack {
   }
 
   /**
-   * Call this method before the pause. If the API shows an item without its record, the server
-   * stores that item elsewhere, and will keep returning it.
+   * Records what the API returns for the items whose storage records are missing. Call this method
+   * before the pause. If the API returns such an item, the server stores it under another storage
+   * key, so the same response after the pause means that the recovery had no effect.
    */
   public static ItemReadBack begin(VaultSession cluster, List<ExpectedItem> items)
       throws IOException, InterruptedException {
@@ -61,7 +67,10 @@ public final class ItemReadBack {
     return readBack;
   }
 
-  /** Call this method after the restore. */
+  /**
+   * Reads all items through the API, and reports those that weren't recovered. Call this method
+   * after the restore.
+   */
   Result finish(VaultSession cluster) throws IOException, InterruptedException {
     Map<ExpectedItem, String> problems = new ConcurrentHashMap<>();
     Set<String> unread = new ConcurrentSkipListSet<>();
@@ -72,7 +81,7 @@ public final class ItemReadBack {
         (item, answer) -> {
           Optional<String> problem = findProblem(item.apiPath(), answer);
           problem.ifPresent(text -> problems.put(item, text));
-          // 405 means that the endpoint is write-only.
+          // Status 405 means that the endpoint is write-only, so the item isn't reported as unread.
           if (problem.isPresent() || Set.of(200, 204, 405).contains(answer.status())) {
             unread.remove(item.apiPath());
           }
@@ -98,7 +107,10 @@ public final class ItemReadBack {
                 .formatted(path, OTHER_PLACE));
   }
 
-  /** Keeps only a hash, because a response can contain secrets. */
+  /**
+   * Returns a hash of the response's data, or empty unless its status is 200. Only a hash is kept,
+   * because a response can contain secrets.
+   */
   private static Optional<String> hash(VaultResponse answer) {
     if (answer.status() != 200) {
       return Optional.empty();
@@ -109,7 +121,10 @@ public final class ItemReadBack {
         .map(data -> Sha256.hex(data.toString().getBytes(UTF_8)));
   }
 
-  /** Gives up after a request without an answer, because each further one could wait as long. */
+  /**
+   * Reads the items in parallel, and passes each response to the callback. It stops at the first
+   * request that gets no response, because each further request could wait just as long.
+   */
   private static void askAll(
       VaultSession cluster,
       List<ExpectedItem> items,
@@ -123,7 +138,7 @@ public final class ItemReadBack {
         }
       });
     } catch (VaultException unanswered) {
-      // The result names the rest as unread.
+      // Stop here. The result lists the remaining items as unread.
     }
   }
 }

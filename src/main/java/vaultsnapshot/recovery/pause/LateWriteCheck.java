@@ -17,14 +17,17 @@ final class LateWriteCheck implements AutoCloseable {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
 
   /**
-   * The counters miss requests that finish after their interval, so a check that ends later than
-   * this is repeated.
+   * The longest allowed time between the end of a metrics interval and the end of the check. The
+   * counters miss any request that finishes in that time, so a slower check is repeated.
    */
   private static final Duration BLIND_LIMIT = Duration.ofMillis(700);
 
   private static final int LOOKS = 3;
 
-  /** The server rotates until the restore begins, and its clock isn't known exactly. */
+  /**
+   * How far ahead a password rotation counts as due. The server keeps rotating passwords until the
+   * restore begins, and its clock isn't known exactly.
+   */
   private static final Duration ROTATION_MARGIN = Duration.ofSeconds(2);
 
   private final VaultSession cluster;
@@ -35,13 +38,16 @@ final class LateWriteCheck implements AutoCloseable {
   private final RunningRequests requests;
   private final WriteCounters counters;
 
-  /** Volatile, because the HTTP client runs the check on its own thread. */
+  /**
+   * Whether the check can use the counters of {@code sys/metrics}. Volatile, because the HTTP
+   * client runs the check on its own thread.
+   */
   private volatile boolean isCounting;
 
   /**
-   * What the check needs to know about the snapshot.
+   * What the check needs to know about the snapshot that the pause has taken.
    *
-   * @param raftIndex the last write that it certainly contains
+   * @param raftIndex the Raft index of the last write that the snapshot certainly contains
    */
   record Baseline(long raftIndex, List<Rotation> rotations) {}
 
@@ -54,26 +60,31 @@ final class LateWriteCheck implements AutoCloseable {
     this.cluster = cluster;
     this.serverTime = serverTime;
     this.guard = guard;
-    // Allow for the leader check's round trip, or every check would be too late on a slow link.
+    // Allow for the round trip that confirms the node is still the leader. Otherwise every check
+    // would exceed the limit on a slow connection.
     this.blindLimit = BLIND_LIMIT.plus(link.roundTrip());
     this.mounts = mounts;
     this.requests = new RunningRequests(cluster, serverTime);
     this.counters = new WriteCounters(cluster, serverTime);
   }
 
-  /** Waits for a new interval of the counters. Take the snapshot right afterwards. */
+  /**
+   * Waits until a new {@code sys/metrics} interval begins, and counts requests from then on. Take
+   * the snapshot right afterwards.
+   */
   void startCounting() throws InterruptedException {
     try {
       counters.start();
       isCounting = true;
     } catch (WriteCounters.UnusableException unusable) {
-      // The Raft index decides.
+      // Without the counters, the check relies on the Raft index alone.
     }
   }
 
   /**
-   * Returns at a moment when the restore can begin. It waits for the counters only if the Raft
-   * index has moved.
+   * Returns what the cluster has done since the snapshot. The call is timed so that the restore can
+   * begin as soon as it returns. It waits for the counters of {@code sys/metrics} only if the Raft
+   * index shows writes.
    */
   Activity since(Baseline snapshot) throws IOException, InterruptedException {
     Activity byIndex = byIndex(snapshot);
@@ -85,35 +96,39 @@ final class LateWriteCheck implements AutoCloseable {
         Instant counted = counters.awaitEndOfInterval();
         List<String> running = requests.working();
         if (cluster.isPinned()) {
-          // The counters and requests prove nothing if their node has become a standby since.
+          // Confirm that the node is still active. If it has become a standby, its counters and
+          // in-flight requests prove nothing.
           cluster.within(ANSWER_LIMIT).vault().refreshRaftIndex(cluster.node());
         }
         Activity activity =
             Activity.ofCounters(counters.ofOthers(), mounts, dueRotations(snapshot), running);
         if (!activity.isQuiet() || now().isBefore(counted.plus(blindLimit))) {
-          // The metrics interval dictated when this check ran, so the autopilot guard can only wait
-          // afterwards.
+          // The end of the metrics interval dictated when this check ran. So the wait that avoids
+          // Vault's autopilot deadlock can only come afterwards, and only for as long as the check
+          // stays valid.
           guard.awaitWithin(Duration.between(now(), counted.plus(blindLimit)));
           return activity;
         }
       }
     } catch (WriteCounters.UnusableException unusable) {
-      // The Raft index decides.
+      // Without the counters, fall back to the Raft index.
     }
     return byIndex(snapshot);
   }
 
   /**
-   * Lists in-flight requests before it reads the Raft index, so that the index includes the writes
-   * of all finished requests.
+   * Returns the activity that the Raft index shows. It lists the in-flight requests before it reads
+   * the index, so that the index includes the writes of all requests that aren't listed.
    */
   private Activity byIndex(Baseline snapshot) throws IOException, InterruptedException {
-    // Wait for the autopilot guard first: a write during a wait after the check would be lost.
+    // Do the wait that avoids Vault's autopilot deadlock first. If it came after the check, a write
+    // during the wait would be lost.
     guard.await();
     List<String> running = requests.working();
     long index =
         cluster.within(ANSWER_LIMIT).vault().refreshRaftIndex(cluster.node()).raftAppliedIndex();
-    // One write is the mark by which Restore notices that the snapshot was applied.
+    // Subtract this command's own write: the cubbyhole marker by which Restore detects that the
+    // snapshot was applied.
     return Activity.ofIndex(index - snapshot.raftIndex() - 1, dueRotations(snapshot), running);
   }
 

@@ -18,13 +18,18 @@ import vaultsnapshot.recovery.snapshot.items.StalePasswords;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
- * The accounts that a pause returns to LDAP libraries. Removing an account from its library deletes
- * its check-out record, and without that record every check-out fails.
+ * Handles the service accounts of the LDAP libraries that a pause recovers. Removing an account
+ * from its library deletes the account's check-out record, and without that record every check-out
+ * fails.
  */
 public record LibraryAccounts(PauseContent pause, SnapshotMounts cluster) {
   private static final Pattern MANAGERS = Pattern.compile("(library|static-role)/.+");
 
-  /** Returns the missing check-out records, held for {@link LibraryCheckIn}. */
+  /**
+   * Returns the changes that create the missing check-out records. Each marks its account as
+   * checked out, so that nobody can borrow it until {@link LibraryCheckIn} has rotated its
+   * password.
+   */
   List<RecordChange> missingCheckOuts() throws IOException {
     Map<String, RecordChange> holds = new HashMap<>();
     for (MergedItem library : libraries()) {
@@ -45,8 +50,9 @@ public record LibraryAccounts(PauseContent pause, SnapshotMounts cluster) {
   }
 
   /**
-   * Maps the path of a library to another library or static role that would manage one of its
-   * accounts too. The API refuses that, because each would break the other.
+   * Maps the path of each recovered library to another library or static role that would manage one
+   * of the same accounts. Vault's API refuses such an overlap, because each would rotate the
+   * password that the other hands out.
    */
   public Map<String, FullPath> conflicts() throws IOException {
     Map<String, FullPath> conflicts = new HashMap<>();

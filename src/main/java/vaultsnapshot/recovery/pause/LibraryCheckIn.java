@@ -8,12 +8,16 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.http.VaultException;
 
-/** Checks in the held accounts of a recovered LDAP library, which gives them working passwords. */
+/**
+ * Checks in the service accounts that a recovery has left checked out in an LDAP library. The
+ * check-in rotates their passwords, so that they work again.
+ */
 public final class LibraryCheckIn {
   private LibraryCheckIn() {}
 
   /**
-   * Returns the accounts that are checked out without a borrower, as only a recovery leaves them.
+   * Returns the accounts that are checked out without a borrower. Only a recovery leaves accounts
+   * in that state.
    */
   private static List<String> heldAccounts(DataApi api, String engine, String library)
       throws VaultException, InterruptedException {
@@ -22,7 +26,10 @@ public final class LibraryCheckIn {
     return status.keySet().stream().filter(account -> held.equals(status.get(account))).toList();
   }
 
-  /** Returns what failed, with the command that repairs it. */
+  /**
+   * Checks in the accounts that a recovery has left checked out in one library. If that fails, it
+   * returns an error message with the command to run manually.
+   */
   public static Optional<String> run(DataApi api, String engine, String library)
       throws InterruptedException {
     String path = engine + "library/manage/" + library + "/check-in";

@@ -18,12 +18,14 @@ import vaultsnapshot.recovery.snapshot.items.StalePasswords;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /**
- * An item whose records are recovered during the pause.
+ * An item whose storage records are recovered during the pause.
  *
- * @param path with its namespace
- * @param mount as it is now
- * @param name the name of the item's main record below the mount, or empty for an entity or group
- * @param login the user's name or the role ID, which Vault locks out after failed logins
+ * @param path the item's Vault path, including its namespace
+ * @param mount the item's mount in the running cluster
+ * @param name the storage key of the item's main record, relative to the mount, or empty for an
+ *     entity or group
+ * @param login the username or role ID that Vault may have locked out after failed logins, if the
+ *     item has one
  * @param hasOldCredentials whether the item gets the snapshot's credentials instead of keeping the
  *     current ones. A database or directory may no longer accept them
  * @param identities the change to this entity or group, or empty for other items
@@ -37,7 +39,10 @@ public record MergedItem(
     List<RecordChange> records,
     List<IdentityChange> identities) {
 
-  /** Returns an item that gets the records of a comparison. */
+  /**
+   * Creates an item from the comparison of its storage records in the snapshot and in the cluster.
+   * A static role that gets its old password is marked as needing a rotation.
+   */
   public static MergedItem of(
       String path, NamespacedMount mount, StoredItem item, RecordComparison records) {
     List<RecordChange> changes = records.changes(path, mount.uuid());
@@ -73,9 +78,10 @@ public record MergedItem(
   }
 
   /**
-   * Returns whether OpenBao standbys keep a stale copy until they restart. They read roles and
-   * users on each request, but cache all settings. A write makes them reload a policy or identity,
-   * but a removed identity can't be written.
+   * Returns whether OpenBao standbys keep a stale copy of this item until they restart. They read
+   * roles and users on each request, but cache all settings. They cache policies, entities and
+   * groups too, but an API write after the pause refreshes those. That isn't possible for an entity
+   * or group that was removed.
    */
   public boolean isCachedByStandbys() {
     if (!identities.isEmpty()) {
@@ -86,7 +92,10 @@ public record MergedItem(
         : !isPolicy();
   }
 
-  /** Returns whether the item may be locked or have an old password after the restore. */
+  /**
+   * Returns whether the item may need a further request after the restore, because it is a user or
+   * role that may be locked out, or a static role with an outdated password.
+   */
   public boolean needsActivation() {
     return login.isPresent() || needsRotation();
   }
@@ -96,8 +105,9 @@ public record MergedItem(
   }
 
   /**
-   * Unlocks a login, rotates a password, rebuilds CRLs or tests a database connection. Returns what
-   * doesn't work yet, and what to do about it.
+   * Makes the item usable after the restore. Depending on the item, this clears a lockout, rotates
+   * passwords, rebuilds CRLs or tests a database connection. Returns a message with a remedy for
+   * each failure.
    */
   public List<String> activate(DataApi api) throws InterruptedException {
     Mount entry = mount.entry();
@@ -120,12 +130,14 @@ public record MergedItem(
   }
 
   /**
-   * Returns the manual command if this fails: a second run can't tell it from a legitimate lockout.
+   * Clears the login lockout of this user or role. If that fails, it returns a message that says
+   * what to do manually, because a second run couldn't tell this lockout from a legitimate one.
    */
   public Optional<String> unlock(DataApi api, Mount entry) throws InterruptedException {
     String endpoint = "sys/locked-users/%s/unlock/".formatted(mount.accessor());
     try {
-      // Vault 1.12 and earlier have no lockouts.
+      // Vault 1.12 and earlier have no lockouts, so this endpoint is missing and there is nothing
+      // to unlock.
       Optional<JsonObject> locked =
           login.isPresent() ? api.read("sys/locked-users") : Optional.empty();
       if (locked.isPresent() && !UrlPaths.worksInCommand(endpoint + login.get().value())) {
@@ -142,7 +154,7 @@ public record MergedItem(
       }
       return Optional.empty();
     } catch (VaultException failure) {
-      // A role ID is a credential, so the command looks it up.
+      // A role ID is a credential, so the suggested command looks it up instead of containing it.
       String arguments =
           name.startsWith("user/")
               ? api.arguments(endpoint + name.substring("user/".length()))

@@ -22,18 +22,19 @@ import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
- * What works after the restore of a pause.
+ * The result of checking the cluster after a pause.
  *
- * @param problems what doesn't work yet and what to do about it, by the path of each mount and
- *     item. The list of one that works is empty
- * @param unread the items that couldn't be read back. That is no failure
- * @param standbys the nodes that need the user's attention
+ * @param problems the messages that say what doesn't work yet and how to fix it, by the path of
+ *     each recovered mount and item. The list is empty for a mount or item that works
+ * @param unread the paths of the items that couldn't be read back through the API, which doesn't
+ *     count as a failure
+ * @param standbys the standby nodes that need the user's attention
  */
 public record PauseCheck(
     Map<String, List<String>> problems, List<String> unread, List<Standbys.Problem> standbys) {
   /**
-   * Unlocks users, rotates static roles and makes standbys reload mounts. Then verifies each item,
-   * mount and node.
+   * Finishes the recovery after the restore: unlocks users, rotates static roles, and makes
+   * standbys reload what has changed. It then verifies each item, mount and node.
    */
   public static PauseCheck after(VaultSession before, PausePlan plan, ItemReadBack readBack)
       throws IOException, InterruptedException {
@@ -43,13 +44,14 @@ public record PauseCheck(
     for (MergedItem policy : plan.items().stream().filter(MergedItem::isPolicy).toList()) {
       announcePolicy(cluster.data(policy.mount().namespace()), policy).ifPresent(expected::add);
     }
-    // Unlock users first. Announcing a new mount can make an OpenBao standby reload everything, and
-    // it then keeps the lockouts that it finds.
+    // Unlock users before the mounts are tuned below. Tuning a recovered mount can make an OpenBao
+    // standby reload everything, and the standby then keeps any lockouts that it finds.
     for (MergedItem item : plan.items()) {
       problems.put(item.path(), item.activate(cluster.data(item.mount().namespace())));
       expected.add(Standbys.Expected.of(item.mount()));
     }
-    // A standby must first learn that the old path is free.
+    // Handle the mounts that were moved aside first: a standby must learn that their old paths are
+    // free before it can load the recovered mounts there.
     for (NamespacedMount mount : plan.merge().movedAside()) {
       List<String> found = RestoredMount.announce(cluster.data(mount.namespace()), mount.entry());
       if (!found.isEmpty()) {
@@ -66,7 +68,8 @@ public record PauseCheck(
     ItemReadBack.Result read = readBack.finish(cluster);
     for (ExpectedItem item : plan.expected()) {
       String owner = item.owner();
-      // An earlier problem, such as a missing plugin, is the more likely cause.
+      // Report a failed read-back only if the item or mount has no other problem. An earlier one,
+      // such as a missing plugin, is the more likely cause.
       if (problems.getOrDefault(owner, List.of()).isEmpty()) {
         Optional.ofNullable(read.problems().get(item))
             .ifPresent(problem -> problems.put(owner, List.of(problem)));
@@ -81,7 +84,10 @@ public record PauseCheck(
         new Standbys(cluster, plan.target(), Polling.REAL_TIME).check(List.copyOf(expected)));
   }
 
-  /** The standbys of OpenBao read an entity or group again only when it is written. */
+  /**
+   * Sends a write without changes for each recovered entity and group, because OpenBao standbys
+   * reload them only when they are written. Returns what the standbys should show afterwards.
+   */
   private static List<Standbys.Expected> announceIdentities(
       VaultSession cluster, List<MergedItem> items) throws IOException, InterruptedException {
     List<Standbys.Expected> expected = new ArrayList<>();
@@ -103,8 +109,9 @@ public record PauseCheck(
   }
 
   /**
-   * The standbys of OpenBao enforce the previous text of a policy until it is written through the
-   * API. That write also puts the policy into the audit log.
+   * Writes a recovered policy again through the API, and returns the text that the standbys should
+   * show afterwards. OpenBao standbys enforce the previous text until such a write, which also puts
+   * the policy into Vault's audit log.
    */
   private static Optional<Standbys.Expected> announcePolicy(DataApi api, MergedItem item)
       throws IOException, InterruptedException {
@@ -126,7 +133,8 @@ public record PauseCheck(
     try {
       write.run();
     } catch (VaultException failure) {
-      // The check of the standbys names those that have missed the change.
+      // Ignore the failure. The later check of the standbys reports each one that has missed the
+      // change.
     }
   }
 }

@@ -20,11 +20,12 @@ import vaultsnapshot.recovery.snapshot.items.IdentityChange;
  * What is recovered while the clients are paused.
  *
  * @param mounts the mounts that are recovered as a whole
- * @param leftOut the keys of those mounts' records that aren't recovered
- * @param movedAside the new paths of the current mounts that are moved to make room for recovered
- *     mounts, by their UUIDs
- * @param items the single items
- * @param alongside changes of further records. An item's own change of the same record wins
+ * @param leftOut the storage keys of the records in those mounts that aren't recovered
+ * @param movedAside the new path of each current mount that is moved to make room for a recovered
+ *     mount, by mount UUID
+ * @param items the items that are recovered individually
+ * @param alongside changes to other storage records that the items require, such as the CA chains
+ *     of other issuers. If an item changes the same record itself, the item's change wins
  */
 public record PauseContent(
     List<NamespacedMount> mounts,
@@ -40,7 +41,6 @@ public record PauseContent(
     return new PauseContent(List.of(), Set.of(), Map.of(), List.of(item), alongside);
   }
 
-  /** Combines several parts into one. */
   public static PauseContent join(List<PauseContent> parts) {
     Map<String, String> movedAside = new HashMap<>();
     parts.forEach(part -> movedAside.putAll(part.movedAside));
@@ -52,7 +52,7 @@ public record PauseContent(
         parts.stream().flatMap(part -> part.alongside.stream()).toList());
   }
 
-  /** Returns the secrets engines and auth methods that get records. */
+  /** Returns the paths of the secrets engines and auth methods that the pause writes to. */
   public List<String> mountPaths() {
     return Stream.concat(mounts.stream(), items.stream().map(MergedItem::mount))
         .filter(mount -> mount.entry().hasUserData())
@@ -82,13 +82,13 @@ public record PauseContent(
     return items.stream().flatMap(item -> item.identities().stream()).toList();
   }
 
-  /** Leaves out the cluster's data. */
+  /** Returns a fixed text, to keep the cluster's data out of logs and error messages. */
   @Override
   public String toString() {
     return "content of a pause";
   }
 
-  /** Returns the secret IDs that it brings back from an older snapshot. */
+  /** Returns the AppRole secret IDs that this pause recovers from the given snapshot. */
   public List<SecretId> secretIdsFrom(SnapshotMounts older) throws IOException {
     Set<String> written =
         records().stream()

@@ -9,11 +9,17 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 
-/** Refuses a pause that would make the cluster load a damaged record that can seal it. */
+/**
+ * Refuses a pause that would make the cluster load storage records that can't be decrypted. Some of
+ * those can leave the cluster sealed.
+ */
 public final class PauseDamage {
   private PauseDamage() {}
 
-  /** A pause restores the cluster's own data, so the active node loads all of it again. */
+  /**
+   * Fails if the running cluster has damaged records that could leave it sealed. A pause restores
+   * the cluster's own data, so the active node would load those records again.
+   */
   static void requireSafe(CurrentCluster cluster) throws ExplainedException {
     List<DamagedRecord> dangerous = KnownDamage.behind(cluster.snapshot()).dangerous();
     if (dangerous.isEmpty()) {
@@ -30,10 +36,10 @@ public final class PauseDamage {
   }
 
   /**
-   * Refuses if a mount that is recovered as a whole has damaged records in the snapshot.
+   * Fails if a mount that is recovered as a whole has damaged records in the snapshot.
    *
-   * @param isWanted gets the path of an item, and returns false if the mount is to return without
-   *     it
+   * @param isWanted tests whether the item at a path is recovered with its mount. Damage that
+   *     affects only items which are left out is ignored
    */
   public static void requireIntactMounts(
       SnapshotMounts older, PauseContent content, Predicate<String> isWanted)

@@ -6,27 +6,36 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.recovery.restore.Stage;
 
-/** Receives progress events while clients are paused. */
+/** Receives progress events before and during a pause. */
 public interface PauseListener {
   void reached(Stage stage);
 
-  /** Autopilot couldn't be observed, so the restore risks a deadlock. */
+  /**
+   * Called if the timing of autopilot's periodic check couldn't be observed, so the restore can't
+   * be timed to avoid Vault's deadlock.
+   */
   void unguarded();
 
-  /** The command waits for these requests of clients. */
+  /** Called when the command waits for these in-flight client requests to finish. */
   void waitsFor(List<String> requests);
 
-  /** The pause begins only after this time, because the server will write by itself until then. */
+  /**
+   * Called when the pause is postponed by this long, to let upcoming lease expiries and password
+   * rotations finish first.
+   */
   void postponed(Duration time);
 
-  /** An attempt was aborted because of this cluster activity. */
+  /** Called when a restore attempt was aborted because of this cluster activity. */
   void disturbedBy(Activity activity);
 
-  /** Is called again and again during each wait, also by several threads at once. */
+  /**
+   * Reports how long the clients have been paused so far. It is called repeatedly during each wait,
+   * possibly by several threads at once.
+   */
   void pausedFor(Duration time);
 
   /**
-   * No node can end the pause now, and the command goes on trying. Is called once.
+   * Called at most once, when the pause can't be ended yet and the command keeps trying.
    *
    * @param first the failure that stopped the restore, if there was one
    */

@@ -24,13 +24,14 @@ import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
 
 /**
- * What {@code recover} will do while the clients are paused. Computing it changes no data.
+ * What {@code recover} or {@code undo} will do while the clients are paused. Computing it changes
+ * no data.
  *
  * @param mounts the mounts that are recovered as a whole
- * @param items the single items
- * @param expected what the API must show afterwards
- * @param seesRequests whether the active node shows its running requests
- * @param auditDevices the audit devices that the active node must open again
+ * @param items the items that are recovered individually
+ * @param expected the items that the API must return afterwards
+ * @param seesRequests whether the active node lets this command list its in-flight requests
+ * @param auditDevices the audit devices that the active node must reopen after the restore
  * @param silentStandbys the standbys that are unreachable or sealed
  */
 public record PausePlan(
@@ -87,7 +88,10 @@ public record PausePlan(
         schedule);
   }
 
-  /** Returns the same plan, whose last attempt restores even if that loses writes. */
+  /**
+   * Returns a copy of this plan whose last attempt restores the snapshot even if that loses
+   * clients' writes.
+   */
   public PausePlan allowingLostWrites() {
     return new PausePlan(
         cluster,
@@ -107,12 +111,18 @@ public record PausePlan(
     return cluster.target();
   }
 
-  /** The standbys of OpenBao answer reads themselves, and a restore doesn't clear their memory. */
+  /**
+   * Returns whether the cluster has OpenBao standbys. They serve reads themselves, and a restore
+   * doesn't clear their caches.
+   */
   public boolean hasReadingStandbys() {
     return target().openBao() && !target().standbys().isEmpty();
   }
 
-  /** Returns the items that the standbys of OpenBao use only after a restart. */
+  /**
+   * Returns the paths of the items that OpenBao standbys serve from a stale cache until they are
+   * restarted.
+   */
   public List<String> cachedItems() {
     return hasReadingStandbys()
         ? items.stream().filter(MergedItem::isCachedByStandbys).map(MergedItem::path).toList()

@@ -11,10 +11,10 @@ import vaultsnapshot.recovery.restore.Effect;
 /**
  * What {@link PausedRestore} has done.
  *
- * @param failure the first failure. Cleanup failures never replace it
+ * @param failure the first failure, if any. Cleanup failures never replace it
  * @param length the time from the first request of the pause to its last one
- * @param activity what the cluster did in the last attempt. After a success, it has writes only if
- *     the user allowed their loss
+ * @param activity what the cluster did during the last attempt. After a successful restore, it
+ *     includes writes only if the user allowed losing them
  */
 public record PauseResult(
     Effect effect,

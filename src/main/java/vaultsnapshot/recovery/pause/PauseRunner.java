@@ -23,14 +23,17 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 
-/** Pauses the clients, writes a plan's records, and checks that they work. */
+/**
+ * Pauses the clients, writes a plan's storage records by restoring a modified snapshot, and checks
+ * that the recovered items work.
+ */
 public final class PauseRunner implements PauseWriter {
   private final ClusterConnection connection;
   private final PausePlan plan;
   private final Task<Path> newBackupFile;
   private final Listener listener;
 
-  /** Receives progress events, in the order of these methods. */
+  /** Receives the progress events of a pause, in the order in which these methods are declared. */
   public interface Listener {
     /** Returns the listener for the restore itself. */
     PauseListener duringRestore();
@@ -38,22 +41,33 @@ public final class PauseRunner implements PauseWriter {
     /** The restore is over, whether or not it has succeeded. */
     void ended(PauseResult result);
 
-    /** The cluster is unchanged, so it needs no backup. */
+    /**
+     * Called after the backup from just before the restore was deleted, because the cluster is
+     * unchanged.
+     */
     void deletedBackup() throws IOException;
 
-    /** The cluster may have changed. */
+    /**
+     * Called when the backup from just before the restore is kept, because the cluster may have
+     * changed.
+     */
     void keptBackup(Path backup, PauseResult result);
 
     void checking();
 
     void checked(PauseCheck check, PauseResult result);
 
-    /** The cluster may have changed, and the runner is about to throw. */
+    /**
+     * Called just before the runner throws an exception, if the cluster may already have changed.
+     */
     void stoppedEarly();
   }
 
   /**
-   * @param newBackupFile creates the file that gets the data from just before the restore
+   * Creates a runner for one pause.
+   *
+   * @param newBackupFile creates the file for the backup of the cluster that is taken just before
+   *     the restore
    */
   public PauseRunner(
       ClusterConnection connection, PausePlan plan, Task<Path> newBackupFile, Listener listener) {
@@ -99,8 +113,8 @@ public final class PauseRunner implements PauseWriter {
   }
 
   /**
-   * Fails if a planned record has changed. The pause checks this too, but by then clients are
-   * already blocked.
+   * Fails if a storage record that the plan writes has changed since planning. The pause checks
+   * this too, but by then clients are already blocked.
    */
   private void requireAsPlanned(VaultSession cluster) throws IOException, InterruptedException {
     if (cluster.node().raftAppliedIndex() == plan.cluster().session().node().raftAppliedIndex()) {

@@ -18,11 +18,12 @@ import vaultsnapshot.recovery.cluster.WriteCounters;
  * When a pause begins and how long it lasts, based on upcoming lease expiries and password
  * rotations. All times use the server's clock.
  *
- * @param downloadTime how long the cluster needed to send the plan's snapshot
- * @param quotas the number of the cluster's own rate limit quotas
- * @param countersProblem why the counters are unusable. They are checked only if the cluster is
- *     busy
- * @param mayLoseWrites whether the last attempt restores even if that loses writes
+ * @param downloadTime how long the cluster needed to send its snapshot during planning
+ * @param quotas the number of rate limit quotas that the cluster has before the pause
+ * @param countersProblem why the request counters of {@code sys/metrics} are unusable, or empty if
+ *     they work or weren't tested. They are tested only if leases may expire during the pause
+ * @param mayLoseWrites whether the last attempt restores the snapshot even if that loses clients'
+ *     writes
  */
 public record PauseSchedule(
     Instant plannedAt,
@@ -35,32 +36,42 @@ public record PauseSchedule(
     boolean mayLoseWrites) {
   private static final Duration LEAD_MARGIN = Duration.ofSeconds(1);
 
-  /** The server's time for checking and lowering one quota. */
+  /** The estimated time that the server needs to check and lower one rate limit quota. */
   private static final Duration QUOTA_TIME = Duration.ofMillis(50);
 
-  /** The round trips from the last check of the quotas until clients are blocked and idle. */
+  /**
+   * The estimated number of round trips to begin a pause: from the last check of the rate limit
+   * quotas until clients are blocked and no request is running.
+   */
   private static final int REQUESTS_TO_BEGIN = 18;
 
   private static final int REQUESTS_TO_BEGIN_PER_QUOTA = 4;
 
-  /** The round trips of an attempt, or of ending the pause. Both also read each quota. */
+  /**
+   * The estimated number of round trips for one restore attempt, and also for ending the pause.
+   * Both need further round trips for each rate limit quota.
+   */
   private static final int REQUESTS_PER_STAGE = 20;
 
   private static final int ATTEMPTS = 3;
 
-  /** Even a node with little data needs this long for a restore. */
+  /** The minimum time for a restore, which even a node with little data needs. */
   private static final Duration RELOAD_TIME = Duration.ofSeconds(5);
 
   /**
-   * The size-dependent part of a pause, as a multiple of the snapshot's download time. {@code
-   * bench/pause} checks this and the reload time.
+   * The part of a pause that grows with the cluster's size, as a multiple of the snapshot's
+   * download time. The benchmark {@code bench/pause} measures real pauses to compare this and
+   * {@code RELOAD_TIME} with.
    */
   private static final int DOWNLOADS_PER_PAUSE = 2;
 
   /** The time that a user is assumed to need to review the plan. */
   private static final Duration SOON = Duration.ofMinutes(1);
 
-  /** How long the command waits for a better moment, beyond the length of the pause. */
+  /**
+   * The longest that the command postpones a pause to find a time without expiries and rotations.
+   * The length of the quiet period that the pause needs is added to this limit.
+   */
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   static PauseSchedule of(CurrentCluster cluster, VaultSession active, Link link, Polling time)
@@ -91,17 +102,26 @@ public record PauseSchedule(
     return expiries.hasAny(plannedAt, plannedAt.plus(SOON).plus(quietTime()));
   }
 
-  /** Returns the static roles whose rotation neither the snapshot nor the counters would show. */
+  /**
+   * Returns the paths of the static roles whose next rotation time can't be read from the snapshot.
+   * The metrics counters might not show their rotations either.
+   */
   public List<String> unknownRotations() {
     return rotations.stream().filter(each -> each.due().isEmpty()).map(Rotation::path).toList();
   }
 
-  /** Returns whether the metrics counters can distinguish expiries from other writes. */
+  /**
+   * Returns whether the counters of {@code sys/metrics} can be used to tell lease expiries from
+   * other writes.
+   */
   public boolean canCount() {
     return countersProblem.isEmpty() && unknownRotations().isEmpty();
   }
 
-  /** Returns whether the expiries would make each attempt fail. */
+  /**
+   * Returns whether every attempt would be aborted, because leases expire too often to leave a gap,
+   * and the metrics counters can't be used to tell expiries from other writes.
+   */
   public boolean isHopeless() {
     return isBusy() && !canCount() && gap(expiries.busyTimes(), quietTime(), plannedAt).isEmpty();
   }
@@ -117,15 +137,20 @@ public record PauseSchedule(
   }
 
   /**
-   * Returns whether an attempt uses the counters. That takes longer, so in a quiet cluster only the
-   * last one does, in case the snapshot didn't show why the cluster writes.
+   * Returns whether an attempt uses the counters of {@code sys/metrics} to tell lease expiries from
+   * other writes. That takes longer, so if no expiry is expected, only the last attempt uses them,
+   * in case the cluster writes for a reason that the snapshot didn't show.
    */
   boolean counts(int attempt, Instant start) {
     boolean expectsExpiry = isBusy() || expiries.hasAny(start, start.plus(quietTime()));
     return canCount() && (expectsExpiry || attempt == attempts());
   }
 
-  /** Returns the first good moment for the pause, or {@code now} if there is none soon. */
+  /**
+   * Returns the earliest start time at which no password rotation disturbs the pause and, if the
+   * metrics counters are unusable, preferably no lease expiry either. It returns {@code now} if
+   * there is no such time soon.
+   */
   Instant start(Instant now) {
     Optional<Instant> withoutRotation = gap(rotationTimes(now), timeWithoutRotation(), now);
     if (canCount()) {
@@ -146,15 +171,17 @@ public record PauseSchedule(
   }
 
   /**
-   * Returns how long the first attempt can withhold the upload's end, until the counters appear.
+   * Returns how long the first attempt may hold back the last bytes of the snapshot upload, while
+   * it waits for the current metrics interval to end.
    */
   Duration countingTime() {
     return isBusy() && canCount() ? MetricsInterval.LENGTH : Duration.ZERO;
   }
 
   /**
-   * How long the pause begins before the first metrics interval that it counts. If it misses that
-   * interval, clients stay blocked until the next one.
+   * Returns how long before the start of a metrics interval the pause must begin, so that clients
+   * are blocked by then. If the pause misses that start, clients stay blocked while it waits for
+   * the next interval.
    */
   Duration lead() {
     return LEAD_MARGIN
@@ -163,8 +190,8 @@ public record PauseSchedule(
   }
 
   /**
-   * Estimates the downtime if all attempts are needed. A retry that uses the counters waits for two
-   * metrics intervals to end.
+   * Estimates the downtime if all attempts are needed. Each retry that uses the metrics counters
+   * waits for two metrics intervals to end.
    */
   public Duration longestLength() {
     Duration length = expectedLength();
@@ -177,7 +204,10 @@ public record PauseSchedule(
     return length;
   }
 
-  /** The pause takes a snapshot as the plan did, and then moves the same data several times. */
+  /**
+   * Estimates how long one attempt needs to download a snapshot, rewrite it and upload it, based on
+   * the download during planning.
+   */
   private Duration transferTime() {
     return downloadTime
         .multipliedBy(DOWNLOADS_PER_PAUSE)
@@ -185,12 +215,18 @@ public record PauseSchedule(
         .plus(link.roundTrips(REQUESTS_PER_STAGE + quotas));
   }
 
-  /** The time from the start of the pause until the restore, in which a write would be lost. */
+  /**
+   * Estimates the time from the start of the pause until the restore. A write in that time would be
+   * lost.
+   */
   private Duration quietTime() {
     return transferTime().plusSeconds(2);
   }
 
-  /** How long no password rotation may run. Using the counters adds up to two metrics intervals. */
+  /**
+   * Returns the length of the period that must be free of password rotations. Using the metrics
+   * counters adds up to two metrics intervals.
+   */
   private Duration timeWithoutRotation() {
     return isBusy() && canCount()
         ? quietTime().plus(MetricsInterval.LENGTH.multipliedBy(2))

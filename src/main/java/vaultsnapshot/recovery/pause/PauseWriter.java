@@ -12,9 +12,10 @@ public interface PauseWriter {
       };
 
   /**
-   * Writes the records, and returns the problems found afterwards.
+   * Writes the storage records, and returns the problems found afterwards.
    *
-   * @param onSent must run once if the cluster may have received the records, even after a failure
+   * @param onSent a callback that the implementation must run once if the cluster may have received
+   *     the records, even if the write then fails
    */
   RunResult write(Runnable onSent) throws IOException, InterruptedException;
 }

@@ -39,17 +39,24 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 
 /**
- * Pauses the clients, takes a snapshot, adds lost data to it, and restores it.
+ * Pauses the clients, takes a snapshot, adds the lost data to it, and restores it.
  *
  * <p>The restore undoes all writes since the snapshot, and the pause doesn't stop every write. But
- * Vault ignores a snapshot without the checksums at its end. So the end is only sent if no request
- * is running, and the cluster has written nothing but expiries. See {@link LateWriteCheck}.
+ * Vault ignores an uploaded snapshot until the checksums at its end arrive. So those last bytes are
+ * sent only if no request is running, and the cluster has written nothing but lease expiries. See
+ * {@link LateWriteCheck}.
  */
 public final class PausedRestore {
-  /** A node that has received a whole snapshot stops answering its clients in this time. */
+  /**
+   * The longest that a node is expected to take to begin a restore, and stop serving clients, after
+   * it has received the whole snapshot.
+   */
   private static final Duration RESTORE_START = Duration.ofSeconds(5);
 
-  /** The upload, the check for late writes and the reader of the counters run at the same time. */
+  /**
+   * The number of connections to open to the active node in advance. The upload, the check for late
+   * writes and the polling of {@code sys/metrics} run at the same time.
+   */
   private static final int CONNECTIONS = 3;
 
   /** Extra disk space for the data written since planning, and for the recovered data. */
@@ -60,13 +67,15 @@ public final class PausedRestore {
   private static final Duration RECONNECT_LIMIT = Duration.ofMinutes(5);
 
   /**
-   * After Ctrl-C, the process ends in 25 s, and must say before that whether clients are paused.
+   * How long to keep trying to end the pause after Ctrl-C. The process exits 25 s after the signal,
+   * and must report by then whether clients are still paused.
    */
   private static final Duration INTERRUPTED_LIMIT = Duration.ofSeconds(10);
 
   /**
-   * Reaches any node. Everything but the end of the pause needs a session that is pinned to the
-   * active one.
+   * A session whose requests can reach any node, for example through a load balancer. It is used to
+   * end the pause, which must work after a leader election. The pause's other requests need a
+   * session that is pinned to the active node.
    */
   private final VaultSession anyNode;
 
@@ -76,16 +85,18 @@ public final class PausedRestore {
   private Effect effect = Effect.UNCHANGED;
 
   /**
-   * What the last check for late writes saw. Volatile, because the HTTP client has a thread of its
-   * own.
+   * The cluster activity that the last check for late writes found. Volatile, because the HTTP
+   * client runs that check on its own thread.
    */
   private volatile Activity activity = Activity.NONE;
 
   /**
-   * What the user chooses.
+   * The local settings for a pause.
    *
-   * @param user who runs the command, for others who find the pause
-   * @param backup an existing file, which gets the data from just before the restore
+   * @param user the name of the user who runs the command. It is stored in the cluster, so that
+   *     others can see who began the pause
+   * @param backup an existing file, which receives a snapshot of the cluster from just before the
+   *     restore
    */
   public record Options(String user, Path backup, Path temporaryFolder) {}
 
@@ -97,8 +108,8 @@ public final class PausedRestore {
   }
 
   /**
-   * Pauses the clients, and restores the merged snapshot. The pause is always ended, unless no node
-   * can be reached.
+   * Pauses the clients, and restores a fresh snapshot with the recovered data merged in. The pause
+   * is always ended, unless no node can be reached.
    */
   public PauseResult run(Options options) {
     Polling serverTime;
@@ -132,10 +143,11 @@ public final class PausedRestore {
     Optional<Exception> failure = Optional.empty();
     try {
       listener.reached(Stage.PAUSING);
-      // The cluster's own rate limits can refuse the first request. Afterwards, its paths are
-      // exempt.
+      // Use the session that waits when it is rate limited, because the cluster's own quotas can
+      // refuse the first request. That request exempts the paths that the pause needs.
       pause.begin(beforePause.data("").within(ANSWER_LIMIT));
-      // The pause itself sets the quota that refuses requests, so waiting for it would be in vain.
+      // From here on, don't wait and retry when a request is rate limited. The quota that refuses
+      // it is the pause's own, so waiting wouldn't help.
       sendUntilQuiet(beforePause.with(RateLimitWait.none()), pause, guard, options, polling, tick);
     } catch (ClosedByInterruptException | InterruptedIOException interrupted) {
       failure = Optional.of(new InterruptedException());
@@ -147,7 +159,10 @@ public final class PausedRestore {
     return new PauseResult(effect, failure, end, length, activity);
   }
 
-  /** The pause writes the backup, and has the fresh and the merged snapshot in temporary files. */
+  /**
+   * Fails unless there is enough disk space for three snapshots: the backup file, and temporary
+   * files for the fresh and the merged snapshot.
+   */
   private void requireSpace(Options options) throws IOException {
     long size = plan.cluster().sizeBytes();
     Path folder = options.backup().toAbsolutePath().resolveSibling("");
@@ -173,22 +188,25 @@ public final class PausedRestore {
   }
 
   /**
-   * Returns a session that is pinned to the active node. This runs before the pause, so that the
-   * search adds no downtime.
+   * Returns a session whose requests all reach the active node, with its connections already open.
+   * This runs before the pause, so that finding that node adds no downtime.
    */
   private VaultSession secureConnections() throws IOException, InterruptedException {
     if (plan.target().standbys().isEmpty()) {
       return anyNode;
     }
-    // This identifies the addresses that time out, so that the search after the restore tries them
-    // last.
+    // The result isn't needed. This call teaches the client which node addresses time out, so that
+    // it tries them last when it looks for the active node after the restore.
     anyNode.vault().findActiveNode(plan.target().addresses());
     VaultSession pinned = ActiveNodeRoute.forPause(anyNode, plan.target());
     pinned.openConnections(CONNECTIONS);
     return pinned;
   }
 
-  /** Waits for the scheduled start, while clients can still work. Returns the server's clock. */
+  /**
+   * Waits for the scheduled start of the pause, while clients can still work. Returns a time source
+   * that follows the server's clock.
+   */
   private Polling awaitStart(VaultSession beforePause) throws IOException, InterruptedException {
     checkCluster(beforePause);
     Polling serverTime = ServerClock.rough(beforePause, time);
@@ -200,7 +218,8 @@ public final class PausedRestore {
       checkCluster(beforePause);
     }
     if (plan.schedule().counts(1, start)) {
-      // Counting starts with a metrics interval. Wait for one now, before clients are blocked.
+      // Requests can only be counted from the start of a metrics interval. Wait until just before
+      // the next one now, while clients aren't blocked yet.
       serverTime = ServerClock.exact(beforePause, time);
       Duration lead = plan.schedule().lead();
       time.sleeper().sleep(MetricsInterval.untilNext(serverTime.clock().instant().plus(lead)));
@@ -211,7 +230,8 @@ public final class PausedRestore {
 
   /** Repeats the checks of the cluster, which may have changed while the user reviewed the plan. */
   private void checkCluster(VaultSession beforePause) throws IOException, InterruptedException {
-    // Clients don't need to be paused to find a request that never ends.
+    // Wait for in-flight requests before the pause too, so that a request that never ends is found
+    // without any downtime.
     new RunningRequests(beforePause, time).awaitEnd(listener::waitsFor);
     requirePlannedLimits(beforePause);
     ClientPause.checkToken(beforePause, plan.cluster().limits());
@@ -241,7 +261,8 @@ public final class PausedRestore {
       }
       new RunningRequests(cluster, serverTime).awaitEnd(listener::waitsFor);
       boolean despiteWrites = schedule.mayLoseWrites() && attempt == schedule.attempts();
-      // Each attempt needs a new mark, because its snapshot contains the previous one.
+      // Each attempt needs a new Restore, with a new cubbyhole marker. A restore is detected by its
+      // marker disappearing, and this attempt's snapshot contains the previous attempt's marker.
       Restore restore =
           new Restore(cluster, plan.target(), schedule.link(), listener::reached, serverTime);
       try (StagedFile merged = StagedFile.createIn(options.temporaryFolder());
@@ -271,7 +292,10 @@ public final class PausedRestore {
         "The recovery was canceled, because it would have overwritten data that Vault wrote in the meantime, such as a rotated password. Try again when Vault is less busy, or add --allow-lost-writes to recover anyway and lose that data.");
   }
 
-  /** Writes the backup and the merged snapshot. */
+  /**
+   * Takes a snapshot of the paused cluster, and writes two files from it: the backup, and the
+   * snapshot with the recovered data merged in. Returns the baseline for the check for late writes.
+   */
   private LateWriteCheck.Baseline takeSnapshot(
       VaultSession cluster, Options options, StagedFile merged, Runnable tick)
       throws IOException, InterruptedException {
@@ -317,14 +341,17 @@ public final class PausedRestore {
         Thread.interrupted() || failure.filter(InterruptedException.class::isInstance).isPresent();
     listener.reached(interrupted ? Stage.ENDING_PAUSE_FIRST : Stage.ENDING_PAUSE);
     Instant limit = time.clock().instant().plus(interrupted ? INTERRUPTED_LIMIT : RECONNECT_LIMIT);
-    // A restore that hasn't begun yet would undo the end of the pause.
+    // If the node may have received the snapshot without applying it yet, wait first. The snapshot
+    // contains the pause's quota configuration, so a restore that begins later would undo ending
+    // the pause.
     Duration wait =
         effect == Effect.UNCHANGED || effect == Effect.APPLIED ? Duration.ZERO : RESTORE_START;
     boolean reported = false;
     while (time.clock().instant().isBefore(limit)) {
       try {
         polling.sleeper().sleep(wait);
-        // The pause exempts these requests, but the restore brings back the cluster's own quotas.
+        // Wait and retry if a request is rate limited. The pause exempts these requests, but the
+        // restore brings back the cluster's own quotas.
         VaultSession limited = anyNode.with(RateLimitWait.upTo(ANSWER_LIMIT));
         ActiveNode active =
             limited.within(RESTORE_START).vault().findActiveNode(plan.target().addresses());

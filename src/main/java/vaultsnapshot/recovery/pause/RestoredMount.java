@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.snapshot.items.StalePasswords;
 
 /** Makes sure that a mount works after the restore that brings it back. */
 public final class RestoredMount {
-  /** Where mounts list the roles whose passwords they rotate. */
+  /** The API path that lists a mount's static roles, relative to the mount, by mount type. */
   private static final Map<String, String> STATIC_ROLES =
       Map.of("database", "static-roles", "ldap", "static-role", "openldap", "static-role");
 
@@ -39,8 +39,9 @@ public final class RestoredMount {
   }
 
   /**
-   * Announces a recovered mount, tests its database connections and rotates its passwords. Returns
-   * the problems, each with its fix.
+   * Makes a recovered mount usable: has OpenBao standbys load it, tests its database connections,
+   * and rotates the passwords of its static roles and LDAP libraries. Returns a message with a
+   * remedy for each problem.
    */
   public static List<String> activate(DataApi api, Mount mount) throws InterruptedException {
     List<String> problems = new ArrayList<>(announce(api, mount));
@@ -48,8 +49,8 @@ public final class RestoredMount {
       if (problems.isEmpty() && mount.type().equals("database")) {
         problems.addAll(connect(api, mount.path()));
       }
-      // Static roles' passwords may have been rotated between the snapshot and the mount's
-      // deletion.
+      // Rotate all static roles, because their passwords may have changed between the snapshot and
+      // the mount's deletion.
       if (StalePasswords.hasStaticRoles(mount)) {
         for (String role :
             listRecursively(api, mount.path() + STATIC_ROLES.get(mount.type()) + "/")) {
@@ -67,7 +68,7 @@ public final class RestoredMount {
     return problems;
   }
 
-  /** Names can be nested, as in {@code team/app}. */
+  /** Lists all names under a path, including nested ones such as {@code team/app}. */
   private static List<String> listRecursively(DataApi api, String prefix)
       throws VaultException, InterruptedException {
     List<String> names = new ArrayList<>();
@@ -84,7 +85,8 @@ public final class RestoredMount {
   /** Makes OpenBao standbys load a mount, and checks that it responds. */
   static List<String> announce(DataApi api, Mount mount) throws InterruptedException {
     try {
-      // Standbys of OpenBao notice a mount only when its entry is written.
+      // OpenBao standbys notice a mount only when its mount table entry is written, so tune it
+      // without changing anything.
       JsonObject unchanged = Json.of("description", mount.description().get("description"));
       api.write("sys/mounts/" + mount.path() + "tune", unchanged);
       Optional<String> error = MountCheck.findError(api, mount.path());
@@ -104,7 +106,10 @@ public final class RestoredMount {
         .formatted(mount.path(), failure.getMessage());
   }
 
-  /** Rotates a static role's password, so that Vault and the external system agree on it again. */
+  /**
+   * Rotates a static role's password, so that Vault and the external system agree on it again.
+   * Returns an error message if that fails.
+   */
   public static Optional<String> rotate(DataApi api, String mount, String role)
       throws InterruptedException {
     String path = mount + "rotate-role/" + role;
@@ -118,7 +123,10 @@ public final class RestoredMount {
     }
   }
 
-  /** Rebuilds a mount's CRLs, because deleting an issuer also deletes its CRL. */
+  /**
+   * Rebuilds a PKI mount's CRLs, and returns an error message if that fails. A recovered issuer
+   * needs this, because deleting it also deleted its CRL.
+   */
   public static Optional<String> buildRevocationLists(DataApi api, String mount)
       throws InterruptedException {
     try {

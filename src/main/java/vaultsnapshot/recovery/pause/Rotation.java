@@ -22,12 +22,15 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * The next password rotation of a static role. The external system keeps the new password, so a
  * restore that reverts the rotation leaves Vault with an invalid one.
  *
- * @param due empty if the record doesn't say it
- * @param period zero if the time of the rotation after it is unknown
- * @param delay how long after {@code due} the server may need for it
+ * @param due the time of the next rotation, or empty if the role's storage record doesn't give it
+ * @param period the time between rotations, or zero if it is unknown
+ * @param delay the longest that the server may take after {@code due} to perform the rotation
  */
 public record Rotation(String path, Optional<Instant> due, Duration period, Duration delay) {
-  /** Databases and LDAP check their roles every 5 s. AWS does so once a minute. */
+  /**
+   * The storage prefix, the API path and the rotation delay of static roles, by engine type. The
+   * database and LDAP engines look for due rotations every 5 s, and the AWS engine once a minute.
+   */
   private static final Map<String, Kind> KINDS =
       Map.of(
           "database", new Kind("static-role/", "static-roles/", Duration.ofSeconds(7)),
@@ -35,12 +38,18 @@ public record Rotation(String path, Optional<Instant> due, Duration period, Dura
           "openldap", new Kind("static-role/", "static-role/", Duration.ofSeconds(7)),
           "aws", new Kind("static-creds/", "static-roles/", Duration.ofSeconds(65)));
 
-  /** A rotation that is overdue by this much keeps failing, so the pause doesn't wait for it. */
+  /**
+   * How long a rotation must be overdue to be considered permanently failing. The pause ignores
+   * such rotations.
+   */
   private static final Duration STUCK = Duration.ofMinutes(5);
 
   private record Kind(String storedIn, String apiFolder, Duration delay) {}
 
-  /** Reads the rotations of these mounts from a snapshot of the same cluster. */
+  /**
+   * Reads the next rotation of each static role in these mounts. The snapshot must be from the same
+   * cluster as the mounts.
+   */
   static List<Rotation> findAll(OpenSnapshot snapshot, SnapshotMounts mounts) throws IOException {
     List<Rotation> all = new ArrayList<>();
     for (NamespacedMount mount : mounts.all()) {
@@ -67,7 +76,8 @@ public record Rotation(String path, Optional<Instant> due, Duration period, Dura
       JsonObject stored = StoredJson.parse(path, content.read());
       JsonObject account = Json.objectOrEmpty(stored, "static_account");
       Duration period = Duration.ofNanos(Json.wholeNumber(account, "rotation_period").orElse(0L));
-      // AWS has the first field, and OpenBao only the last.
+      // The AWS engine stores "expiration". The other engines store next_vault_rotation, or in
+      // OpenBao only last_vault_rotation.
       Optional<Instant> due =
           time(stored, "expiration")
               .or(() -> time(account, "next_vault_rotation").filter(Instant.EPOCH::isBefore))
@@ -82,14 +92,17 @@ public record Rotation(String path, Optional<Instant> due, Duration period, Dura
     return Json.text(stored, field).map(Instant::parse);
   }
 
-  /** Returns whether the server may have rotated the password between the snapshot and then. */
+  /**
+   * Returns whether this rotation may have run by the given time, which is assumed if its due time
+   * is unknown.
+   */
   boolean mayRunBy(Instant time) {
     return due.filter(time::isBefore).isEmpty();
   }
 
   /**
-   * Returns when this rotation and the following ones can run. Each rotation's delay moves all
-   * later ones.
+   * Returns the periods in which this rotation and the following ones can run. Each period is
+   * longer than the one before, because a late rotation delays all later ones.
    */
   Stream<BusyTime> busyTimesUntil(Instant end) {
     Stream<BusyTime> next = due.map(time -> new BusyTime(time, time.plus(delay))).stream();

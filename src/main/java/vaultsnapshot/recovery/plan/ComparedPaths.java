@@ -3,9 +3,15 @@ package vaultsnapshot.recovery.plan;
 import java.io.IOException;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
-/** Tells whether a path's absence from a plan proves that it matches the snapshot. */
+/**
+ * Tells which paths a planner has compared with the snapshot. A path that a plan doesn't list is
+ * known to match the snapshot only if it was compared.
+ */
 @FunctionalInterface
 public interface ComparedPaths {
-  /** Returns whether the planner has compared the path, in the mount that it belongs to. */
+  /**
+   * Returns whether the planner has compared the item at this path with the snapshot. A path that
+   * the item's mount has since moved away from doesn't count.
+   */
   boolean hasCompared(FullPath path) throws IOException, InterruptedException;
 }

@@ -9,13 +9,19 @@ public sealed interface FieldDiff {
 
   record Value(String name, String before, String after) implements FieldDiff {}
 
-  /** A list or a map, such as {@code token_policies}. */
+  /**
+   * A change to a list or a map, such as {@code token_policies}, shown as the removed and the added
+   * elements.
+   */
   record Members(String name, List<String> removed, List<String> added) implements FieldDiff {}
 
-  /** A policy document. A policy that doesn't exist is an empty text. */
+  /** A change to a policy document. The text is empty for a policy that doesn't exist. */
   record Document(String name, String before, String after) implements FieldDiff {}
 
-  /** A secret, or a field that isn't known to be safe. */
+  /**
+   * A change that is shown without its values, because the field is secret or isn't known to be
+   * safe to show.
+   */
   record Sensitive(String name, Edit edit) implements FieldDiff {}
 
   enum Edit {

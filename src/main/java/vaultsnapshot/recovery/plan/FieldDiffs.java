@@ -24,7 +24,10 @@ import vaultsnapshot.recovery.snapshot.items.Fields;
  * can contain a password.
  */
 public final class FieldDiffs {
-  /** The settings that are safe in every built-in mount, beyond those that {@code diff} shows. */
+  /**
+   * Matches the names of settings whose values are safe to show in every built-in mount type, in
+   * addition to the fields that the {@code diff} command shows.
+   */
   private static final Pattern SAFE =
       Pattern.compile(
           String.join(
@@ -57,8 +60,8 @@ public final class FieldDiffs {
   }
 
   /**
-   * Returns what a reviewer needs to see of a recreated item: its policy document, or its policies
-   * and bindings.
+   * Returns the fields that a reviewer needs to see when an item is recreated: its policy document,
+   * its attached policies, and restrictions such as {@code bound_cidrs} or {@code allowed_domains}.
    */
   public static List<FieldDiff> ofCreated(Fields rules, JsonObject wanted) {
     return between(rules, Json.of(), wanted).stream()
@@ -74,7 +77,10 @@ public final class FieldDiffs {
     return BINDING.matcher(field.name()).matches() && !POLICIES.matcher(field.name()).matches();
   }
 
-  /** Compares the entries of a KV secret. Unlike a setting, an empty entry counts as set. */
+  /**
+   * Returns the keys whose values differ between two versions of a KV secret, without those values.
+   * A key with an empty value counts as set, unlike an empty setting.
+   */
   public static <T> List<FieldDiff> ofSecret(
       Map<String, T> current, Map<String, T> wanted, BiPredicate<T, T> isSame) {
     return Stream.concat(current.keySet().stream(), wanted.keySet().stream())
@@ -88,7 +94,10 @@ public final class FieldDiffs {
         .toList();
   }
 
-  /** Returns a change with the values that {@code diff} shows. */
+  /**
+   * Converts a field change from the {@code diff} command, keeping only the values that this
+   * command shows.
+   */
   public static FieldDiff of(FieldChange change) {
     if (change.from().isPresent()) {
       return new FieldDiff.Value(change.name(), change.from().get(), change.to().orElseThrow());
@@ -106,7 +115,8 @@ public final class FieldDiffs {
     if (rules.shown().contains(field)) {
       return of(rules.describe(field, current, wanted));
     }
-    // A dotted name can be an entry of a user-defined map, so a safe-looking name proves nothing.
+    // A name with a dot can be an entry of a user-defined map, which can hold anything. So its
+    // value is hidden even if the name looks safe.
     boolean isSafe =
         !rules.credentials().contains(field)
             && !field.contains(".")
@@ -132,7 +142,10 @@ public final class FieldDiffs {
     return value.isJsonNull() || (value instanceof JsonPrimitive single && !single.isString());
   }
 
-  /** An unset value is shown with the type of the other value. */
+  /**
+   * Formats a field's value for display. An unset value is shown as false, 0 or "none", depending
+   * on the type of the value that it is compared with.
+   */
   private static String value(String name, JsonElement value, JsonElement other) {
     if (value.isJsonNull() && other instanceof JsonPrimitive example) {
       if (example.isBoolean()) {
@@ -143,7 +156,8 @@ public final class FieldDiffs {
     if (value instanceof JsonPrimitive number
         && number.isNumber()
         && DURATION.matcher(name).matches()) {
-      // Storage has nanoseconds and the API has seconds. Both hold only whole seconds.
+      // Storage records hold durations in nanoseconds, and the API uses seconds. Durations are
+      // always whole seconds, so a multiple of a billion is taken to be nanoseconds.
       long amount = number.getAsLong();
       return Duration.ofSeconds(amount % NANOS_PER_SECOND == 0 ? amount / NANOS_PER_SECOND : amount)
           .toString()

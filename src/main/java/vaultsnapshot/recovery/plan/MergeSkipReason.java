@@ -2,47 +2,69 @@ package vaultsnapshot.recovery.plan;
 
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 
-/** Why the merge doesn't revert something. */
+/**
+ * Why the three-way merge doesn't revert a change that the incident made. A reason's details become
+ * the paths or the values of its note in the plan.
+ */
 public enum MergeSkipReason implements Note.Code {
-  /** The details name the fields. */
+  /**
+   * The item was edited again after the incident. The details are the fields that aren't reverted.
+   */
   EDITED_LATER(Kind.CONFLICT),
-  /** Explains an {@link #EDITED_LATER}. The details name the other fields that were edited. */
+  /**
+   * Accompanies {@link #EDITED_LATER} when the later edit changed other fields than the incident
+   * did, and mixing them with the old values could be unsafe. The details are those other fields.
+   */
   EDITED_BESIDE(Kind.CONFLICT),
   DELETED_LATER(Kind.CONFLICT),
   /** Another item with the same name was created after the incident. */
   CREATED_AGAIN(Kind.CONFLICT),
   /** The incident created another item with the same name, and that one was edited afterwards. */
   SUCCESSOR_EDITED(Kind.CONFLICT),
-  /** The detail is the mount's old path. */
+  /** The item's mount was disabled after the incident. The detail is the mount's old path. */
   ENGINE_DISABLED(Kind.CONFLICT),
   /** The item's mount is in another namespace now. The detail is the mount's old path. */
   ENGINE_ELSEWHERE(Kind.CONFLICT),
-  /** The item differs, and its mount was in another namespace, where its changes can't be seen. */
+  /**
+   * The item isn't reverted because the incident moved its mount to another namespace, so the merge
+   * can't tell the incident's changes from later edits.
+   */
   NOT_COMPARED(Kind.CONFLICT),
-  /** The details name the fields that would only work with the old password. */
+  /**
+   * Some fields, such as a username or URL, aren't reverted because their old values may not work
+   * with the item's current password. The details are those fields.
+   */
   BOUND_TO_PASSWORD(Kind.CONFLICT),
   /**
    * A user, role or auth method keeps its current policies, because its other settings aren't
    * reverted. The details name those settings.
    */
   BOUND_TO_SETTINGS(Kind.CONFLICT),
-  /** The old CRL lacks some certificates that the current one revokes. */
+  /** Reverting a CRL would make certificates valid again that the current CRL revokes. */
   LIFTS_REVOCATION(Kind.CONFLICT),
   /**
-   * The version with a KV secret's old value was destroyed after the incident. The detail is its
-   * number.
+   * The version with a KV secret's old value was destroyed after the incident. The detail is the
+   * version number.
    */
   DESTROYED_LATER(Kind.CONFLICT),
   /**
-   * Old versions of a transit key were permanently trimmed. The detail is its oldest remaining
-   * version.
+   * Old versions of a transit key were permanently trimmed. The detail is the key's oldest
+   * remaining version.
    */
   TRIMMED(Kind.CONFLICT),
-  /** The detail is the path of the item or mount that now has the old name or path. */
+  /**
+   * Another item or mount now has the item's old name or path. The detail is that other one's path.
+   */
   NAME_TAKEN(Kind.CONFLICT),
-  /** The details are the paths of the conflicting alias's owner and auth method. */
+  /**
+   * An identity alias can't be reverted, because it would conflict with another alias. The details
+   * are the paths of the other alias's entity or group, and of its auth method.
+   */
   ALIAS_TAKEN(Kind.CONFLICT),
-  /** The detail is the path of the group that it can't join without containing itself. */
+  /**
+   * Adding a group back to its former parent would create a membership cycle. The detail is the
+   * parent's path.
+   */
   CYCLE(Kind.CONFLICT),
   /**
    * The group or member of a membership was deleted, and a different one now has its name. The
@@ -50,36 +72,51 @@ public enum MergeSkipReason implements Note.Code {
    */
   LINK_TO_NAMESAKE(Kind.CONFLICT),
 
-  /** An unrecognized record has changed, and its exact path wasn't typed. */
+  /**
+   * A storage record of a type that the CLI doesn't know has changed. It is reverted only if the
+   * user gives its exact path.
+   */
   UNKNOWN_RECORD(Kind.CONFLICT),
 
   AUDIT_DEVICE(Kind.IMPOSSIBLE),
-  /** For the namespace itself, the detail is its path. */
+  /**
+   * The item is a deleted namespace, or was in one. If the item is the namespace itself, the detail
+   * is its path.
+   */
   NAMESPACE_DELETED(Kind.IMPOSSIBLE),
   NAMESPACE_CHANGED(Kind.IMPOSSIBLE),
-  /** The detail is the path of the namespace. */
+  /** The item is a namespace that is now locked. The detail is its path. */
   NAMESPACE_LOCKED(Kind.IMPOSSIBLE),
   /** The item is a namespace with its own unseal keys. */
   OWN_KEYS(Kind.IMPOSSIBLE),
-  /** The item is a salt, a mount's own key, or an unknown record of a built-in mount. */
+  /**
+   * The item is a storage record that is never reverted by itself, because newer data may depend on
+   * it: a salt, a mount's internal key, or an unknown record of a built-in mount.
+   */
   FIXED_RECORD(Kind.IMPOSSIBLE),
-  /** The server was already disabling the mount in the first snapshot. */
+  /**
+   * The server was already disabling the mount when the snapshot from before the incident was
+   * taken, so the mount's data may be incomplete.
+   */
   INCOMPLETE_ENGINE(Kind.IMPOSSIBLE),
   KV_UPGRADED(Kind.IMPOSSIBLE),
   /** A snapshot has a record of the item that can't be decrypted. */
   DAMAGED_IN_SNAPSHOT(Kind.IMPOSSIBLE),
   DAMAGED_IN_CLUSTER(Kind.IMPOSSIBLE),
-  /** The item is a CA that was revoked. */
+  /** The item is a CA that was revoked, and revocations are never reverted. */
   REVOKED(Kind.IMPOSSIBLE),
 
   /**
-   * An {@link #EDITED_LATER} whose first edit was outside the requested time window. The details
-   * are the times of that edit.
+   * Replaces {@link #EDITED_LATER} for a KV secret whose writes between the two snapshots were all
+   * outside the time window that the user gave. The details are the times of those writes.
    */
   EDITED_OUTSIDE(Kind.NOTE),
-  /** The details name the passwords and keys. */
+  /** The item keeps its current passwords or keys. The details name them. */
   KEPT_CREDENTIALS(Kind.NOTE),
-  /** An OIDC key has none of its old signing keys, as after rotations that follow a leak. */
+  /**
+   * An OIDC key keeps its current signing keys. None of its old ones is left, which suggests that
+   * they were rotated out after a leak.
+   */
   KEPT_SIGNING_KEYS(Kind.NOTE),
   /**
    * A reference, such as a membership or alias, isn't reverted because its target is excluded or no
@@ -87,17 +124,26 @@ public enum MergeSkipReason implements Note.Code {
    */
   LINK_LEFT_OUT(Kind.NOTE),
   /**
-   * A membership goes to a recreated copy of a deleted entity or group. The detail is the copy's
-   * path.
+   * A group membership is recovered for a recreated copy of a deleted entity or group, instead of
+   * for the original. The detail is the copy's path.
    */
   LINKED_TO_COPY(Kind.NOTE),
-  /** The item is a KV secret that was deleted before the first snapshot. */
+  /** The item is a KV secret that is already soft-deleted in the snapshot to recover from. */
   ALREADY_DELETED(Kind.NOTE),
-  /** The item is a KV secret, CA or policy whose expiry was set before the first snapshot. */
+  /**
+   * The item is a KV secret, CA or policy that expired as scheduled. Its expiry was already set
+   * before the incident.
+   */
   EXPIRED(Kind.NOTE),
-  /** The details are the numbers of a KV secret's older versions. */
+  /**
+   * The incident destroyed older versions of a KV secret, which aren't recovered. The details are
+   * their version numbers.
+   */
   DESTROYED_VERSIONS(Kind.NOTE),
-  /** The details are the numbers of the versions that a lower {@code max_versions} has removed. */
+  /**
+   * A lowered {@code max_versions} has removed versions of a KV secret, which aren't recovered. The
+   * details are their version numbers.
+   */
   REMOVED_VERSIONS(Kind.NOTE);
 
   /** Whether a reason is a conflict, a limitation or only informational. */
@@ -106,7 +152,7 @@ public enum MergeSkipReason implements Note.Code {
     CONFLICT,
     /** No option of {@code undo} can revert the change. */
     IMPOSSIBLE,
-    /** The change is kept on purpose, which is no failure. */
+    /** The reason is only informational, and doesn't make the command fail. */
     NOTE
   }
 
@@ -124,7 +170,7 @@ public enum MergeSkipReason implements Note.Code {
     return kind;
   }
 
-  /** Returns whether this reason's details are paths. */
+  /** Returns whether this reason's details are Vault paths. */
   public boolean hasPaths() {
     return switch (this) {
       case ENGINE_DISABLED,

@@ -7,14 +7,18 @@ import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * One fact in a plan. Each code documents its arguments.
+ * One fact in a plan or result, such as a side effect or the reason for skipping an item. It
+ * consists of a code and its arguments, which the code's comment describes.
  *
- * @param paths the other items that it refers to
- * @param values names, numbers and times, but never a secret
+ * @param paths the Vault paths that the note refers to, such as that of a missing mount
+ * @param values the other arguments: names, numbers and times, but never a secret
  */
 public record Note(Code code, List<FullPath> paths, List<String> values) {
 
-  /** The names of the constants appear in the JSON output, so scripts depend on them. */
+  /**
+   * The kind of a note. The names of the enum constants appear in the JSON output, so users'
+   * scripts depend on them.
+   */
   public sealed interface Code permits SideEffect, Omission, Problem, Notice, MergeSkipReason {
     String name();
 
@@ -34,14 +38,15 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
       return new Note(this, List.copyOf(paths), List.of());
     }
 
-    /** Returns one note with these values, or none if there are no values. */
+    /** Returns a list of one note with these values, or an empty list if there are no values. */
     default List<Note> ifAny(Collection<?> values) {
       return values.isEmpty() ? List.of() : List.of(listing(values));
     }
   }
 
   /**
-   * An argument is missing or has the wrong type. Only a note from an edited file can have that.
+   * Thrown if a note's path or value is missing or has the wrong type. This happens only if
+   * somebody has edited a saved plan file.
    */
   public static final class InvalidArgument extends IllegalArgumentException {
     InvalidArgument(Code code) {
@@ -97,8 +102,9 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
   }
 
   /**
-   * Returns whether {@code --old-credentials} would repair the item. The newer versions of a
-   * rotated transit key are no damage, and reverting them would make data unreadable.
+   * Returns whether this note says that an item keeps current credentials that
+   * {@code --old-credentials} would revert. A rotated transit key doesn't count, because removing
+   * its newer versions would make data unreadable.
    */
   public boolean keepsCredentials() {
     return is(MergeSkipReason.KEPT_CREDENTIALS) && !values.contains("latest_version");

@@ -6,52 +6,113 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 /** A caveat about a mount, or about a whole plan or result. */
 public enum Notice implements Note.Code {
   WIDER_THAN_REQUESTED,
-  /** Values: both versions. */
+  /**
+   * The server was upgraded between the two snapshots. The note's values are the old and the new
+   * version.
+   */
   SERVER_UPGRADED,
-  /** Values: the ID and the name of the snapshot's cluster. */
+  /** The snapshot is from another cluster. The note's values are that cluster's ID and name. */
   OTHER_CLUSTER,
-  /** Path: a deleted mount or key. Value: the last snapshot that has it. */
+  /**
+   * A later snapshot has a more recent copy of a deleted mount or transit key than the plan
+   * recovers. The note's path is that mount or key, and its value is the last snapshot that
+   * contains it.
+   */
   NEWER_SNAPSHOT,
-  /** Paths: items that a newer snapshot has with other values. Value: that snapshot. */
+  /**
+   * The plan recreates items with older values than a plan that the user has declined. The note's
+   * paths are those items, and its value is the declined plan's snapshot.
+   */
   OUTDATED_ITEMS,
-  /** Paths: items that only a declined plan would have recreated. Value: that plan's snapshot. */
+  /**
+   * The user has declined an earlier plan that would have recreated some items, and this plan
+   * doesn't recreate them. The note's paths are those items, and its value is the declined plan's
+   * snapshot.
+   */
   ITEMS_LEFT_BEHIND,
   OVERWRITE_ASSUMED,
-  /** Values: the number of a KV version, and when it was written. */
+  /**
+   * The plan takes a KV version from Vault's own history, chosen by its date without decrypting the
+   * snapshot. The note's values are the version number and the time when it was written.
+   */
   VERSION_CHOSEN_BY_DATE,
   NEW_IDS,
   EXACT_KEEPS_IDS,
-  /** Path: the mount. Value: the equivalent command. */
+  /**
+   * The plan enables a missing secrets engine. The note's path is the mount, and its value is the
+   * equivalent {@code vault secrets enable} command.
+   */
   ENABLES_ENGINE,
-  /** Path: the mount. */
+  /**
+   * The plan writes the items into a new secrets engine that has replaced the original at the same
+   * path. The note's path is the mount.
+   */
   DIFFERENT_ENGINE,
   /**
-   * Path: the mount. Value: {@code other-namespace} if {@code --whole} can't help because the mount
-   * is in another namespace.
+   * A KV engine is recovered through the API, so it lacks older versions and soft-deleted secrets.
+   * The note's path is the mount. The note has the value {@code other-namespace} if {@code --whole}
+   * can't avoid this, because the original namespace is gone.
    */
   WITHOUT_KV_HISTORY,
-  /** Like {@link #WITHOUT_KV_HISTORY}. */
+  /**
+   * A PKI engine is recovered through the API, so it lacks its CRL, issued certificates and issuer
+   * IDs. The note's path is the mount, and its optional value is the same as for
+   * {@link #WITHOUT_KV_HISTORY}.
+   */
   WITHOUT_PKI_HISTORY,
-  /** Like {@link #WITHOUT_KV_HISTORY}. */
+  /**
+   * A transit engine is recovered through the API, so it lacks its wrapping key for key imports.
+   * The note's path is the mount, and its optional value is the same as for
+   * {@link #WITHOUT_KV_HISTORY}.
+   */
   WITHOUT_WRAPPING_KEY,
-  /** Values: their types, but only if none of them stores credentials. */
+  /**
+   * Entire mounts get the contents that they had in the snapshot, including anything that was
+   * revoked since. If all of them are Kubernetes, JWT or OIDC auth methods, which store no user
+   * credentials, the note's values are their types. Otherwise it has no values.
+   */
   WHOLE_MOUNTS,
   DATABASE_PASSWORDS,
-  /** Paths: the items. */
+  /**
+   * The {@code undo} command has kept items that were added since the snapshot from before the
+   * incident. The note's paths are those items.
+   */
   ADDED_SINCE,
-  /** Paths: the items. */
+  /**
+   * Some items keep passwords or keys that differ from those before the incident. The note's paths
+   * are those items.
+   */
   CREDENTIALS_CHANGED_SINCE,
-  /** Values: the numbers of secret IDs and of tokens. */
+  /**
+   * The {@code undo} command hasn't revoked the secret IDs and tokens that were issued since the
+   * snapshot from before the incident. The note's values are the number of secret IDs and the
+   * number of tokens.
+   */
   ISSUED_SINCE,
-  /** Value: how many. */
+  /**
+   * Unexpired tokens disappeared between the two snapshots, and can't be recovered. The note's
+   * value is their number.
+   */
   TOKENS_REVOKED,
-  /** Path: the mount. */
+  /**
+   * A mount already exists, so {@code --whole} doesn't replace it, and its items are compared one
+   * by one. The note's path is the mount.
+   */
   ALREADY_MOUNTED,
-  /** Paths: the changes. */
+  /**
+   * Some changes could take access away from the token that runs the command. The note's paths are
+   * those of the changes.
+   */
   AFFECTS_OWN_TOKEN,
-  /** Paths: the policies. */
+  /**
+   * The plan attaches policies that don't exist, which can lock users out. The note's paths are the
+   * missing policies.
+   */
   POLICIES_MISSING,
-  /** Paths: the failed writes. */
+  /**
+   * Failed writes have blocked other access changes. The note's paths are those of the failed
+   * writes.
+   */
   ACCESS_CHANGES_BLOCKED,
   LOST_WRITES,
   CLUSTER_NEEDS_ATTENTION;

@@ -5,25 +5,46 @@ public enum Omission implements Note.Code {
   ADDED,
   DIFFERS,
   UNCOMPARED,
-  /** Value: the time. */
+  /**
+   * The KV secret matches the snapshot, but {@code delete_version_after} will delete it. The note's
+   * value is the deletion time.
+   */
   SCHEDULED_DELETION,
-  /** Values: their names. */
+  /**
+   * The item is recovered without some fields that the server's API can't set. The note's values
+   * are their names.
+   */
   UNSUPPORTED_FIELDS,
-  /** Value: the name of the field. */
+  /**
+   * The item may allow more than it did, because the server doesn't support one of its
+   * restrictions. The note's value is the name of that field.
+   */
   UNSUPPORTED_RESTRICTION,
   UNREADABLE_TUNING,
   UNREADABLE_LIMITS,
   NEWER_KEY_VERSIONS,
-  /** Path: the item that it refers to. */
+  /**
+   * The item refers to another item by ID or accessor, and the token lacks the permission to check
+   * that reference. The note's path is the other item.
+   */
   UNCHECKED_REFERENCE,
   ID_OF_COPY,
   ID_IN_OTHER_CLUSTER,
   ALIAS_IDS,
   MFA_SECRETS,
-  /** Paths: the roles that refer to the ID. */
+  /**
+   * The PKI issuer gets a new ID, which breaks the roles that refer to its old ID. The note's paths
+   * are those roles.
+   */
   ISSUER_ID,
-  /** Value: the issuer's name. */
+  /**
+   * The PKI role names its issuer, and a different issuer now has that name. The note's value is
+   * the name.
+   */
   ISSUER_REPLACED,
-  /** Path: the issuer. */
+  /**
+   * The item refers to a PKI issuer that no longer exists, and that the plan doesn't recover. The
+   * note's path is the issuer.
+   */
   ISSUER_NOT_RECOVERED
 }

@@ -8,9 +8,10 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 /**
  * The exact paths of changes that were taken out of a plan.
  *
- * @param excluded by the user. Nothing that involves these items is written
- * @param unlisted by a saved plan. These items aren't written themselves, but listed changes can
- *     still involve them
+ * @param excluded the paths that the user has excluded. Nothing that involves these items is
+ *     written
+ * @param unlisted the paths that are left out because the saved plan being applied doesn't list
+ *     them. These items aren't written themselves, but the listed changes can still involve them
  */
 public record PathsLeftOut(Set<FullPath> excluded, Set<FullPath> unlisted) {
   public static final PathsLeftOut NOTHING = excluding(Set.of());

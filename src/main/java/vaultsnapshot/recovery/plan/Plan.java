@@ -14,8 +14,9 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 /**
  * What a command will do to a cluster.
  *
- * @param changes sorted, one for each path
- * @param skipped sorted. A path that is reverted only in part also has a change
+ * @param changes the writes, one for each path, sorted by path
+ * @param skipped the items that won't match the snapshot afterwards, sorted by path. An item that
+ *     is reverted only in part can appear both here and among the changes
  * @param notices caveats that concern a mount or the whole plan
  * @param unchanged how many of the requested items already match the snapshot
  */
@@ -23,8 +24,8 @@ public record Plan(
     List<PlannedChange> changes, List<Skip> skipped, List<Note> notices, int unchanged) {
 
   /**
-   * Sorts a planner's findings, merges those with the same path, and attaches each omission to the
-   * change at its path.
+   * Creates a plan, sorting the changes and skips and combining those with the same path. An
+   * {@code OMITTED} skip at the path of a change becomes a note on that change.
    */
   public static Plan of(
       List<PlannedChange> changes, List<Skip> skipped, List<Note> notices, int unchanged) {
@@ -60,7 +61,7 @@ public record Plan(
     return !changes.isEmpty() && !isBlocked();
   }
 
-  /** Returns whether a mount stays at another path than it has in the snapshot. */
+  /** Returns whether the plan skips moving a mount back to the path that it has in the snapshot. */
   public boolean keepsMovedMount() {
     return skipped.stream().anyMatch(skip -> skip.has(SideEffect.MOVES_MOUNT));
   }
@@ -71,8 +72,9 @@ public record Plan(
   }
 
   /**
-   * Returns the paths that keep their current credentials, unless they have a failure with a remedy
-   * of its own.
+   * Returns the paths of the items that keep their current credentials. It leaves out the items
+   * whose settings can't be reverted without the old credentials, because their failure already
+   * comes with its own advice.
    */
   public List<FullPath> withCurrentCredentials() {
     Set<FullPath> paths = new TreeSet<>();
@@ -91,8 +93,8 @@ public record Plan(
   }
 
   /**
-   * Returns the secrets that the plan changes, although all their writes were outside the requested
-   * time window.
+   * Returns the paths of the KV secrets that the plan reverts, although the writes being reverted
+   * were all made outside the time window that the user gave.
    */
   public Set<FullPath> writtenOutside() {
     return changes.stream()
@@ -101,7 +103,9 @@ public record Plan(
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Returns the paths that the plan writes or fails on. */
+  /**
+   * Returns the paths of the plan's changes, and of the skipped items that make the command fail.
+   */
   public Stream<FullPath> paths() {
     return Stream.concat(
         changes.stream().map(PlannedChange::path), failures().stream().map(Skip::path));

@@ -9,10 +9,11 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 /**
  * Everything that a plan writes at one path.
  *
- * @param notes what the write does beyond its fields, and what it leaves out
- * @param access present if the change affects who can log in, or what they can do
+ * @param notes the write's side effects, and what it leaves out
+ * @param access how the change affects who can log in or what they can do, or empty if it affects
+ *     neither
  * @param pause whether the write needs downtime
- * @param writeTimes when the writes that it reverts were made
+ * @param writeTimes the times of the writes that this change reverts
  * @param state a hash of the current values that the write replaces. It has no salt, so never print
  *     it
  */
@@ -29,7 +30,7 @@ public record PlannedChange(
   public enum Action {
     CREATE,
     UPDATE,
-    /** The original replaces a different item with the same name. */
+    /** The item from the snapshot replaces a different item that has the same name. */
     REPLACE,
     MOVE,
     DELETE
@@ -40,7 +41,10 @@ public record PlannedChange(
     return sideEffects().anyMatch(SideEffect::isIrreversible);
   }
 
-  /** Returns whether this change only completes a write that an interrupted run has made. */
+  /**
+   * Returns whether this change only performs a last step that an interrupted run has missed:
+   * rotating a password, rebuilding a CRL, or checking in LDAP accounts.
+   */
   public boolean isFollowUp() {
     return action == Action.UPDATE
         && !pause

@@ -5,101 +5,201 @@ package vaultsnapshot.recovery.plan;
  * merge are in {@link MergeSkipReason}.
  */
 public enum Problem implements Note.Code {
-  /** Value: the message of an error, from Vault or from reading a snapshot. */
+  /**
+   * An error occurred, in Vault or while reading a snapshot. The note's value is the error message.
+   */
   ERROR,
   NOT_IN_SNAPSHOT,
   PATH_SYNTAX,
-  /** Paths: the most similar ones. Value: how many others there are. */
+  /**
+   * Suggests alternatives for a path that the snapshot lacks. The note's paths are the most similar
+   * ones in the snapshot, and its value is the number of further paths that aren't listed.
+   */
   SIMILAR_PATHS,
-  /** Paths: the items with the same last segment. */
+  /**
+   * Suggests alternatives for a path that the snapshot lacks. The note's paths are items in the
+   * snapshot whose paths end in the same segment.
+   */
   SAME_NAME_ELSEWHERE,
-  /** Path: the item. */
+  /**
+   * The requested path is only a part of an item, such as a role's {@code role-id}. The note's path
+   * is the whole item.
+   */
   PART_OF_ITEM,
   EMPTY_IN_SNAPSHOT,
   TOKENS_NEED_RESTORE,
-  /** Value: how many. */
+  /**
+   * All KV secrets under the requested path are soft-deleted in the snapshot. The note's value is
+   * their number.
+   */
   ONLY_DELETED_SECRETS,
   IS_NAMESPACE,
   NAMESPACE_UNAVAILABLE,
   OUTSIDE_MOUNTS,
   NO_SINGLE_ITEMS,
-  /** Path: the SSH mount. */
+  /**
+   * An SSH engine's {@code config/ca} can't be selected by that path, because OpenBao stores the CA
+   * as an issuer. The note's path is the SSH mount.
+   */
   SSH_CA_IS_ISSUER,
   NEEDS_OVERWRITE,
-  /** Values: the version, and whether it must be undeleted and rolled back. */
+  /**
+   * Vault still has the wanted version of a KV secret, so the snapshot may not be needed. The
+   * note's three values are the version number, whether that version must be undeleted, and whether
+   * the secret must be rolled back to it.
+   */
   VERSION_STILL_HELD,
-  /** Path: the mount. */
+  /** The item needs a mount that no longer exists. The note's path is the mount. */
   MOUNT_MISSING,
-  /** Path: the mount. */
+  /**
+   * The item can't be recovered by itself, because its original mount is gone, and a new mount at
+   * the same path has other internal keys. The note's path is the mount.
+   */
   MOUNT_REPLACED,
   MOUNT_IN_OTHER_NAMESPACE,
-  /** Path: where it is now. */
+  /**
+   * The mount can't move back, because another mount has taken its original path. The note's path
+   * is the moved mount's current path.
+   */
   MOUNT_PATH_TAKEN,
-  /** Values: the old and the current type. */
+  /**
+   * The mount's type has changed, which Vault can't revert. The note's values are the old and the
+   * current type.
+   */
   MOUNT_TYPE_CHANGED,
-  /** Value: the plugin. */
+  /**
+   * The mount needs a plugin that isn't registered in the cluster. The note's value names the
+   * plugin.
+   */
   PLUGIN_MISSING,
   PLUGINS_UNREADABLE,
   QUOTA_FROM_PAUSE,
-  /** Path: the mount's stored path. */
+  /**
+   * The quota can't be recovered, because its mount is no longer at the path in the quota's storage
+   * record. The note's path is that outdated mount path.
+   */
   QUOTA_MOUNT_MOVED,
   NEEDS_OPENBAO,
-  /** Values: the fields. */
+  /**
+   * Vault's API can't unset a field, so reverting it needs {@code --exact}. The note's value is the
+   * field's name.
+   */
   NEEDS_EXACT,
   DIFFERENT_KEY,
-  /** Value: its oldest version now. */
+  /**
+   * Old versions of a transit key were trimmed after the snapshot. The note's value is the key's
+   * oldest remaining version.
+   */
   KEY_TRIMMED,
-  /** Values: the fields. */
+  /**
+   * Some fields, such as a username or URL, aren't reverted because their old values may not work
+   * with the item's current password or key. The note's values are their names.
+   */
   ACCOUNT_KEPT,
   ROLE_ID_TAKEN,
-  /** Path: what manages the account now. */
+  /**
+   * Another LDAP library or static role now manages one of this library's service accounts. The
+   * note's path is that library or role.
+   */
   LIBRARY_ACCOUNT_TAKEN,
   NAME_IN_USE,
   ISSUER_NAME_IN_USE,
-  /** Path: the issuer. */
+  /** The item uses a PKI issuer that the cluster no longer has. The note's path is the issuer. */
   ISSUER_MISSING,
   ISSUER_REVOKED,
-  /** Path: the engine that signed it. */
+  /**
+   * The CA's parent has revoked it since the snapshot. The note's path is the PKI engine of the
+   * parent CA.
+   */
   REVOKED_BY_PARENT,
   IDENTITY_RECREATED,
   ENTITY_MISSING,
-  /** Paths: the conflicting alias's owner and auth method. */
+  /**
+   * An identity alias can't be recovered, because it would conflict with another alias. The note's
+   * paths are the other alias's entity or group, and its auth method.
+   */
   ALIAS_IN_USE,
-  /** Path: the group. */
+  /**
+   * Adding a group back to its former parent would create a membership cycle. The note's path is
+   * the parent.
+   */
   GROUP_CYCLE,
-  /** Path: the item whose ID is gone. Value: the kind of that item. */
+  /**
+   * The write is refused, because it would replace a working reference with an ID that no longer
+   * exists. The note's path is the item that had this ID, and its value is that item's
+   * {@code IdOwner.Kind}.
+   */
   BREAKS_REFERENCE,
-  /** Path: the item whose ID is gone. Value: the kind of that item. */
+  /**
+   * The item refers to an ID that no longer exists, so the reference won't work. The note's path is
+   * the item that had this ID, and its value is that item's {@code IdOwner.Kind}.
+   */
   DEAD_REFERENCE,
-  /** Path: the item that it refers to by name. */
+  /**
+   * The item doesn't work without another item, which it refers to by name and which no longer
+   * exists. The note's path is the missing item.
+   */
   DEPENDENCY_MISSING,
-  /** Paths: the items that refer to its current ID. */
+  /**
+   * Giving the item its original ID back would break references to its current ID. The note's paths
+   * are the items with such references.
+   */
   ID_IN_USE,
-  /** Value: its name. */
+  /**
+   * The run would delete or disable the entity of the command's own token. The note's value is the
+   * entity's name.
+   */
   TOKEN_LOSES_ENTITY,
-  /** Path: the auth method. */
+  /**
+   * Moving or replacing an auth method would revoke the command's own token. The note's path is the
+   * auth method.
+   */
   TOKEN_LOSES_MOUNT,
-  /** Value: its name. */
+  /**
+   * The run would change the entity of the command's own token. The note's value is the entity's
+   * name.
+   */
   TOKEN_ENTITY_CHANGES,
-  /** Value: its name. */
+  /**
+   * The run would change a policy of the command's own token. The note's value is the policy's
+   * name.
+   */
   TOKEN_POLICY_CHANGES,
-  /** Value: its name. */
+  /**
+   * The command's own token would lose a policy that it has through a group. The note's value is
+   * the policy's name.
+   */
   TOKEN_LOSES_POLICY,
-  /** Value: the policy's name. */
+  /**
+   * The command's own token would gain a policy with a deny rule. The note's value is the policy's
+   * name.
+   */
   TOKEN_GAINS_DENIAL,
-  /** Paths: the change that takes its last policy. */
+  /**
+   * A write would leave the command's own token with only the default policy, while other writes
+   * must still follow. The note's paths are those that this write changes.
+   */
   TOKEN_LOCKED_OUT,
   TOKEN_PARENT_UNKNOWN,
   NEEDS_OTHER_TOKEN,
   STILL_DIFFERS,
-  /** Path: the failed write that had to come first. */
+  /**
+   * The change wasn't written, because it is only safe after another write, which failed. The
+   * note's path is that of the failed write.
+   */
   BLOCKED,
   UNTOUCHED,
   PARTLY_WRITTEN,
   STATE_UNKNOWN,
-  /** Path: the partly created entity or group. */
+  /**
+   * The run created an entity or group but couldn't finish it, so the user must delete it and
+   * retry. The note's path is the one to delete.
+   */
   DELETE_AND_RETRY,
-  /** Path: the secret's undelete endpoint. Values: the versions. */
+  /**
+   * The user may have to cancel the scheduled deletion of KV versions manually. The note's path is
+   * the secret's undelete endpoint, and its values are the version numbers.
+   */
   UNDELETE_MANUALLY,
   RETRY_WITH_OVERWRITE,
   CHANGED_SINCE_SAVED,

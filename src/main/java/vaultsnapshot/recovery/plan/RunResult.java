@@ -10,15 +10,20 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 /**
  * What a command has done with its plan.
  *
- * @param written the paths that were written and verified, and have no failure left
- * @param remaining what still doesn't match the snapshot, including what the plan has skipped
+ * @param written the paths that were written and verified, except those that also have a failure
+ *     among the remaining items
+ * @param remaining the items that still don't match the snapshot, including those that the plan has
+ *     skipped
  */
 public record RunResult(
     Status status, List<FullPath> written, List<Skip> remaining, List<Note> notices) {
 
   public enum Status {
     COMPLETE,
-    /** The command ran to its end, but something is left or doesn't work. */
+    /**
+     * The command ran to its end, but some items weren't recovered or don't work, or the cluster
+     * needs attention.
+     */
     PARTIAL,
     /** The user has declined the plan, so nothing was written. */
     CANCELLED,

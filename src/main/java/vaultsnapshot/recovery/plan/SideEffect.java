@@ -2,49 +2,93 @@ package vaultsnapshot.recovery.plan;
 
 /** What a write does beyond changing fields. */
 public enum SideEffect implements Note.Code {
-  /** A different item has the original's name now. */
+  /**
+   * The item was deleted and recreated after the snapshot, so the current item isn't the original.
+   */
   RECREATED,
   LOSES_VALUE,
-  /** Value: the current version of a KV secret. */
+  /**
+   * The KV secret's current version stays in its history. The note's value is that version's
+   * number.
+   */
   KEEPS_VERSION,
-  /** Values: how many writes of a KV secret it reverts, and the times of the last ones. */
+  /**
+   * The change reverts several writes of a KV secret. The note's first value is their number, and
+   * the other values are the times of the most recent ones.
+   */
   REVERTS_WRITES,
   DESTROYS_VERSIONS,
-  /** Values: the versions that the new one pushes out of the history. */
+  /**
+   * The new KV version exceeds {@code max_versions}, so Vault permanently deletes the oldest
+   * versions. The note's values are their numbers.
+   */
   EVICTS_VERSIONS,
-  /** Value: the current version of a KV secret. */
+  /**
+   * The write undeletes the KV secret's current version. The note's value is that version's number.
+   */
   UNDELETES,
-  /** Value: its {@code delete_version_after}. */
+  /**
+   * Vault will delete the recovered KV version after some time. The note's value is the
+   * {@code delete_version_after} that applies.
+   */
   DELETED_AFTER,
   REPLACES_EXPIRING_VERSION,
-  /** Value: its version in the snapshot. */
+  /**
+   * The recovered value becomes version 1 of the KV secret. The note's value is its version number
+   * in the snapshot.
+   */
   RENUMBERED,
   METADATA_ONLY,
-  /** The KV secret has the wanted metadata and no version, as an interrupted run leaves it. */
+  /**
+   * Only the KV secret's value is written. The secret already has the wanted metadata but no
+   * version, which an interrupted run can cause.
+   */
   HAS_NO_VERSION,
-  /** Value: the version. */
+  /**
+   * The write brings back the value of a KV version that somebody has destroyed. The note's value
+   * is that version's number.
+   */
   FROM_DESTROYED_VERSION,
-  /** Values: the versions. */
+  /**
+   * The write cancels the deletion that {@code delete_version_after} has scheduled for KV versions.
+   * The note's values are their numbers.
+   */
   UNDELETES_VERSIONS,
-  /** The write also goes to a second item with the same path. */
+  /**
+   * The write goes to the second of two items that share a path: the {@code config} endpoint of a
+   * KV engine that also has a secret with that name, or an existing entity or group with the name
+   * of a recovered one.
+   */
   SHARED_PATH,
-  /** Value: the time. */
+  /** The recreated policy has an expiration time. The note's value is that time. */
   EXPIRES_AT,
   UNAUTHENTICATED,
   RESETS_TO_DEFAULTS,
   REPLACES_DEFAULTS,
   UNRECOGNIZED_RECORD,
-  /** Value: how many. */
+  /**
+   * The AppRole is recovered with its secret IDs, which become valid again. The note's value is
+   * their number.
+   */
   WITH_SECRET_IDS,
   WITH_CREDENTIALS,
-  /** Values: their names. */
+  /**
+   * The write replaces the item's current credentials with those from the snapshot. The note's
+   * values name those credentials.
+   */
   REPLACES_CREDENTIALS,
-  /** Values: their names. */
+  /**
+   * The write recovers credentials that were erased from the item. The note's values name those
+   * credentials.
+   */
   REFILLS_CREDENTIALS,
-  /** Value: how many. */
+  /** The write invalidates current secret IDs of an AppRole. The note's value is their number. */
   INVALIDATES_SECRET_IDS,
   DESTROYS_KEY,
-  /** Path: the new name of the current key. */
+  /**
+   * The current transit key is renamed to make room for the key from the snapshot. The note's path
+   * is its new path.
+   */
   RENAMES_KEY,
   ADDS_KEY_VERSIONS,
   IMPORTS_KEY,
@@ -52,41 +96,71 @@ public enum SideEffect implements Note.Code {
   ORIGINAL_ID,
   NEW_ID,
   RECREATED_DISABLED,
-  /** Value: the name of the entity that has it now. */
+  /**
+   * The entity gets its alias back from a duplicate entity that Vault created at a login. The
+   * note's value is the duplicate's name.
+   */
   TAKES_ALIAS,
-  /** Value: its name. */
+  /**
+   * The write deletes a duplicate entity that Vault created at a login. The note's value is the
+   * duplicate's name.
+   */
   DELETES_LOGIN_ENTITY,
   DELETES_ENTITY,
   DELETES_GROUP,
 
-  /** Values: their names. */
+  /** The entity or group rejoins groups. The note's values are their names. */
   JOINS_GROUPS,
-  /** Values: their names. */
+  /** The group regains subgroups. The note's values are their names. */
   REGAINS_SUBGROUPS,
-  /** Values: the entities that follow an external group's alias. */
+  /**
+   * An external group gets its alias back, so entities join it. The note's values are those
+   * entities.
+   */
   GAINS_ALIAS_MEMBERS,
-  /** Values: such entities that were also members in the snapshot. */
+  /**
+   * An external group gets its alias back, so entities that were its members in the snapshot rejoin
+   * it. The note's values are those entities.
+   */
   REGAINS_ALIAS_MEMBERS,
-  /** Values: the entities that follow an external group's alias. */
+  /**
+   * An external group loses its current alias, so entities leave it. The note's values are those
+   * entities.
+   */
   LOSES_ALIAS_MEMBERS,
   REVERTS_MFA_SECRETS,
-  /** Path: the other end of a membership. */
+  /**
+   * A membership is recovered for an entity or group that was matched only by name, because the
+   * snapshot is from another cluster. The note's path is that entity or group.
+   */
   MATCHED_BY_NAME,
-  /** Value: its type. */
+  /** An entire mount is recovered. The note's value is its type. */
   WHOLE_MOUNT,
-  /** Values: the users and roles of an auth method. */
+  /**
+   * Lists what an auth method contains when it is recovered as a whole. The note's values are its
+   * items, such as users and roles.
+   */
   WITH_ITEMS,
-  /** Value: how many. */
+  /**
+   * An entire mount is recovered, except for items that the user didn't select. The note's value is
+   * their number.
+   */
   WITHOUT_ITEMS,
-  /** Value: its type. */
+  /**
+   * The recovered mount replaces an empty mount at the same path. The note's value is the empty
+   * mount's type.
+   */
   REPLACES_EMPTY_MOUNT,
-  /** Path: where to. */
+  /**
+   * The mount that is now at this path is moved away to make room for the recovered one. The note's
+   * path is where it is moved to.
+   */
   MOVES_MOUNT_ASIDE,
-  /** Path: where it is now. */
+  /** The mount moves back to its original path. The note's path is its current path. */
   MOVES_MOUNT,
-  /** Value: how many, if that is known. */
+  /** Moving the mount revokes its leases and tokens. The note's value is their number, if known. */
   REVOKES_LEASES,
-  /** Path: where the mount is now. */
+  /** The item's mount has moved since the snapshot. The note's path is the mount's current path. */
   IN_MOVED_MOUNT,
   REATTACHES_QUOTA,
   ROTATES_PASSWORD,

@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Something that won't match the snapshot afterwards.
+ * An item that the plan skips in whole or in part, or that won't work as it did in the snapshot.
  *
- * @param fields what differs, if that is known
+ * @param fields the fields that differ from the snapshot, or an empty list if they aren't known
  */
 public record Skip(FullPath path, Category category, List<Note> reasons, List<FieldDiff> fields) {
 
@@ -18,7 +18,7 @@ public record Skip(FullPath path, Category category, List<Note> reasons, List<Fi
   public enum Category {
     /** Nothing at all is written until the problem is fixed. */
     BLOCKER,
-    /** Writing the item would lose later work. */
+    /** Writing the item would lose changes that were made after the incident. */
     CONFLICT,
     /** The item can't be written, or the write failed. */
     FAILED,

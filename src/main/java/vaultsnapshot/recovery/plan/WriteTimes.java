@@ -4,10 +4,11 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * When a KV v2 secret was written or deleted. Other items have no dates.
+ * The times at which a KV v2 secret was written or deleted between two snapshots. Vault records no
+ * such times for other items.
  *
- * @param areOutside whether the list is complete and lies entirely outside the requested time
- *     window
+ * @param areOutside whether the times of all these writes are known, and all lie outside the time
+ *     window that the user gave
  */
 public record WriteTimes(List<Instant> all, boolean areOutside) {
   public static final WriteTimes UNKNOWN = new WriteTimes(List.of(), false);

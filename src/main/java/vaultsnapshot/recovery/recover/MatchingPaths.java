@@ -23,18 +23,21 @@ import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveMounts;
 
 /**
- * Finds the typed paths that a plan doesn't list, because the cluster matches the snapshot there.
+ * Finds the paths on the command line that a plan doesn't list because the cluster already matches
+ * the snapshot there.
  */
 final class MatchingPaths {
   private final SnapshotMounts older;
   private final LiveMounts live;
 
-  /** The paths that the plan lists, and the same with all prefixes above them. */
+  /**
+   * The paths that the plan lists. The next field holds the same paths and all their parent paths.
+   */
   private final Set<String> listed = new HashSet<>();
 
   private final Set<String> withPrefixes = new HashSet<>();
 
-  /** Where each mount is now, by its UUID. */
+  /** The path of each mount in the running cluster, by UUID. */
   private final Map<String, String> currentPaths = new HashMap<>();
 
   MatchingPaths(SnapshotMounts older, LiveMounts live, Plan plan, PathsLeftOut withheld) {
@@ -82,7 +85,8 @@ final class MatchingPaths {
       return true;
     }
     if (!mount.entry().hasUserData()) {
-      // The line of an entity includes its local aliases.
+      // The plan shows a local alias under its entity's path. So an alias counts as listed if the
+      // plan lists anything in the identity mount.
       return listed.contains(path.stripped().path())
           || (name.startsWith("entity-alias/") && withPrefixes.contains(mount.pathText()));
     }

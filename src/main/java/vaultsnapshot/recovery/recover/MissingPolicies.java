@@ -18,13 +18,15 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /**
- * Finds the changes that swap a holder's policies for ones that don't exist, which Vault allows.
+ * Finds the changes that replace the policies of a user, role, entity or group with policies that
+ * don't exist. Vault allows that, but it can lock users out.
  */
 final class MissingPolicies {
   private MissingPolicies() {}
 
   /**
-   * Returns a warning, unless the plan recovers those policies too, or the token can't read them.
+   * Returns a warning that lists the missing policies, or an empty list if there are none. Policies
+   * that the plan recovers too, or that the token can't read, don't count as missing.
    */
   static List<Note> find(Plan plan, OpenSnapshot source, DataApi api)
       throws IOException, InterruptedException {

@@ -34,7 +34,10 @@ final class NearestNames {
     return list.asNote();
   }
 
-  /** Rates a name by the share of pairs of letters that it has in common with the wanted one. */
+  /**
+   * Considers a candidate name, and keeps it if it is among the most similar so far. Similarity is
+   * the share of adjacent letter pairs that it has in common with the mistyped name.
+   */
   void add(String name) {
     Set<String> pairs = pairsIn(name);
     long common = pairs.stream().filter(wantedPairs::contains).count();

@@ -5,9 +5,10 @@ import java.util.Set;
 /**
  * How the snapshot of a plan was selected.
  *
- * @param isChosen false if a search has reached the snapshot. The request can then have only some
- *     of the typed paths
- * @param knownExclusions the exclusions that a newer snapshot has shown to be spelled correctly
+ * @param isChosen false if the snapshot was reached by the automatic search through older
+ *     snapshots. The request may then contain only some of the user's paths
+ * @param knownExclusions the {@code --exclude} paths that matched something in a newer snapshot,
+ *     and so aren't rejected as typos if this snapshot lacks them
  */
 public record Origin(boolean isChosen, Set<String> knownExclusions) {
   public static final Origin CHOSEN = new Origin(true, Set.of());

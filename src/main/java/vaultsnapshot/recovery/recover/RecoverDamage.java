@@ -14,7 +14,8 @@ import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems.Unreadable;
 
 /**
- * Refuses the selected items that are unreadable, which the planners would take for absent ones.
+ * Refuses to recover the selected items whose storage records can't be decrypted. The planners
+ * would otherwise mistake them for items that don't exist.
  */
 record RecoverDamage(UnreadableItems items) {
   static RecoverDamage of(SnapshotMounts older, Optional<SnapshotMounts> fresh) throws IOException {
@@ -32,7 +33,10 @@ record RecoverDamage(UnreadableItems items) {
   }
 
   /**
-   * @param absent the paths of unreadable items are removed from this set
+   * Records a refusal for each selected item that has a damaged storage record.
+   *
+   * @param absent the requested paths that seem to be missing from the snapshot. This method
+   *     removes those that select a damaged item
    */
   void refuseIn(Findings findings, Selection selection, Set<WantedPath> absent) {
     for (Unreadable item : items.all()) {

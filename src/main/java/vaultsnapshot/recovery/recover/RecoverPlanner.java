@@ -51,8 +51,9 @@ import vaultsnapshot.recovery.write.api.LiveMounts;
 import vaultsnapshot.recovery.write.api.StoredIssuers;
 
 /**
- * Makes the plan for one snapshot, in the steps that {@link #plan} lists. Each adds to the {@link
- * Findings}, and none writes.
+ * Makes the plan of {@code recover} for one snapshot. The method {@link #plan} runs the stages of
+ * planning, each of which adds its decisions to the {@link Findings}. Nothing is written to the
+ * cluster.
  */
 public final class RecoverPlanner {
   private final RecoveryRequest request;
@@ -66,8 +67,11 @@ public final class RecoverPlanner {
   private final List<Note> notices = new ArrayList<>();
 
   /**
-   * @param cluster is only read if a path needs a pause, or the request allows one
-   * @param progress receives the number of compared items
+   * Creates a planner for one request and one snapshot.
+   *
+   * @param cluster takes a snapshot of the running cluster. It is only run if a path needs a pause,
+   *     or the request allows one
+   * @param progress receives the number of items compared so far
    */
   public RecoverPlanner(
       RecoveryRequest typed,
@@ -76,7 +80,7 @@ public final class RecoverPlanner {
       Task<CurrentCluster> cluster,
       IntConsumer progress)
       throws IOException {
-    opened.namespace(typed.api().namespace()); // Explains if it doesn't exist.
+    opened.namespace(typed.api().namespace()); // Fails if the snapshot lacks the namespace.
     this.withheld = withheld;
     this.older = new SnapshotMounts(opened);
     this.request =
@@ -100,13 +104,16 @@ public final class RecoverPlanner {
   public RecoveryPlan plan(Origin origin) throws IOException, InterruptedException {
     Map<WantedPath, Route> routes = chooseRoutes(origin.isChosen());
     Map<WantedPath, List<Note>> absent = planWhatNeedsAPause(routes);
-    // The API makes new IDs, and the pause writes old ones, so one run must not mix them.
+    // The API gives recreated items new IDs, while a pause keeps their old ones, and one run must
+    // not mix the two. So if the run pauses anyway, the pause also takes the items that the API
+    // can't write exactly.
     boolean pauses = !findings.pause().isEmpty() || request.may(Permission.EXACT);
     if (pauses) {
       planWhatAPauseMakesExact(routes);
     }
     absent.putAll(planThroughApi(routes));
-    // An empty mount can still be moved back.
+    // A path isn't reported as absent if the plan has a decision for it, or leaves it out on
+    // purpose. For example, a mount that is empty in the snapshot can still be moved back.
     absent
         .keySet()
         .removeIf(path ->
@@ -122,13 +129,18 @@ public final class RecoverPlanner {
     PauseDamage.requireIntactMounts(older, findings.pause(), request.selection()::contains);
     requireUsedExclusions(origin.knownExclusions());
     checkRevocations(routes);
-    // Suggestions need the name of every item, and a search doesn't show them.
+    // Suggest similar paths only if the user chose this snapshot. That reads the name of every
+    // item, and the search through older snapshots doesn't show suggestions.
     return checkReferences(
         readIdentities(pauses),
         origin.isChosen() ? new SimilarPaths(older).suggest(absent) : absent);
   }
 
-  /** Every snapshot has {@code auth/token/} and its settings, so only its roles can be absent. */
+  /**
+   * Reports {@code auth/token/roles/} as absent instead of {@code auth/token/}, provided that the
+   * mount's settings match. Every snapshot has that mount and its settings, so only its roles can
+   * be absent.
+   */
   private void narrowTokenMounts(Map<WantedPath, List<Note>> absent) {
     for (WantedPath path : List.copyOf(absent.keySet())) {
       Optional<NamespacedMount> mount =
@@ -149,8 +161,8 @@ public final class RecoverPlanner {
   }
 
   /**
-   * Normalizes the user's paths. Only the snapshot shows where a namespace's path ends, and how the
-   * server stored a name.
+   * Normalizes the user's paths to their spelling in the snapshot. Only the snapshot shows which
+   * part of a path is a namespace, and in what form the server stored a name.
    */
   private Selection spell(Selection typed) throws IOException {
     List<WantedPath> paths = typed.paths().stream().map(this::spell).toList();
@@ -197,7 +209,8 @@ public final class RecoverPlanner {
                     && !path.onlyPlace()
                     && !(route instanceof Route.WholeMount))
             .ifPresent(mount -> notices.add(Notice.ALREADY_MOUNTED.about(mount.path()))));
-    // An absent or refused path may be a mount, so it doesn't prove that --whole is misused.
+    // Reject --whole only if every path is known not to be a mount. An absent or refused path may
+    // be one.
     if (request.may(Permission.WHOLE)
         && hasAllPaths
         && notices.isEmpty()
@@ -210,7 +223,10 @@ public final class RecoverPlanner {
     return routes;
   }
 
-  /** Returns why the snapshot has nothing at some paths that don't go through the API. */
+  /**
+   * Plans the paths that don't go through the API: whole mounts, storage records and refusals.
+   * Returns the paths that the snapshot lacks, each with the reasons.
+   */
   private Map<WantedPath, List<Note>> planWhatNeedsAPause(Map<WantedPath, Route> routes)
       throws IOException, InterruptedException {
     Map<WantedPath, List<Note>> absent = new LinkedHashMap<>();
@@ -242,8 +258,8 @@ public final class RecoverPlanner {
   }
 
   /**
-   * Converts a storage name to its API path, because earlier releases printed storage names for
-   * some mounts.
+   * Converts a path that uses an item's storage key to the item's API path. Earlier releases
+   * printed storage keys for some mounts, so users may still type them.
    */
   static WantedPath respell(WantedPath path, NamespacedMount mount) {
     String name = path.path().substring(mount.pathText().length());
@@ -268,7 +284,10 @@ public final class RecoverPlanner {
     pausePlanner.planWhereApiIsNotExact(paths);
   }
 
-  /** Returns why the snapshot has nothing at some paths. */
+  /**
+   * Plans the API writes: items, mount moves and tune settings. Returns the paths that the snapshot
+   * lacks, each with the reasons.
+   */
   private Map<WantedPath, List<Note>> planThroughApi(Map<WantedPath, Route> routes)
       throws IOException, InterruptedException {
     Map<WantedPath, List<Note>> absent = new LinkedHashMap<>();
@@ -284,7 +303,8 @@ public final class RecoverPlanner {
       if (namesMount && mount.get().entry().hasUserData()) {
         apiPlanner.planMove(mount.get());
       }
-      // The items of the other mounts that go through the API include their tuning.
+      // Plan the tune settings separately for identity/ and for mounts that are recovered as
+      // storage records. For all other mounts, ApiPlanner plans them along with the items.
       if (namesMount
           && (route.getValue() instanceof Route.Records
               || mount.get().entry().rootType().equals("identity"))) {
@@ -310,8 +330,8 @@ public final class RecoverPlanner {
   }
 
   /**
-   * Rejects an exclusion that matches nothing. With a typo, the command would replace exactly what
-   * the user wants to keep.
+   * Rejects an {@code --exclude} path that matches nothing. With a typo, the command would replace
+   * exactly what the user wants to keep.
    */
   private void requireUsedExclusions(Set<String> known) throws InvalidInputException {
     Optional<String> unused =
@@ -326,7 +346,10 @@ public final class RecoverPlanner {
     }
   }
 
-  /** Entities and groups get their old IDs if the run may pause. */
+  /**
+   * Creates a planner for the selected entities and groups of each namespace. If the run may pause,
+   * the planners get a fresh snapshot of the cluster, so that they can recover the original IDs.
+   */
   private List<IdentityPlanner> readIdentities(boolean pauses)
       throws IOException, InterruptedException {
     Set<String> returning =
@@ -343,7 +366,9 @@ public final class RecoverPlanner {
   }
 
   /**
-   * Refusing an item can break further references, so each refusal repeats the merge and the check.
+   * Plans the entities and groups, refuses the writes that would break references between items,
+   * and builds the plan. Refusing a write can break further references, so the first two stages
+   * repeat until nothing more is refused.
    */
   private RecoveryPlan checkReferences(
       List<IdentityPlanner> planners, Map<WantedPath, List<Note>> absent)

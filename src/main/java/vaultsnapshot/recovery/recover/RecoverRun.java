@@ -38,16 +38,22 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
   private final OpenSnapshot source;
   private Optional<PausePlan> pause = Optional.empty();
 
-  /** What stays the same when the run is planned again. */
+  /**
+   * The inputs that stay the same when the run is planned again, for example with another
+   * exclusion.
+   */
   public record Inputs(
       OpenSnapshot snapshot, CurrentClusterReader cluster, Origin origin, Listener listener) {}
 
   /** Receives progress events during planning. */
   public interface Listener {
-    /** A comparison begins. Returns the receiver for the number of compared items. */
+    /**
+     * Called when the comparison of the snapshot with the cluster begins. Returns a callback for
+     * the number of items compared so far.
+     */
     IntConsumer comparing();
 
-    /** The comparison is over, even if it has failed. */
+    /** Called when the comparison is over, even if it has failed. */
     void compared();
 
     /** Receives the snapshot's records that can't be decrypted. */
@@ -72,14 +78,16 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
   }
 
   /**
-   * Compares the snapshot with the cluster.
+   * Compares the snapshot with the running cluster, and returns the resulting plan.
    *
-   * @param notices the notices that the planner can't know
+   * @param notices further notices for the plan that only the caller knows, such as that the
+   *     snapshot is from another cluster
    */
   public static RecoverRun planFor(
       Inputs inputs, RecoveryRequest request, PathsLeftOut withheld, List<Note> notices)
       throws IOException, InterruptedException {
-    // Checking every record takes longer than most plans, so only damage or a pause starts it.
+    // Checking every record of the snapshot for damage takes longer than most plans. So do it only
+    // if planning runs into a damaged record, or the plan needs a pause.
     RecoverRun first;
     try {
       first = compare(inputs, request, withheld, notices, inputs.snapshot());
@@ -96,7 +104,10 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
         : first;
   }
 
-  /** Returns the snapshot's readable view, or nothing if no record is damaged. */
+  /**
+   * Returns a view of the snapshot that hides its damaged records, or empty if no record is
+   * damaged.
+   */
   private static Optional<OpenSnapshot> hideDamage(Inputs inputs) throws IOException {
     KnownDamage damage = KnownDamage.inSnapshot(inputs.snapshot());
     if (damage.isEmpty()) {
@@ -139,7 +150,10 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
     return withheld;
   }
 
-  /** Takes a snapshot of the cluster, unless the plan has already needed one. */
+  /**
+   * Returns the description of the running cluster. This takes a snapshot of the cluster, unless
+   * planning has already taken one.
+   */
   public TargetCluster target() throws IOException, InterruptedException {
     return inputs.cluster().run().target();
   }
@@ -165,7 +179,7 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
         Stream.concat(notices.stream(), Stream.of(more)).toList());
   }
 
-  /** Returns whether a pause would keep IDs that this plan loses. */
+  /** Returns whether this plan gives items new IDs that a pause ({@code --exact}) could avoid. */
   public boolean couldKeepIds() {
     return notices.stream().noneMatch(notice -> notice.is(Notice.OTHER_CLUSTER))
         && !plan.withNewIds().isEmpty()
@@ -211,7 +225,7 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
     return planFor(inputs, request, withheld.and(paths), notices);
   }
 
-  /** Plans again as with {@code --exclude}. */
+  /** Plans again with one more path excluded, as if it had been given with {@code --exclude}. */
   public RecoverRun excluding(FullPath path) throws IOException, InterruptedException {
     Selection selection = request.selection();
     return planFor(

@@ -21,12 +21,13 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * What a recovery will do with one snapshot.
+ * What the recover command will do with one snapshot.
  *
- * @param request with its paths as the snapshot spells them, and without the exclusions that the
- *     snapshot lacks
- * @param absent the paths that the snapshot doesn't have
- * @param matching of several paths, the typed ones at which the cluster matches the snapshot
+ * @param request the user's request, with its paths spelled as in the snapshot, and without the
+ *     exclusions that match nothing in the snapshot
+ * @param absent the requested paths that the snapshot doesn't have
+ * @param matching the paths on the command line at which the cluster already matches the snapshot.
+ *     It is empty if only one path was requested
  */
 public record RecoveryPlan(
     WritePlan writes,
@@ -41,8 +42,9 @@ public record RecoveryPlan(
   }
 
   /**
-   * Returns whether the plan has items that never need a pause by themselves, other than roles and
-   * repairs.
+   * Returns whether the plan writes items that are normally recovered through the API, even if they
+   * have joined a pause in this run. Roles that are written through the API to avoid a pause don't
+   * count, nor do follow-up steps such as rotating a password.
    */
   public boolean hasApiItems() {
     return findings.pauseReplacesApi()
@@ -50,7 +52,10 @@ public record RecoveryPlan(
             .anyMatch(key -> findings.writes(key) && !findings.isInPause(key));
   }
 
-  /** Returns whether the plan needs a pause, or writes roles instead of one. */
+  /**
+   * Returns whether the plan writes items that are normally recovered as storage records. It then
+   * either needs a pause, or avoids one because those items are all roles that the API can write.
+   */
   public boolean hasRecords() {
     return !findings.pause().isEmpty();
   }
@@ -60,9 +65,10 @@ public record RecoveryPlan(
   }
 
   /**
-   * Returns the paths that need attention: those that the plan writes or can't write, moved mounts,
-   * and named items whose credentials differ. Other items that a folder leaves alone without {@code
-   * --overwrite} don't count.
+   * Returns the paths at which the cluster needs attention: those that the plan writes or can't
+   * write, moved mounts, and items whose credentials differ, if the user named them or allowed
+   * overwriting. Other items that differ under a requested prefix, and are kept for lack of
+   * {@code --overwrite}, don't count.
    */
   public Set<FullPath> damaged(RecoveryRequest request) {
     Plan plan = writes.plan();
@@ -81,7 +87,10 @@ public record RecoveryPlan(
             && (request.overwrite() || request.selection().names(skip.path().text())));
   }
 
-  /** Returns the selected folders whose only differences need {@code --overwrite}. */
+  /**
+   * Returns the requested prefixes under which items differ, but where the plan changes nothing
+   * without {@code --overwrite}.
+   */
   public List<WantedPath> onlyOverwritten() {
     Plan plan = writes.plan();
     Set<FullPath> repaired = withFolders(plan.paths());
@@ -102,13 +111,19 @@ public record RecoveryPlan(
         .collect(Collectors.toCollection(HashSet::new));
   }
 
-  /** Returns whether a typed item is refused only because overwriting isn't allowed. */
+  /**
+   * Returns whether an item that the user selected is refused only because {@code --overwrite}
+   * wasn't given.
+   */
   public boolean needsOverwrite() {
     return findings.decisions().values().stream()
         .anyMatch(decision -> decision.difference().has(Problem.NEEDS_OVERWRITE));
   }
 
-  /** Returns the items that get new IDs, which a pause would avoid. */
+  /**
+   * Returns the paths of the items that get new IDs. Recovering them in a pause would keep their
+   * original IDs.
+   */
   public List<FullPath> withNewIds() {
     return findings.decisions().entrySet().stream()
         .filter(each ->

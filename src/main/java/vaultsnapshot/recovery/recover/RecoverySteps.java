@@ -44,7 +44,7 @@ import vaultsnapshot.recovery.write.Repairs;
 import vaultsnapshot.recovery.write.api.OwnAccess;
 import vaultsnapshot.recovery.write.roles.RoleWrites;
 
-/** Turns the planner's final findings into the steps of a {@link WritePlan}. */
+/** Turns the planner's final decisions about the items into the steps of a {@link WritePlan}. */
 record RecoverySteps(
     RecoveryRequest request,
     SnapshotMounts older,
@@ -54,8 +54,10 @@ record RecoverySteps(
     List<PlannedIdentities> identities) {
 
   /**
-   * @param absent the paths that the snapshot doesn't have
-   * @param ofRoutes the notices from routing the paths
+   * Builds the plan's steps, skips and notices.
+   *
+   * @param absent the skips for the requested paths that the snapshot doesn't have
+   * @param ofRoutes the notices that arose while each path's route was chosen
    */
   WritePlan build(List<Revert.Repair> repairs, List<Skip> absent, List<Note> ofRoutes)
       throws IOException, InterruptedException {
@@ -97,7 +99,9 @@ record RecoverySteps(
   }
 
   /**
-   * Returns the API writes that replace the pause. If it stays, policies and identities join it.
+   * Decides whether the run really pauses. If the pause would only write roles that the API can
+   * write too, it returns those API writes instead. Otherwise it returns no writes, and moves the
+   * plan's policies, entities and groups into the pause where possible.
    */
   private RoleWrites settlePause() throws IOException, InterruptedException {
     if (findings.pause().isEmpty()) {
@@ -109,8 +113,9 @@ record RecoverySteps(
             ? RoleWrites.NONE
             : RoleWrites.insteadOf(findings.pauseParts(), cluster, older, this::differenceToWrite);
     if (roles.isEmpty() && cluster.takesAccessInPause(older.snapshot())) {
-      // Each item keeps the difference from its API comparison, because the MACs of saved plans
-      // depend on it.
+      // Items that move into the pause keep the differences found through the API. A saved plan's
+      // MACs are computed from those, so comparing storage records instead would invalidate the
+      // saved plan.
       new PoliciesInPause(older, cluster.mounts())
           .inPause(writtenPaths())
           .forEach((path, content) -> findings.putInPause(path.text(), content, true));
@@ -152,8 +157,9 @@ record RecoverySteps(
   }
 
   /**
-   * A move revokes the children of an auth method's tokens, and only a snapshot shows a token's
-   * parent.
+   * Refuses to move auth methods if that might revoke the command's own token. A move revokes an
+   * auth method's tokens and their children, and only a snapshot of the cluster shows a token's
+   * parent. So without such a snapshot, the token must be an orphan.
    */
   private void skipMovesThatMayRevokeOwnToken() throws IOException, InterruptedException {
     for (String path : movedAuthMethods()) {
@@ -181,7 +187,10 @@ record RecoverySteps(
     return notices;
   }
 
-  /** Returns the changes by their keys in the findings. */
+  /**
+   * Returns the planned changes by their keys in {@code Findings}. A key is the item's path, with a
+   * suffix if two items share that path.
+   */
   private Map<String, PlannedChange> describe(PauseContent pause)
       throws IOException, InterruptedException {
     Map<FullPath, AccessChange> access =
@@ -213,7 +222,8 @@ record RecoverySteps(
   }
 
   private List<Skip> findObstacles(PauseContent content) throws IOException, InterruptedException {
-    // Moving or replacing an auth method revokes its tokens.
+    // Moving or replacing an auth method revokes its tokens, so find out whether that would include
+    // the command's own token.
     Predicate<NamespacedMount> losesTokens =
         method -> findings.writes(older.byUuid(method.uuid()).orElse(method).pathText());
     CurrentCluster cluster = pausePlanner.current();

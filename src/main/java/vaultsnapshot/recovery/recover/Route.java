@@ -7,26 +7,27 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 /** How a requested path is recovered. {@link Router} chooses it once for each path. */
 sealed interface Route {
   /**
-   * The path is recovered through Vault's API, while clients keep working. The pause may replace
-   * the API if another path needs one, or with {@code --exact}.
+   * The path is recovered through Vault's API, while clients keep working. If the run pauses
+   * anyway, because of another path or {@code --exact}, the pause may recover this path instead.
    *
-   * @param mayBeWhole whether the pause then takes the whole mount, if that was disabled
-   * @param mayBeRecords whether the pause then takes the items that the API can't write exactly
+   * @param mayBeWhole whether such a pause recovers the whole mount, if the mount has been disabled
+   * @param mayBeRecords whether such a pause recovers the items that the API can't write exactly
    */
   record Api(NamespacedMount mount, boolean mayBeWhole, boolean mayBeRecords) implements Route {}
 
-  /** The path is recovered as stored records, in a pause. */
+  /** The path is recovered by writing its storage records in a pause. */
   record Records(NamespacedMount mount) implements Route {}
 
-  /** The path is recovered with all records of its mount, in a pause. */
+  /** The path is a mount, which is recovered with all its storage records in a pause. */
   record WholeMount(NamespacedMount mount) implements Route {}
 
   /** The path can't be recovered, and no other snapshot would help. */
   record Refused(Note reason) implements Route {}
 
   /**
-   * This snapshot lacks the mount or its data, but an older snapshot may have it. The other routes
-   * find out while they read that the mount lacks a single item.
+   * This snapshot lacks the path's mount or the mount's data, but an older snapshot may have it. A
+   * single missing item doesn't get this route: that is only discovered later, when the mount's
+   * items are read.
    */
   record Absent(List<Note> reasons) implements Route {}
 }

@@ -22,9 +22,14 @@ import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.write.api.StoredIssuers;
 
-/** Chooses the {@link Route} of each path. It compares no item. */
+/**
+ * Chooses the {@link Route} by which each requested path is recovered, without comparing any items.
+ */
 final class Router {
-  /** What is in a snapshot, but isn't an item of a mount. */
+  /**
+   * The path prefixes whose data is in a snapshot but can't be recovered as items, each with the
+   * reason to show.
+   */
   private static final Map<String, Note> IMPOSSIBLE =
       Map.of(
           "cubbyhole/",
@@ -40,18 +45,25 @@ final class Router {
   private final SnapshotMounts older;
   private final Cluster cluster;
 
-  /** What the router asks about the running cluster. */
+  /** The questions about the running cluster that the choice of a route depends on. */
   interface Cluster {
     boolean hasNamespace(String namespace) throws IOException, InterruptedException;
 
-    /** Returns whether any mount has the old path of this one. */
+    /**
+     * Returns whether any mount in the running cluster is at the path that this mount has in the
+     * snapshot.
+     */
     boolean hasMountAt(NamespacedMount mount) throws IOException, InterruptedException;
 
-    /** Returns whether the mount itself has its old path. */
+    /**
+     * Returns whether the running cluster has this same mount, by UUID, at the path that it has in
+     * the snapshot.
+     */
     boolean isAtOldPath(NamespacedMount mount) throws IOException, InterruptedException;
 
     /**
-     * Returns whether the mount itself exists, and was moved or has data. This takes a snapshot.
+     * Returns whether the running cluster has this same mount, by UUID, and it has either been
+     * moved or contains data. This takes a snapshot of the cluster.
      */
     boolean isMovedOrHasData(NamespacedMount mount) throws IOException, InterruptedException;
   }
@@ -63,7 +75,10 @@ final class Router {
   }
 
   /**
-   * @throws ExplainedException if the options don't fit the path
+   * Returns the route for one requested path.
+   *
+   * @throws ExplainedException if an option, such as {@code --to} or {@code --whole}, can't be used
+   *     with this path
    */
   Route routeOf(WantedPath wanted) throws IOException, InterruptedException {
     String namespace = older.namespaceOf(wanted.path());
@@ -116,7 +131,10 @@ final class Router {
     return new Route.Records(mount);
   }
 
-  /** OpenBao serves {@code config/ca} from its default issuer, and has no record of that name. */
+  /**
+   * Returns whether the path is an SSH engine's {@code config/ca} in a snapshot of OpenBao that has
+   * no storage record for it. OpenBao serves that path from its default issuer.
+   */
   private boolean isSshCaOfOpenBao(WantedPath wanted, NamespacedMount mount) throws IOException {
     return mount.entry().rootType().equals("ssh")
         && wanted.path().equals(mount.pathText() + "config/ca")
@@ -168,11 +186,12 @@ final class Router {
   private boolean goesThroughApi(WantedPath wanted, NamespacedMount mount, ApiKind kind)
       throws IOException {
     String name = isMount(wanted, mount) ? "" : wanted.path().substring(mount.pathText().length());
-    // The API can't replace the versions of a key.
+    // The API can't replace a transit key's versions, so --old-credentials needs a pause.
     if (kind == ApiKind.TRANSIT && request.oldCredentials().paths().contains(wanted)) {
       return false;
     }
-    // The API brings the key of a CA back only together with that CA.
+    // The API recovers a CA's private key only together with that CA. So a key that is requested by
+    // itself goes through the API only if it has no certificate yet.
     if (kind == ApiKind.PKI && name.matches("(?s)key/.+") && !wanted.isCopy()) {
       return StoredIssuers.isPendingKey(older, mount, name.substring("key/".length()));
     }
@@ -185,7 +204,8 @@ final class Router {
         isMount
             && !mount.entry().isPermanent()
             && !request.selection().excludesPartOf(mount.pathText());
-    // In sys/, only a folder can have settings that the API doesn't reach.
+    // Under sys/, only a prefix can include settings that the API can't recover. A single item that
+    // gets here never needs a pause.
     boolean mayBeRecords =
         kind == ApiKind.SYSTEM ? wanted.isFolder() || isMount : kind != ApiKind.KV;
     return new Route.Api(mount, mayBeWhole && !wanted.isCopy(), mayBeRecords && !wanted.isCopy());
@@ -208,8 +228,8 @@ final class Router {
   }
 
   /**
-   * Treats a mount that is empty in this snapshot as absent. Backups continue after an incident, so
-   * an older snapshot may have the data.
+   * Treats a mount as absent if it is empty in this snapshot and the cluster has a mount at its
+   * path. Backups continue after an incident, so an older snapshot may have the data.
    */
   private Optional<Route> absentIfEmpty(NamespacedMount mount)
       throws IOException, InterruptedException {

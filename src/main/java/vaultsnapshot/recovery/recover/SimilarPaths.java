@@ -27,11 +27,17 @@ import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 
-/** Finds the items that people mean if they don't type their paths as {@code diff} prints them. */
+/**
+ * Finds the items that a user probably means by paths that aren't spelled as the {@code diff}
+ * command prints them.
+ */
 record SimilarPaths(SnapshotMounts older) {
   private static final int MAX_SUGGESTED = 5;
 
-  /** Only this many absent paths get a list of similar names, because rating every name is slow. */
+  /**
+   * The maximum number of absent paths for which similar names are suggested. Comparing a path with
+   * every name in its mount is slow.
+   */
   private static final int MAX_LISTS = 3;
 
   /** Receives the path and the ID of each item. */
@@ -41,8 +47,8 @@ record SimilarPaths(SnapshotMounts older) {
   }
 
   /**
-   * Maps alternative spellings that the API also accepts to the snapshot's paths: a different case,
-   * or an ID instead of the name.
+   * Maps the user's paths to their spelling in the snapshot, where they use another form that
+   * Vault's API also accepts: a different case, or an ID instead of the name.
    */
   Map<String, String> resolve(Collection<String> typed) throws IOException {
     Map<String, String> byLowerCase = new HashMap<>();
@@ -76,7 +82,11 @@ record SimilarPaths(SnapshotMounts older) {
     return resolved;
   }
 
-  /** Auth methods store names in lower case, except the token roles. */
+  /**
+   * Returns whether the snapshot may have this item under another spelling. Auth methods store
+   * names in lower case, except for token roles. Entities, groups, issuers and keys can also be
+   * given by ID.
+   */
   private static boolean mayHaveOtherSpelling(NamespacedMount mount, String path) {
     if (path.endsWith("/") || path.length() < mount.pathText().length()) {
       return false;
@@ -90,7 +100,10 @@ record SimilarPaths(SnapshotMounts older) {
         : mount.entry().type().matches("pki|ssh") && name.matches("(issuer|key)/[0-9a-f-]{36}");
   }
 
-  /** Adds suggestions to the reasons why the snapshot lacks some paths. */
+  /**
+   * Returns the reasons why paths are absent from the snapshot, with suggestions of what the user
+   * may have meant.
+   */
   Map<WantedPath, List<Note>> suggest(Map<WantedPath, List<Note>> absent) throws IOException {
     List<String> paths =
         absent.keySet().stream().filter(path -> !path.isFolder()).map(WantedPath::path).toList();
@@ -143,8 +156,9 @@ record SimilarPaths(SnapshotMounts older) {
   }
 
   /**
-   * The API has paths for single fields, such as a role's ID. In KV and identity, such a path is
-   * another item.
+   * Returns a note that points to the parent item, if the path is an API endpoint for a part of
+   * that item, such as a role's {@code role-id}. This doesn't apply to KV and identity mounts,
+   * where a longer path is a separate item.
    */
   private Optional<Note> explainAsPart(String path, Set<String> items) {
     return Optional.of(parentOf(path))

@@ -2,14 +2,14 @@
  * Plans how each path is recovered from a snapshot. Start reading at {@code RecoverRun}.
  *
  * <ol>
- *   <li>{@code RecoverPlanner} lists the steps. {@code Router} gives each typed path its {@code
- *       Route}.
- *   <li>The package {@code recover.pause} compares what is recovered in a pause, and {@code api}
- *       what Vault's API writes. {@code identity} has entities and groups. All put their decisions
- *       into the types of {@code model}.
+ *   <li>{@code RecoverPlanner} runs the stages of planning. {@code Router} gives each requested
+ *       path its {@code Route}.
+ *   <li>Three subpackages compare items: {@code pause} those that are recovered in a pause, {@code
+ *       api} those that Vault's API writes, and {@code identity} the entities and groups. All three
+ *       record their decisions in the types of the subpackage {@code model}.
  *   <li>{@code ReferenceCheck} refuses what would break a working reference. The result is a {@code
  *       RecoveryPlan}.
- *   <li>After the user has agreed, {@code recovery.apply} runs its steps.
+ *   <li>After the user has agreed, {@code recovery.apply} runs the plan's steps.
  * </ol>
  */
 @NullMarked

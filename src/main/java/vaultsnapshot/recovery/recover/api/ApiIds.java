@@ -15,7 +15,10 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveMounts;
 
-/** Asks the API for IDs, so that a run without a pause needs no snapshot of the cluster. */
+/**
+ * Checks through Vault's API whether the IDs that items refer to still exist, so that a run without
+ * a pause needs no snapshot of the cluster.
+ */
 public final class ApiIds implements ClusterIds {
   private final DataApi api;
   private final LiveMounts mounts;
@@ -38,7 +41,8 @@ public final class ApiIds implements ClusterIds {
   private Optional<Boolean> ask(String id, IdOwner owner) throws IOException, InterruptedException {
     NamespacedMount mount = owner.mount();
     if (!mount.entry().hasUserData()) {
-      // The paths of MFA methods begin at the namespace.
+      // The API paths of MFA methods are relative to the namespace, so they don't get the mount's
+      // path as a prefix.
       String folder = owner.path().startsWith(mount.pathText()) ? mount.entry().path() : "";
       DataApi home = api.in(mount.namespace());
       String path = folder + owner.apiPath();
@@ -60,14 +64,18 @@ public final class ApiIds implements ClusterIds {
             yield id.equals(mount.accessor() + "/" + Json.text(role, "role_id").orElse(""));
           }
           case IDENTITY, OTHER -> {
-            // A missing issuer or key is an error, not an empty answer.
+            // List the issuers or keys instead of reading this one, because Vault responds to a
+            // missing one with an error, not with 404.
             String[] kindAndId = owner.apiPath().split("/", 2);
             yield live.get().api().list(live.get().path() + kindAndId[0] + "s").contains(id);
           }
         });
   }
 
-  /** Writes through the API never remove an ID, so the reference check needs no referrers. */
+  /**
+   * Returns an empty list. The reference check only needs the items that refer to an ID if a write
+   * removes that ID, and writes through the API never do.
+   */
   @Override
   public List<Referrer> referrersOf(String id) {
     return List.of();

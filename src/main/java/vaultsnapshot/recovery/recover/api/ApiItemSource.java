@@ -12,7 +12,11 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.Products;
 
-/** A mount of a snapshot, the live mount that gets its items, and which of them the user wants. */
+/**
+ * The inputs for recovering one mount's items through the API: the mount in the snapshot, the mount
+ * in the running cluster that receives the items, and the user's selection. Item names in this
+ * class are paths relative to the mount.
+ */
 public final class ApiItemSource {
   public final RecoveryRequest request;
   public final SnapshotMounts older;
@@ -22,12 +26,18 @@ public final class ApiItemSource {
   private final Predicate<String> search;
   private final Predicate<String> isWithheld;
 
-  /** Computed once, because it is needed for each item, and an undo can have 100,000 paths. */
+  /**
+   * Whether {@code --to} sends the items to another path. It is computed once, because it is needed
+   * for each item, and a request can have 100,000 paths.
+   */
   private final boolean isCopy;
 
   /**
-   * @param selection has only paths in this mount
-   * @param search is called with the complete path of each item, and returns whether it is wanted
+   * Creates the inputs for one mount.
+   *
+   * @param selection the part of the user's selection that lies in this mount
+   * @param search is called with the full path of each item found in the snapshot, and returns
+   *     whether to read that item
    */
   public ApiItemSource(
       RecoveryRequest request,
@@ -55,25 +65,31 @@ public final class ApiItemSource {
     return new Products(home().isOfOpenBao(), live.api().isOpenBao());
   }
 
-  /** Returns the typed paths below the mount. The mount itself is an empty text. */
+  /**
+   * Returns the requested paths, relative to the mount. A request for the mount itself is an empty
+   * string.
+   */
   public List<String> typedNames() {
     return selection.paths().stream()
         .map(path -> path.path().substring(mount.pathText().length()))
         .toList();
   }
 
-  /** Returns whether a requested path is under this prefix, or contains it. */
+  /**
+   * Returns whether a requested path starts with this prefix, or this prefix starts with a
+   * requested path.
+   */
   public boolean touches(String folder) {
     return typedNames().stream()
         .anyMatch(name -> name.startsWith(folder) || folder.startsWith(name));
   }
 
-  /** Notes that the snapshot has an item, and returns whether to read it. */
+  /** Records that the snapshot has this item, and returns whether to read it. */
   public boolean wants(String name) {
     return search.test(mount.pathText() + name);
   }
 
-  /** Returns whether this run tries to bring an item back, in any way. */
+  /** Returns whether this run tries to recover an item, whether through the API or in a pause. */
   public boolean selects(String name) {
     return request.selection().contains(mount.pathText() + name)
         && !isWithheld.test(live.fullPath() + targetOf(name));
@@ -83,12 +99,14 @@ public final class ApiItemSource {
     return selection.names(mount.pathText() + name);
   }
 
-  /** Returns whether the items go to another path than their own. */
+  /**
+   * Returns whether {@code --to} sends the items to another path than they have in the snapshot.
+   */
   public boolean isCopy() {
     return isCopy;
   }
 
-  /** Returns where an item goes, below the live mount. */
+  /** Returns the path that an item is written to, relative to the mount in the running cluster. */
   public String targetOf(String name) {
     String path = mount.pathText() + name;
     List<WantedPath> wanted = selection.pathsOf(path);
@@ -98,7 +116,9 @@ public final class ApiItemSource {
     return wanted.getFirst().targetOf(path).substring(live.fullPath().length());
   }
 
-  /** Returns an item's path in the snapshot as the user types it. */
+  /**
+   * Returns an item's path in the snapshot for use in messages, relative to the user's namespace.
+   */
   public String show(String name) {
     return request.show(mount.pathText() + name);
   }

@@ -14,12 +14,16 @@ import vaultsnapshot.recovery.write.api.ApiItem;
 /** The items of one engine in a snapshot. There can be too many to keep them in memory. */
 public interface ApiItems {
   /**
-   * Reads the items that {@link ApiItemSource#wants}. An implementation must call that method for
-   * each item that it finds.
+   * Passes the wanted items to the receiver. An implementation must call
+   * {@link ApiItemSource#wants} for every item that it finds, because that method also records
+   * which paths exist in the snapshot.
    */
   void read(Receiver<ApiItem> receiver) throws IOException, InterruptedException;
 
-  /** Returns whether an item can need earlier ones, so that they are written one at a time. */
+  /**
+   * Returns whether items can depend on earlier ones, and must therefore be written one at a time,
+   * in order.
+   */
   default boolean areOrdered() {
     return false;
   }
@@ -29,7 +33,10 @@ public interface ApiItems {
     return false;
   }
 
-  /** Returns the engine's own settings. They are written first, because they limit new items. */
+  /**
+   * Returns the engine's own settings. They are written before the items, because settings such as
+   * {@code max_versions} affect how items are written.
+   */
   default List<ApiItem> settings() throws IOException, InterruptedException {
     return List.of();
   }
@@ -39,7 +46,10 @@ public interface ApiItems {
    */
   default void requirePlannedSettings() throws IOException, InterruptedException {}
 
-  /** Says what can't be recovered if the engine itself is gone. */
+  /**
+   * Returns the notice that says what the API can't recover if the original engine is gone, such as
+   * older KV versions.
+   */
   default Optional<Notice> lostWithEngine() {
     return Optional.empty();
   }
@@ -50,8 +60,8 @@ public interface ApiItems {
   }
 
   /**
-   * Explains why {@link #read} found nothing at these names, for those that have a more specific
-   * reason.
+   * Returns specific reasons why {@link #read} found nothing at some names. A name without an entry
+   * in the result gets a generic reason.
    *
    * @throws ExplainedException if the user has probably meant another path
    */

@@ -11,9 +11,9 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.write.api.ApiItem;
 
 /**
- * The mounts whose items the API can write, with the paths of these items below the mount. All
- * other items are recovered as their records. A new kind gets a line here, and a class that
- * implements {@link ApiItems}.
+ * The types of mounts whose items the API can write, each with the paths of those items relative to
+ * the mount. All other items are recovered as storage records, in a pause. To support another type,
+ * add a constant here and a class that implements {@link ApiItems}.
  */
 public enum ApiKind {
   KV(""),
@@ -22,7 +22,10 @@ public enum ApiKind {
   IDENTITY("entity/", "group/", "entity-alias/"),
   SYSTEM("policies/", "workflows/", "quotas/", "mounts/", "auth/", Autopilot.NAME);
 
-  /** Folders, which are empty or end with a slash, and single items. */
+  /**
+   * The paths that the API can write, relative to the mount. An entry that is empty or ends with a
+   * slash is a prefix, and any other entry is a single item.
+   */
   @SuppressWarnings("ImmutableEnumChecker") // List.of makes an immutable list.
   private final List<String> paths;
 
@@ -51,7 +54,10 @@ public enum ApiKind {
             (path.isEmpty() || path.endsWith("/")) ? name.startsWith(path) : name.equals(path));
   }
 
-  /** Like {@link #owns}, but a folder with such items counts too, with or without its slash. */
+  /**
+   * Returns whether the API can write the item at this path, or any item under it. The path is
+   * relative to the mount, and its trailing slash is optional.
+   */
   public boolean reaches(String name) {
     String folder = (name.isEmpty() || name.endsWith("/")) ? name : name + "/";
     return owns(name) || paths.stream().anyMatch(path -> path.startsWith(folder));
@@ -68,8 +74,9 @@ public enum ApiKind {
   }
 
   /**
-   * Registers the paths of entities and groups without comparing them. They refer to each other, so
-   * none is an {@link ApiItem} that could be compared alone.
+   * Records which entities and groups the snapshot has and the user wants, without comparing them.
+   * They refer to each other, so they are planned together later, and not one by one as an
+   * {@link ApiItem}.
    */
   private static void offerIdentities(ApiItemSource source) throws IOException {
     if (source.isCopy()) {

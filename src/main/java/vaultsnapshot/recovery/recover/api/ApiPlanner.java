@@ -46,8 +46,9 @@ import vaultsnapshot.recovery.write.api.Policies;
 import vaultsnapshot.recovery.write.api.SecretLimits;
 
 /**
- * Plans the items that are recovered through the API. For each mount, it finds the live mount that
- * gets them, reads the wanted ones from the snapshot, and compares each with the cluster.
+ * Plans the items that are recovered through the API. For each mount in the snapshot, it finds the
+ * mount in the running cluster that receives the items, reads the wanted items from the snapshot,
+ * and compares each with the cluster.
  */
 public final class ApiPlanner {
 
@@ -71,9 +72,9 @@ public final class ApiPlanner {
   }
 
   /**
-   * Plans all wanted paths of one mount.
+   * Plans all requested paths of one mount.
    *
-   * @return why the snapshot has nothing at some of them
+   * @return the paths that the snapshot lacks, each with the reasons
    */
   public Map<WantedPath, List<Note>> plan(NamespacedMount mount, List<WantedPath> typed)
       throws IOException, InterruptedException {
@@ -121,13 +122,16 @@ public final class ApiPlanner {
     steps.add(Phase.MOVES, live.get().api().namespace(), mount.pathText(), moved::compare);
   }
 
-  /** Plans the settings of a mount that {@code vault secrets tune} changes. */
+  /**
+   * Plans to revert a mount's tune settings, as set by {@code vault secrets tune} or {@code vault
+   * auth tune}.
+   */
   public void planTuning(NamespacedMount mount) throws IOException, InterruptedException {
     String path = mount.tuningPath().text();
     ApiItem item = MountSettings.ofTuning(mount, request.api().in(mount.namespace()));
     Task<LiveComparison> compare = () -> item.comparer().compare(item.name());
     if (request.selection().contains(path) || request.selection().excludes(path)) {
-      return; // It is an item of sys/ too.
+      return; // The user has selected or excluded these settings as an item of sys/.
     }
     if (liveMounts.find(mount).isPresent()) {
       findings.compare(path, compare, false);
@@ -141,20 +145,27 @@ public final class ApiPlanner {
     }
   }
 
-  /** The value of {@code --to} can be a mount without its slash. */
+  /**
+   * Adds the trailing slash to the value of {@code --to} if that is the path of the destination
+   * mount.
+   */
   private static WantedPath withTargetIn(LiveMount live, WantedPath path) {
     return path.isCopy() && live.fullPath().equals(path.target() + "/")
         ? WantedPath.of(path.path(), Optional.of(live.fullPath()))
         : path;
   }
 
-  /** Returns the mount that gets the items. It may have to be enabled again. */
+  /**
+   * Returns the mount in the running cluster that receives the items. The result can describe a
+   * mount that doesn't exist, and that the plan must enable.
+   */
   private LiveMount destination(NamespacedMount mount, WantedPath first)
       throws IOException, InterruptedException {
     DataApi api = request.api().in(mount.namespace());
     Mount entry = mount.entry();
     if (!entry.hasUserData()) {
-      // Every cluster has this mount, even if the token may use only a part of it.
+      // Every cluster has built-in mounts such as sys/ and identity/. So don't look the mount up,
+      // which could fail for a token that may use only a part of it.
       if (!first.target().startsWith(mount.pathText())) {
         throw new InvalidInputException("--to must begin with " + request.show(mount.pathText()));
       }
@@ -179,8 +190,8 @@ public final class ApiPlanner {
   }
 
   /**
-   * Returns the paths of the wanted entities, groups and local aliases. The merge decides about
-   * them.
+   * Returns the paths of the selected entities, groups and local aliases, by identity mount. This
+   * class only collects them, and {@code IdentityPlanner} plans them.
    */
   public Map<NamespacedMount, Set<String>> wantedIdentities() {
     return wantedIdentities;
@@ -194,19 +205,25 @@ public final class ApiPlanner {
     return coverage;
   }
 
-  /** Returns the caveats of the mounts that get items. */
+  /** Returns the notices about those mounts that the plan writes to. */
   public List<Note> notices(Findings all) {
     return notices.stream()
         .filter(notice -> all.writesIn(notice.paths().getFirst().text()))
         .toList();
   }
 
-  /** Returns what the requested paths contain, but isn't compared. */
+  /**
+   * Returns the skips for items under the requested paths that weren't compared, such as KV secrets
+   * that are soft-deleted in the snapshot.
+   */
   public List<Skip> skipped() {
     return skipped;
   }
 
-  /** Reads the items of one mount once, however many paths name them. */
+  /**
+   * Finds and compares the requested items of one mount. It reads the mount from the snapshot once,
+   * however many requested paths lie in it.
+   */
   private final class MountSearch {
     private final NamespacedMount mount;
     private final LiveMount live;
@@ -215,7 +232,10 @@ public final class ApiPlanner {
     private final ApiItemSource source;
     private final ApiItems items;
 
-    /** The keys of the mount's items that differ, and are to be written. */
+    /**
+     * The paths of the mount's items that the plan writes, in the form that {@code Findings} uses
+     * as keys.
+     */
     private final Set<String> written = ConcurrentHashMap.newKeySet();
 
     MountSearch(NamespacedMount mount, LiveMount live, List<WantedPath> paths)
@@ -262,8 +282,8 @@ public final class ApiPlanner {
 
     private Note explainAbsence(WantedPath path) throws ExplainedException {
       String shown = request.show(path.path());
-      // Users may type sys/mounts/PATH or sys/auth/PATH for a mount, but only its tuning is an item
-      // there.
+      // Users may type sys/mounts/PATH or sys/auth/PATH to mean a mount, but the only item under
+      // those paths is the mount's tune settings. Point them to the mount's own path.
       if (findings.isFolder(path)
           && kind == ApiKind.SYSTEM
           && nameOf(path).matches("(mounts|auth)/.+")) {
@@ -343,8 +363,11 @@ public final class ApiPlanner {
     }
 
     /**
-     * @param first runs on this thread
-     * @param then runs for several items at a time, unless they need each other
+     * Reads the mount's wanted items from the snapshot, and passes each to two callbacks.
+     *
+     * @param first the first callback, which runs on the calling thread
+     * @param then the second callback, which runs for several items in parallel, unless they depend
+     *     on or disturb each other
      */
     private void readItems(Consumer<ApiItem> first, Receiver<ApiItem> then)
         throws IOException, InterruptedException {
@@ -367,7 +390,10 @@ public final class ApiPlanner {
       }
     }
 
-    /** A mount that is enabled again gets its settings, even if only one secret is wanted. */
+    /**
+     * Returns the mount's settings that the run should write. These are the selected settings, or
+     * all of them if the mount must be enabled again, even if the user wants only one secret.
+     */
     private List<ApiItem> wantedSettings() throws IOException, InterruptedException {
       List<ApiItem> wanted = new ArrayList<>();
       boolean isWholeMount = source.typedNames().contains("") && source.targetOf("").isEmpty();
@@ -380,7 +406,8 @@ public final class ApiPlanner {
         String path = mount.pathText() + item.name();
         boolean isWanted = findings.wants(selection, path) && !findings.isInPause(path);
         if (isWanted) {
-          // A mount that has nothing but settings counts as empty.
+          // Settings don't mark a request for the whole mount as found, so that a mount with
+          // nothing but settings counts as empty.
           selection.pathsOf(path).stream()
               .filter(typed -> !nameOf(typed).isEmpty())
               .forEach(findings::markFound);
@@ -405,8 +432,8 @@ public final class ApiPlanner {
       if (live.exists()) {
         run((path, compare) -> findings.compare(path, compare, isNamed), item);
       } else {
-        // Skip settings that equal a new mount's defaults. They would count as unchanged, although
-        // the mount doesn't exist.
+        // The mount doesn't exist yet. Skip settings that equal a new mount's defaults, or the plan
+        // would count them as items that already match the snapshot.
         Task<LiveComparison> inNewEngine = () -> LiveComparison.of(item.inNewEngine().read());
         if (!Task.unlessRefused(inNewEngine)
             .map(LiveComparison::difference)

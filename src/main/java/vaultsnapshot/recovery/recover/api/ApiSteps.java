@@ -27,18 +27,22 @@ import vaultsnapshot.recovery.write.api.OwnAccess;
 import vaultsnapshot.recovery.write.api.Policies;
 
 /**
- * Collects the items that {@code recover} has compared through the API, and turns those that stay
- * in the plan into steps. A step compares its items again, and runs the write of that comparison.
+ * Collects the items that {@code recover} has compared through the API, and turns those that the
+ * final plan writes into steps. When a step runs, it compares each item with the cluster again, and
+ * makes the write that this new comparison yields.
  */
 public final class ApiSteps {
   private final List<Source> sources = new ArrayList<>();
   private final Map<String, Policy> policies = new ConcurrentSkipListMap<>();
   private final Map<String, MissingEngine> missingEngines = new TreeMap<>();
 
-  /** Reads items from the snapshot again, because there can be too many for memory. */
+  /**
+   * Reads a step's items from the snapshot again when the step runs, because there can be too many
+   * to keep in memory.
+   */
   @FunctionalInterface
   interface Reader {
-    /** Runs the action for each item, and maybe for several at a time. */
+    /** Runs the action for each item, possibly for several in parallel. */
     void forEach(StepWriter writer, Action action) throws IOException, InterruptedException;
   }
 
@@ -47,14 +51,18 @@ public final class ApiSteps {
     /**
      * Handles one item.
      *
-     * @param key the item's key in the {@link Findings}
-     * @param compare asks the cluster each time that it runs
+     * @param key the item's path, in the form that {@link Findings} uses as a key
+     * @param compare compares the item with the running cluster, with new requests each time that
+     *     it runs
      */
     void run(String key, Task<LiveComparison> compare) throws IOException, InterruptedException;
   }
 
   /**
-   * @param isSeparable whether the item with a key is among the {@link WriteStep#separable} ones
+   * A group of items that are written in one step, such as those of one mount.
+   *
+   * @param isSeparable tests, by an item's key, whether no other write depends on that item, so
+   *     that it can move to a step of its own. See {@link WriteStep#separable}
    */
   record Source(
       Phase phase,
@@ -84,15 +92,17 @@ public final class ApiSteps {
   }
 
   /**
-   * Returns the steps.
+   * Returns the steps that enable missing engines and write the collected items.
    *
-   * @param changes the writes of the plan that need no pause, by their keys in the findings
+   * @param changes the plan's changes that need no pause, by the keys that their items have in
+   *     {@code findings}
    */
   public List<WriteStep> build(
       Findings findings, Map<String, PlannedChange> changes, Task<OwnAccess> own)
       throws IOException, InterruptedException {
     List<WriteStep> steps = new ArrayList<>();
-    // The first change in a mount is that of the mount itself, unless the user has excluded it.
+    // The step that enables an engine is listed under the first change in that mount. That is the
+    // change of the mount itself, unless the user has excluded it.
     missingEngines.forEach((path, mount) ->
         changes.entrySet().stream()
             .filter(change -> change.getKey().startsWith(path))

@@ -36,8 +36,8 @@ import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.Products;
 
 /**
- * The CA certificates of a PKI engine, with their keys. The API gives an imported CA a new ID, so
- * its certificate identifies it.
+ * Compares and recovers the issuers of a PKI engine, with their private keys, through the API. The
+ * API gives an imported issuer a new ID, so issuers are matched by their certificates.
  */
 final class CertificateAuthorities {
   static final String CA_MISSING =
@@ -55,21 +55,34 @@ final class CertificateAuthorities {
   private final Map<String, StoredIssuer> issuers = new TreeMap<>();
 
   /**
-   * Whether the live mount has no default issuer, so that the old default becomes the default
-   * again.
+   * Whether the mount in the running cluster had no default issuer during planning. If so, the
+   * snapshot's default issuer becomes the default again.
    */
   private final boolean hasNoDefault;
 
-  /** The live engine's issuers by their certificates. */
+  /** The issuers in the running cluster, as the API returns them, by PEM certificate. */
   private final Map<String, JsonObject> liveIssuers = new ConcurrentHashMap<>();
 
-  /** The old IDs of the issuers whose write has begun, but hasn't reached its end. */
+  /**
+   * The issuers whose write has begun but not finished, by their IDs in the snapshot. Writing an
+   * issuer takes several requests.
+   */
   private final Set<String> unfinished = new HashSet<>();
 
-  /** The live default before each issuer's import, by that issuer's old ID. */
+  /**
+   * The ID of the mount's default issuer just before each import, by the imported issuer's ID in
+   * the snapshot.
+   */
   private final Map<String, String> defaultsBeforeImport = new HashMap<>();
 
-  /** The parameters are those of {@link PkiItems}. */
+  /**
+   * Parses the issuers of one PKI engine, for {@link PkiItems}.
+   *
+   * @param records the engine's storage records in the snapshot, by storage key relative to the
+   *     mount
+   * @param isSelected tests whether this run tries to recover the item with a given name
+   * @param oldPath the engine's path in the snapshot
+   */
   CertificateAuthorities(
       Map<String, JsonObject> records,
       LiveMount live,
@@ -96,7 +109,10 @@ final class CertificateAuthorities {
     hasNoDefault = !live.exists() || text(liveDefaults(), "default").isEmpty();
   }
 
-  /** Reads the live CAs, and returns all items in the order in which they can be written. */
+  /**
+   * Reads the issuers from the running cluster. Returns the snapshot's issuers, its default issuer
+   * setting, and its keys without a certificate, in the order in which they can be written.
+   */
   List<ApiItem> read() throws IOException, InterruptedException {
     readLiveIssuers();
     List<ApiItem> items = new ArrayList<>();
@@ -129,8 +145,9 @@ final class CertificateAuthorities {
   }
 
   /**
-   * Stops the whole run if an item needs an external key that the mount has lost. Writing the other
-   * items to a new mount would keep the original mount from being recovered.
+   * Stops the whole run if an item needs an external (KMS or HSM) key that the mount no longer has,
+   * because the API can't import such keys. Going on with the other items could fill a new mount,
+   * which would keep the original mount from being recovered as a whole.
    */
   void requireImportable(String name) throws IOException, InterruptedException {
     for (Map.Entry<String, JsonObject> key : PkiItems.inFolder(records, "config/key/").entrySet()) {
@@ -154,7 +171,8 @@ final class CertificateAuthorities {
   }
 
   private void readLiveIssuers() throws IOException, InterruptedException {
-    // A missing engine is enabled between the plan and the writing.
+    // An engine that was missing during planning is enabled before the writes. So list its issuers
+    // anyway, and treat a refusal as an empty list.
     Task<List<String>> ids = () -> live.api().list(live.path() + "issuers");
     liveIssuers.clear();
     for (String id : live.exists() ? ids.run() : Task.unlessRefused(ids).orElse(List.of())) {
@@ -198,14 +216,19 @@ final class CertificateAuthorities {
   }
 
   /**
-   * Returns the current equivalent of a role's {@code issuer_ref}, or empty if it is the ID of a
-   * missing issuer.
+   * Translates a role's {@code issuer_ref} from the snapshot for the running cluster. An issuer ID
+   * becomes that issuer's current ID, or empty if the issuer is missing. Any other reference stays
+   * the same.
    */
   Optional<String> liveReference(String reference) {
     return issuers.containsKey(reference) ? liveId(reference) : Optional.of(reference);
   }
 
-  /** Returns the difference of a missing item that names a CA. */
+  /**
+   * Returns the comparison result for an item that is missing from the cluster, and that refers to
+   * an issuer. The item is refused if it refers by ID to an issuer that will still be missing after
+   * this run.
+   */
   Difference whenMissing(String reference) {
     StoredIssuer byId = issuers.get(reference);
     if (byId == null || !staysMissing(byId)) {
@@ -215,9 +238,10 @@ final class CertificateAuthorities {
   }
 
   /**
-   * Warns if a role's issuer is missing, or its name now belongs to a different issuer, because
-   * Vault accepts the role anyway. A changed default is fine while the old issuer exists: such
-   * roles are meant to follow the default.
+   * Returns a warning if a role's issuer will stay missing, or if its name now belongs to a
+   * different issuer. Vault would accept such a role without complaint. A changed default issuer
+   * needs no warning while the old one exists, because roles that refer to the default are meant to
+   * follow it.
    */
   List<Note> lostCa(String reference) {
     StoredIssuer old =
@@ -278,19 +302,23 @@ final class CertificateAuthorities {
   }
 
   private LiveComparison compare(StoredIssuer issuer) throws IOException, InterruptedException {
-    // Read the issuer again, because an OpenBao standby may have responded before it got the last
-    // write.
+    // Read the issuer again, because the cached copy may come from an OpenBao standby that hadn't
+    // received the last write yet.
     Optional<String> id = liveId(issuer.id());
     if (id.isPresent()) {
       readLiveIssuer(id.get());
     } else if (unfinished.contains(issuer.id())) {
-      // The response with the issuer's new ID may have been lost.
+      // Read all issuers again: the import may have succeeded, although its response with the new
+      // ID was lost.
       readLiveIssuers();
     }
     return new LiveComparison(differenceOf(issuer), () -> write(issuer));
   }
 
-  /** The same certificate without its key can't issue certificates, so the key is missing. */
+  /**
+   * Compares an issuer from the snapshot with the running cluster. An issuer whose certificate
+   * exists without its private key counts as missing, because it can't issue certificates.
+   */
   private Difference differenceOf(StoredIssuer issuer) throws IOException, InterruptedException {
     if (hasNamesake(issuer)) {
       return Difference.because(Problem.ISSUER_NAME_IN_USE.note());
@@ -331,15 +359,18 @@ final class CertificateAuthorities {
         .changing(State.DIFFERENT, changes);
   }
 
-  /** Returns nothing if a CA of the chain is missing. */
+  /**
+   * Returns the issuer's {@code manual_chain} with the IDs that its issuers have in the running
+   * cluster, or empty if one of them is missing.
+   */
   private Optional<List<String>> liveChain(StoredIssuer issuer) {
     List<String> chain = issuer.manualChain().stream().flatMap(id -> liveId(id).stream()).toList();
     return chain.size() == issuer.manualChain().size() ? Optional.of(chain) : Optional.empty();
   }
 
   /**
-   * Warns about roles that refer to the issuer's old ID, because they can't issue certificates once
-   * it has a new one.
+   * Returns a warning about the roles that refer to the issuer by its ID in the snapshot, because
+   * they can't issue certificates once it has a new ID.
    */
   private List<Note> lostId(StoredIssuer issuer) {
     List<FullPath> roles =
@@ -357,7 +388,8 @@ final class CertificateAuthorities {
     defaultsBeforeImport.put(issuer.id(), text(liveDefaults(), "default"));
     unfinished.add(issuer.id());
     JsonObject imported = live.api().write(live.path() + "issuers/import/bundle", bundle, bundle);
-    // Vault doesn't return the ID of an issuer that only lacked its key.
+    // If the import only added the key to an existing issuer, Vault's response lists no issuer, so
+    // use the ID that is already known.
     String id =
         Json.texts(imported, "imported_issuers").stream()
             .findFirst()
@@ -369,7 +401,7 @@ final class CertificateAuthorities {
     if (hasDisplacedDefault(issuer)) {
       restoreDefault(issuer);
     }
-    // The API replaces all settings of an issuer.
+    // Send all settings, because this endpoint resets any that the request leaves out.
     JsonObject settings = issuer.settings(recordOf(issuer), products.toOpenBao());
     settings.asMap().putAll(Json.of("manual_chain", liveChain(issuer)).asMap());
     JsonObject written = live.write("issuer/" + id, settings);
@@ -391,7 +423,10 @@ final class CertificateAuthorities {
     }
   }
 
-  /** With default_follows_latest_issuer, Vault makes each imported CA the default. */
+  /**
+   * Returns whether importing this issuer has unintentionally made it the default. With
+   * {@code default_follows_latest_issuer}, Vault makes each imported issuer the default.
+   */
   private boolean hasDisplacedDefault(StoredIssuer issuer)
       throws IOException, InterruptedException {
     String before = defaultsBeforeImport.getOrDefault(issuer.id(), "");
@@ -424,8 +459,9 @@ final class CertificateAuthorities {
   }
 
   /**
-   * Returns whether the default issuer isn't one from the snapshot. Vault makes the first imported
-   * CA the default, so any other was created since planning.
+   * Returns whether the mount's current default issuer is one that the snapshot doesn't have, which
+   * means that somebody else has created it since planning. An issuer from the snapshot doesn't
+   * count, because Vault itself makes the first imported issuer the default.
    */
   private boolean hasForeignDefault() throws IOException, InterruptedException {
     String current = text(liveDefaults(), "default");

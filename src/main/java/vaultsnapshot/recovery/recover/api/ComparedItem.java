@@ -25,8 +25,10 @@ final class ComparedItem implements Probe {
   private Difference last = Difference.MISSING;
 
   /**
-   * @param isInNewEngine whether this run enables its engine. The plan saw nothing there, so the
-   *     item must be missing
+   * Creates the check and the write for one item.
+   *
+   * @param isInNewEngine whether this run enables the item's engine. The plan had nothing to
+   *     compare with in that case, so the item is only written if it is missing
    */
   ComparedItem(Difference planned, Task<LiveComparison> compare, boolean isInNewEngine) {
     this.planned = planned;
@@ -54,7 +56,8 @@ final class ComparedItem implements Probe {
 
   void write(FullPath path, StepWriter writer) throws IOException, InterruptedException {
     if (writer.attempt(path, this)) {
-      // An item with a new ID now looks as if somebody had created it again.
+      // An item that this write gave a new ID now looks as if somebody else had recreated it, so
+      // drop the omissions that the last comparison reports for it.
       List<Note> notes =
           new ArrayList<>(
               last.marks().contains(Difference.Mark.CREATED_AGAIN) ? List.of() : last.lost());
@@ -65,7 +68,8 @@ final class ComparedItem implements Probe {
         && last.state() != Difference.State.MISSING) {
       writer.ifPartlyWritten(path, Problem.RETRY_WITH_OVERWRITE.note());
     } else if (isInNewEngine && !last.fields().isEmpty()) {
-      // To a second run, the defaults of the new engine look like somebody's settings.
+      // A second run would take the new engine's default settings for somebody's changes and keep
+      // them, so suggest --overwrite.
       writer.ifUnfinished(path, Problem.RETRY_WITH_OVERWRITE.note());
     }
   }

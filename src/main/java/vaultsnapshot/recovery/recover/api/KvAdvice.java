@@ -10,13 +10,16 @@ import vaultsnapshot.recovery.write.api.HeldVersion;
 import vaultsnapshot.recovery.write.api.LiveMount;
 
 /**
- * Checks, without decrypting a snapshot, whether Vault still has the wanted version of a secret.
+ * Checks, without decrypting a snapshot, whether Vault's own version history still has the wanted
+ * version of a KV v2 secret.
  */
 public final class KvAdvice {
   private KvAdvice() {}
 
   /**
-   * Returns the version that was current at {@code time}, if the request is for a single secret.
+   * Returns the version that was current at {@code time}, or the version that the user asked for,
+   * if Vault still has it. The result is empty unless the request is for a single secret, without
+   * options such as {@code --overwrite} or {@code --to}.
    */
   public static Optional<HeldVersion> find(RecoveryRequest request, Instant time)
       throws IOException, InterruptedException {

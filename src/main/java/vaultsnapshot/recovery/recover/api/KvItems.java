@@ -41,13 +41,16 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
   private final KvSecrets secrets;
   private final JsonObject oldSettings;
 
-  /** The settings that the live engine has when it gets the secrets. */
+  /**
+   * The configuration that the engine in the running cluster will have when the secrets are
+   * written: the snapshot's if this run recovers it, and otherwise the current one.
+   */
   private final JsonObject engineConfig;
 
   private final Set<String> deleted = new TreeSet<>();
   private final Map<String, Note> unreadable = new HashMap<>();
 
-  /** The settings of the secrets that have metadata but no version, by name. */
+  /** The metadata settings of the snapshot's secrets that have no version, by secret name. */
   private final Map<String, JsonObject> withoutVersions = new HashMap<>();
 
   private boolean hasSecretNamedLikeSettings;
@@ -166,8 +169,8 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
   }
 
   /**
-   * Returns whether the write changes the secret's value. MISSING counts, because it includes a
-   * deleted current version.
+   * Returns whether the write changes the secret's value. A secret in the state {@code MISSING}
+   * counts too, because that state includes a secret whose current version is soft-deleted.
    */
   private static boolean replacesValue(Difference difference) {
     return difference.has(SideEffect.KEEPS_VERSION)
@@ -175,7 +178,11 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
         || difference.state() == State.MISSING;
   }
 
-  /** A saved diff also lists intended changes, so its lines don't replace a readable value. */
+  /**
+   * Returns whether replacing this secret's current value needs {@code --overwrite}, because its
+   * path came from a file and not from the command line. Such a file is usually saved output of
+   * {@code diff}, which also lists intended changes.
+   */
   private boolean needsOverwrite(String name) {
     String path = source.mount.pathText() + name;
     return !source.request.overwrites(path)
@@ -193,8 +200,8 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
     if (!hasSecretNamedLikeSettings) {
       return List.of(item);
     }
-    // The user named the secret "config". Skip the engine's settings at the same path if the token
-    // can't read them.
+    // The user asked for a secret named "config", which shares its path with the engine's
+    // configuration. Skip that configuration if the token can't read it.
     if (source.live.exists() && source.isNamed(SETTINGS) && source.live.readConfig().isEmpty()) {
       return List.of();
     }

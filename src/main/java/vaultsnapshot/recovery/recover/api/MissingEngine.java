@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
 import vaultsnapshot.recovery.write.api.LiveMount;
 
-/** A secrets engine of a snapshot that the live cluster no longer has. */
+/** Enables a secrets engine that is in the snapshot, but missing from the running cluster. */
 final class MissingEngine {
   private static final Duration UPGRADE_LIMIT = Duration.ofSeconds(30);
 
@@ -33,8 +33,11 @@ final class MissingEngine {
   private boolean isEnabled;
 
   /**
-   * @param live where to enable it again, with the description from the snapshot
-   * @param shownPath that path as the user types it
+   * Describes the engine to enable.
+   *
+   * @param live the mount to create in the running cluster, with its type and options from the
+   *     snapshot
+   * @param shownPath the new mount's path, relative to the user's namespace
    */
   MissingEngine(LiveMount live, Mount stored, String shownPath) {
     this.live = live;
@@ -46,7 +49,7 @@ final class MissingEngine {
     return live;
   }
 
-  /** Returns the command that enables it. */
+  /** Returns the equivalent {@code vault secrets enable} command, which the plan shows. */
   String command() {
     List<String> words = new ArrayList<>(List.of("vault secrets enable"));
     if (!live.path().equals(shownPath)) {
@@ -85,8 +88,8 @@ final class MissingEngine {
   }
 
   /**
-   * Fails a step's items if the engine couldn't be enabled, because another engine may be at its
-   * path.
+   * Returns whether this run failed to enable the engine, and if so, marks the step's remaining
+   * items as failed. They mustn't be written, because somebody else's engine may be at that path.
    */
   boolean blocks(StepWriter writer) {
     return !isEnabled && writer.isBlockedBy(listedAt.orElseThrow());
@@ -99,16 +102,21 @@ final class MissingEngine {
     if (!isRequested) {
       return Probe.CHANGED;
     }
-    // A new KV v2 engine refuses all requests for a moment.
+    // A new KV v2 engine refuses all requests for a moment, so wait until it responds.
     if (live.isVersioned()
         && !Polling.REAL_TIME.until(UPGRADE_LIMIT, () -> live.read("config").isPresent())) {
-      // This request fails with Vault's reason.
+      // The engine still isn't ready. Send the request once more, so that it throws with Vault's
+      // error message.
       live.read("config");
     }
     return Probe.DONE;
   }
 
-  /** A token can be allowed to enable a mount that it may not use. */
+  /**
+   * Returns whether the running cluster has a mount at the engine's path. It also checks
+   * {@code sys/mounts}, because a token can be allowed to enable a mount that it may not use, and
+   * the usual lookup then misses it.
+   */
   private boolean isMounted() throws IOException, InterruptedException {
     return LiveMount.find(live.api(), live.path()).isPresent()
         || live.api().readIfAllowed("sys/mounts").has(live.path());
@@ -130,11 +138,12 @@ final class MissingEngine {
       live.api().write("sys/mounts/" + mountPath(), body);
       isRequested = true;
     } catch (VaultException failure) {
-      // After a clear refusal, an engine at this path is somebody else's.
+      // After a transient failure, the request may still have enabled the engine. After a definite
+      // refusal, any engine at this path is somebody else's.
       isRequested = failure.canRetry();
       throw failure;
     }
-    // A standby of OpenBao learns of it a moment later.
+    // Wait until the mount is visible, because an OpenBao standby learns of it a moment later.
     Polling.REAL_TIME.until(UPGRADE_LIMIT, this::isMounted);
   }
 }

@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveMounts;
 import vaultsnapshot.recovery.write.api.Remount;
 
-/** A mount that has another path than in the snapshot. */
+/** Plans to move a mount back to the path that it has in the snapshot. */
 final class MovedMount {
 
   private final RecoveryRequest request;

@@ -25,7 +25,10 @@ import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.PkiComparer;
 import vaultsnapshot.recovery.write.api.Products;
 
-/** The items of a PKI engine, in the order in which they need each other: CAs, keys, roles. */
+/**
+ * The items of a PKI engine in a snapshot, in the order in which they are written: issuers, keys
+ * without a certificate, and roles.
+ */
 public final class PkiItems implements ApiItems {
   private static final Pattern RECORDS =
       Pattern.compile("config/(issuer/.+|key/.+|issuers|ca_bundle|cluster|crl)|urls|role/.+");
@@ -37,9 +40,13 @@ public final class PkiItems implements ApiItems {
   private final PkiRoles roles;
 
   /**
-   * @param records the snapshot's records that match {@link #RECORDS}
-   * @param wants is {@link ApiItemSource#wants}
-   * @param selects is {@link ApiItemSource#selects}
+   * Creates the items of one PKI engine.
+   *
+   * @param records the engine's storage records in the snapshot that match {@link #RECORDS}
+   * @param wants tests whether to read the item with a given name, as {@link ApiItemSource#wants}
+   *     does
+   * @param selects tests whether this run tries to recover the item with a given name, as
+   *     {@link ApiItemSource#selects} does
    * @param oldPath the engine's path in the snapshot
    */
   PkiItems(
@@ -72,14 +79,20 @@ public final class PkiItems implements ApiItems {
         source.mount.path());
   }
 
-  /** In a new engine, importing the default CA sets the default too. */
+  /**
+   * Returns whether the item is the default issuer setting and needs no write of its own. In an
+   * engine that this run enables, importing the default issuer also makes it the default.
+   */
   private static boolean isImplied(String name, ApiItemSource source) {
     return name.equals(CertificateAuthorities.DEFAULTS)
         && !source.live.exists()
         && !source.isNamed(name);
   }
 
-  /** Returns the records in a folder, by the rest of their names. */
+  /**
+   * Returns the records whose storage keys start with a prefix, keyed by the rest of the storage
+   * key.
+   */
   static Map<String, JsonObject> inFolder(Map<String, JsonObject> records, String folder) {
     Map<String, JsonObject> found = new TreeMap<>();
     records.forEach((name, record) -> {
@@ -119,7 +132,10 @@ public final class PkiItems implements ApiItems {
     return items;
   }
 
-  /** Keeps the cluster URLs that the API can't unset, and reports them as problems. */
+  /**
+   * Wraps the item for {@code config/cluster}, whose URLs the API can't unset. A URL that the
+   * snapshot doesn't have keeps its current value, and is reported as needing {@code --exact}.
+   */
   private ApiItem keepingAddresses(ApiItem item, JsonObject wanted) {
     return new ApiItem(
         item.name(),

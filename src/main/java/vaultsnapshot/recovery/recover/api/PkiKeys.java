@@ -23,7 +23,10 @@ import vaultsnapshot.recovery.write.api.LiveMount;
 
 /** The private keys of a PKI engine. The API gives an imported key a new ID. */
 final class PkiKeys {
-  /** The fields of a key that are written, and then those that the server computes. */
+  /**
+   * The known fields of a key's storage record: first those that are recovered, and then those that
+   * the server computes. Any other field is reported as unsupported.
+   */
   private static final Set<String> KNOWN =
       Set.of(
           "name",
@@ -36,11 +39,15 @@ final class PkiKeys {
 
   private final LiveMount live;
 
-  /** The old IDs of the keys that this run has imported. Another key can have the same name. */
+  /**
+   * The keys that this run has imported, by their IDs in the snapshot. They can't be recognized in
+   * the cluster, because they get new IDs and another key can have the same name.
+   */
   private final Set<String> imported = ConcurrentHashMap.newKeySet();
 
   /**
-   * The old IDs of the keys whose import was sent. Only an import's response identifies the key.
+   * The keys for which an import request was sent, by their IDs in the snapshot. Only the response
+   * gives a key's new ID, so without it the outcome can't be checked.
    */
   private final Set<String> sent = ConcurrentHashMap.newKeySet();
 
@@ -95,7 +102,10 @@ final class PkiKeys {
         .losing(() -> lostFields(key));
   }
 
-  /** Compares the only setting of a key, if the token may read it. */
+  /**
+   * Compares a key's name, which is its only setting, with the snapshot. The name counts as
+   * unchanged if the token may not read the key.
+   */
   Difference compareName(String liveId, JsonObject key) throws IOException, InterruptedException {
     Optional<JsonObject> current =
         Task.unlessRefused(() -> live.read("key/" + liveId)).orElse(Optional.empty());
@@ -107,7 +117,8 @@ final class PkiKeys {
   }
 
   private void importKey(String id, JsonObject key) throws IOException, InterruptedException {
-    // If Vault already has the key, it answers with its ID.
+    // Importing is idempotent: if Vault already has the key, it responds with the existing key's
+    // ID.
     JsonObject body = Json.of("pem_bundle", Json.text(key, "private_key"));
     sent.add(id);
     JsonObject answer = live.api().write(live.path() + "keys/import", body, body);
@@ -118,7 +129,8 @@ final class PkiKeys {
   }
 
   /**
-   * Checks that the name is free, because Vault would accept a duplicate and then use either key.
+   * Renames a key, and fails if another key has that name. Vault itself would accept the duplicate
+   * name, and then use either key.
    */
   void rename(String liveId, String name) throws IOException, InterruptedException {
     for (String other : live.api().list(live.path() + "keys")) {

@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.PkiComparer;
 import vaultsnapshot.recovery.write.api.Products;
 
-/** The roles of a PKI engine. Each names its CA by a name, by an ID, or as the default. */
+/** The roles of a PKI engine. Each refers to its issuer by name, by ID, or as {@code default}. */
 final class PkiRoles {
 
   private final LiveMount live;
@@ -48,7 +48,7 @@ final class PkiRoles {
     if (wanted.has(ISSUER)) {
       wanted.addProperty(ISSUER, liveReference.orElse(reference + " (missing)"));
     }
-    // The API replaces all fields of a role.
+    // Send all fields, because this endpoint resets any that the request leaves out.
     IoRunnable write =
         () -> {
           if (liveReference.isEmpty()) {

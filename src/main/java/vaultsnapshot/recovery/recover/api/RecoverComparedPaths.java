@@ -18,8 +18,8 @@ import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveMounts;
 
 /**
- * Tracks which paths {@code recover} has compared. Only saved plans need this, so it reads the
- * cluster on demand.
+ * Tells which paths {@code recover} has compared with the snapshot. Only the check of a saved plan
+ * needs this, so any further requests to the cluster are made on demand.
  */
 final class RecoverComparedPaths implements ComparedPaths {
   private final SnapshotMounts older;
@@ -37,12 +37,16 @@ final class RecoverComparedPaths implements ComparedPaths {
     this.findings = findings;
   }
 
-  /** Adds an existing mount in which items were compared through the API. */
+  /** Records that items were compared through the API with this mount of the running cluster. */
   void addDestination(LiveMount mount) {
     destinations.add(mount.fullPath());
   }
 
-  /** Adds settings that a plan lists only for as long as their mount is missing. */
+  /**
+   * Registers engine settings that the user didn't request, so that they can be compared on demand.
+   * A saved plan lists such settings if their mount was missing when it was made, but a new plan
+   * doesn't once the mount exists.
+   */
   void addUnrequested(String path, Task<LiveComparison> compare) {
     unrequestedSettings.put(path, compare);
   }
@@ -68,7 +72,8 @@ final class RecoverComparedPaths implements ComparedPaths {
         || owner.filter(old -> !old.entry().hasUserData()).isPresent()) {
       return true;
     }
-    // Writes through the API are listed under the path that their mount has now.
+    // The plan lists API writes under their mount's current path. So if the mount has moved, a path
+    // under its old location doesn't count as compared.
     Optional<String> place = owner.isEmpty() ? Optional.empty() : placeOf(owner.get());
     return place.isPresent()
         ? place.get().equals(owner.get().pathText()) && !findings.isInPause(place.get())

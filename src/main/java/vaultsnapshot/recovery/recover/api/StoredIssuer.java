@@ -20,12 +20,13 @@ import vaultsnapshot.recovery.snapshot.products.StoredFields;
 import vaultsnapshot.recovery.write.api.JsonItem;
 
 /**
- * A CA certificate as a PKI engine stores it.
+ * An issuer, which is a CA certificate with its settings, as a PKI engine stores it.
  *
- * @param manualChain the IDs of the CAs whose certificates it hands out with its own
+ * @param manualChain the IDs of the issuers in its manually configured CA chain
  * @param usage the issuer's usage flags, as a bit mask
- * @param notAfter what happens if a certificate would live longer than the CA
- * @param signature the signature algorithm for its CRLs
+ * @param notAfter the stored number for {@code leaf_not_after_behavior}, which says what happens if
+ *     a certificate would outlive the CA
+ * @param signature the stored number for the signature algorithm of its CRLs
  */
 record StoredIssuer(
     String id,
@@ -37,7 +38,10 @@ record StoredIssuer(
     @SerializedName("not_after_behavior") Optional<Long> notAfter,
     @SerializedName("revocation_signature_algorithm") Optional<Long> signature,
     Optional<Boolean> revoked) {
-  /** The fields that are written, and then those that the server computes. */
+  /**
+   * The known fields of an issuer's storage record: first those that are recovered, and then those
+   * that the server computes. Any other field is reported as unsupported.
+   */
   private static final Set<String> KNOWN =
       Set.of(
           "name",
@@ -101,9 +105,9 @@ record StoredIssuer(
   }
 
   /**
-   * Returns the settings in the form of the API, without the chain.
+   * Returns the issuer's settings as the body of an API request, without {@code manual_chain}.
    *
-   * @param entry the whole stored entry
+   * @param entry the issuer's whole storage record
    */
   JsonObject settings(JsonObject entry, boolean forOpenBao) {
     JsonObject urls = Json.objectOrEmpty(entry, "aia_uris");
@@ -120,21 +124,26 @@ record StoredIssuer(
     return settings;
   }
 
-  /** Returns the settings for a comparison with the API's answer. */
+  /** Returns the issuer's settings, with the rules for comparing them with the API's response. */
   JsonItem asApiItem(JsonObject entry, boolean forOpenBao) {
     JsonObject settings = settings(entry, forOpenBao);
     Fields fields =
         Fields.ofApi()
             .ignores("issuer_id key_id certificate ca_chain manual_chain")
             .ignores("revoked revocation_time revocation_time_rfc3339");
-    // The server chooses what the snapshot leaves to it, or what this product lacks.
+    // Don't compare the settings that the request leaves out, because the server chooses their
+    // values. They are either unset in the snapshot, or have a value that the server doesn't
+    // support.
     Stream.of("usage", "leaf_not_after_behavior", "revocation_signature_algorithm")
         .filter(name -> !settings.has(name))
         .forEach(fields::ignores);
     return new JsonItem(settings, fields).omitting(List.of("enable_aia_url_templating"));
   }
 
-  /** Names the fields and values that {@link #settings} can't express. */
+  /**
+   * Returns the notes about the issuer's stored fields and values that are lost, because
+   * {@link #settings} can't express them.
+   */
   List<Note> lost(JsonObject entry, boolean forOpenBao) {
     List<String> lost = new ArrayList<>(StoredFields.otherThan(KNOWN, entry));
     Set<String> knownUrls = new HashSet<>(URLS);
@@ -162,7 +171,10 @@ record StoredIssuer(
         .filter(behavior -> !forOpenBao || !behavior.equals("always_enforce_err"));
   }
 
-  /** Like Vault, lists the usages in alphabetical order. {@code read-only} is always included. */
+  /**
+   * Converts the usage bit mask to the API's comma-separated names, in alphabetical order as Vault
+   * lists them. {@code read-only} is always included.
+   */
   private static String describeUsage(long usage) {
     return USAGES.entrySet().stream()
         .filter(one -> ((usage | 1) & one.getKey()) != 0)

@@ -29,9 +29,9 @@ import vaultsnapshot.recovery.write.api.SystemComparer;
 import vaultsnapshot.recovery.write.api.Workflows;
 
 /**
- * The items below {@code sys/}: policies, workflows, the settings of mounts, quotas and autopilot.
- * Quotas and autopilot settings are never recovered in a pause: the pause itself uses quotas, and a
- * restore with old autopilot settings can remove nodes.
+ * The items below {@code sys/}: policies, workflows, mounts' tune settings, quotas and the
+ * autopilot settings. Quotas and autopilot settings are never recovered in a pause: the pause
+ * itself uses quotas, and a restore with old autopilot settings can remove nodes.
  */
 public final class SystemItems implements ApiItems {
   private static final String QUOTA_SETTINGS = "quotas/config";
@@ -68,8 +68,8 @@ public final class SystemItems implements ApiItems {
           MountSettings.ofTuning(
               new NamespacedMount(source.mount.namespace(), mount), source.live.api()));
     }
-    // Old settings can remove nodes from the cluster, so they are never recovered as a part of a
-    // folder.
+    // Old autopilot settings can remove nodes from the cluster, so they are recovered only if the
+    // user gives their exact path, never as part of a prefix.
     if (source.isNamed(Autopilot.NAME) && source.mount.namespace().isEmpty()) {
       JsonObject stored = source.older.snapshot().json(Autopilot.RECORD).orElse(Json.of());
       JsonItem settings = new JsonItem(Autopilot.settings(stored), Fields.ofApi());
@@ -87,7 +87,8 @@ public final class SystemItems implements ApiItems {
       throws IOException, InterruptedException {
     Map<String, JsonObject> records = source.home().entries(source.mount.entry(), RECORDS);
     JsonObject defaults = ItemTable.find("system", QUOTA_SETTINGS).fields().defaults();
-    // Quotas exist only in the root namespace.
+    // If the snapshot has no quota configuration, compare with the defaults. Do so only in the root
+    // namespace, because quotas exist nowhere else.
     if (source.mount.namespace().isEmpty()) {
       records.putIfAbsent(QUOTA_SETTINGS, defaults);
     }
@@ -112,15 +113,19 @@ public final class SystemItems implements ApiItems {
     }
   }
 
-  /** While a quota is being replaced, requests that it applies to fail with "store is stopped". */
+  /**
+   * Returns true for quotas. While a quota is being replaced, the requests that it applies to fail
+   * with "store is stopped".
+   */
   @Override
   public boolean disturbsOthers(ApiItem item) {
     return item.name().startsWith("quotas/");
   }
 
   /**
-   * When a server moves a mount, it stores the mount's quota with the path from before the move.
-   * Only the running server knows the new one.
+   * Compares a quota whose stored path matches no mount in the snapshot, using the path that the
+   * running server reports for it. When a server moves a mount, the quota's storage record keeps
+   * the old path, and only the server's memory has the new one.
    */
   private LiveComparison compareMovedQuota(String name, JsonObject stored)
       throws IOException, InterruptedException {
@@ -132,7 +137,10 @@ public final class SystemItems implements ApiItems {
                 Problem.QUOTA_MOUNT_MOVED.about(new FullPath(Quotas.mountPathOf(stored)))));
   }
 
-  /** The server refuses a quota for a path without a mount. */
+  /**
+   * Wraps a quota so that the plan refuses to write it if its mount is missing, and isn't being
+   * recovered too. The server would reject such a quota.
+   */
   private ApiItem needingItsMount(ApiItem quota, String path) {
     Optional<NamespacedMount> mount =
         source
@@ -156,7 +164,10 @@ public final class SystemItems implements ApiItems {
         });
   }
 
-  /** Returns false if the token may not list the mounts. */
+  /**
+   * Returns whether the running cluster certainly has no mount at this mount's path. It returns
+   * false if the token may not list the mounts.
+   */
   private boolean hasNothingAtPathOf(NamespacedMount mount)
       throws IOException, InterruptedException {
     DataApi api = source.live.api().in(mount.namespace());

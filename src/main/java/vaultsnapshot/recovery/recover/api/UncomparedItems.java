@@ -11,17 +11,19 @@ import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 
 /**
- * Finds the items under a requested path that the API route can't compare. Comparing them would
- * take a snapshot of the cluster and an administrator's token, which recovering CAs or keys doesn't
- * otherwise need.
+ * Finds the items under a requested prefix that aren't compared when the mount is recovered through
+ * the API. Comparing them would need a snapshot of the cluster and an administrator's token, which
+ * recovering CAs or keys doesn't otherwise need.
  */
 final class UncomparedItems {
   private UncomparedItems() {}
 
   /**
-   * Returns the complete paths of settings, and the folders of other items. It decrypts nothing.
+   * Returns the paths to report as not compared, without decrypting any item. Settings and unknown
+   * records are listed by their own paths, and other items by their parent path.
    *
-   * @param isWanted gets the complete path of each item
+   * @param isWanted tests whether the user has selected the item at a path, which includes its
+   *     namespace
    */
   static Set<String> find(
       SnapshotMounts older, NamespacedMount mount, ApiKind kind, Predicate<String> isWanted)
