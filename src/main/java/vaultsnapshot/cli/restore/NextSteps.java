@@ -53,12 +53,10 @@ final class NextSteps {
             : "\nIf the snapshot is from another cluster, its root tokens can still work here after a rollback. The rollback prints the commands that revoke them.";
     return """
     Backed up the current data. To roll back this restore, run:
-      VAULT_ADDR=%s vault-snapshot restore %s%s%s%s\
+      VAULT_ADDR=%s %s restore %s%s%s%s\
     """
         .formatted(
-            word(comparison.target().addressForCommands()),
-            Printable.shellWord(backup),
-            move,
+            word(comparison.target().addressForCommands()), CommandContext.program(), Printable.shellWord(backup), move,
             awsOptions,
             rootTokens);
   }
@@ -277,10 +275,10 @@ final class NextSteps {
                 unseal(comparison, node, seal)),
         """
         Start Vault on each remaining node with an empty data directory. Join it to the cluster%s:
-          VAULT_ADDR=https://OTHER_NODE:8200 vault-snapshot raft join %s\
+          VAULT_ADDR=https://OTHER_NODE:8200 %s raft join %s\
         """
             .formatted(
-                seal.isShamir() ? ", and unseal it with the same keys" : "", word(node.address())));
+                seal.isShamir() ? ", and unseal it with the same keys" : "", CommandContext.program(), word(node.address())));
   }
 
   private static String restart(ClusterComparison comparison, Node node) {

@@ -176,12 +176,14 @@ final class RewrittenRestoreIT {
     assertThat(runner(original, production).run("snapshot").exitCode()).isZero();
     try (LocalCluster staging = LocalCluster.start(1)) {
       new BaoSetup(staging.admin()).kv("present").write("data", VALUE);
-      Result done =
-          new CommandLineProcess(oddFolder, variables(staging, production))
+      Map<String, String> variables = new HashMap<>(variables(staging, production));
+// The launcher sets this property if the CLI isn't on the PATH.
+variables.put("JAVA_TOOL_OPTIONS", "-Dvaultsnapshot.program=./vault-snapshot");
+Result done = new CommandLineProcess(oddFolder, variables)
               .answer(
                   keys(original, staging), "restore", "newest", "--copy", "--confirm", "127.0.0.1");
       assertThat(done.exitCode()).as(done.err()).isZero();
-      assertThat(done.out()).contains("vault-snapshot restore '" + oddFolder, "--no-backup");
+      assertThat(done.out()).contains(" ./vault-snapshot restore '" + oddFolder, "--no-backup");
       assertThat(runner(original, production).run("list").out()).contains("1 of 1");
     }
   }
