@@ -28,6 +28,7 @@ Parameters:
       that deploys this stack. If you set none, IAM policies decide who may do this.
     Default: ""
     AllowedPattern: '^(arn:[a-z0-9-]+:iam::[0-9]{12}:(role|user)/[A-Za-z0-9_+=.@/*-]+(,arn:[a-z0-9-]+:iam::[0-9]{12}:(role|user)/[A-Za-z0-9_+=.@/*-]+)*)?$'
+    ConstraintDescription: "Use ARNs of IAM roles or users, separated by commas. aws iam get-role shows a role's ARN."
   SourceRoleArn:
     Type: String
     Description: >-

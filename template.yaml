@@ -62,16 +62,19 @@ Parameters:
       The email address for alerts. To receive them, confirm the SNS subscription as described in docs/setup/install.md.
     Default: ""
     AllowedPattern: '^([^@\s]+@[^@\s]+)?$'
+    ConstraintDescription: "Use one email address."
   SubnetIds:
     Type: String
     Description: Subnets for the functions, separated by commas. They must reach the cluster, S3 and Secrets Manager.
     Default: ""
     AllowedPattern: '^(subnet-[0-9a-f]+(,subnet-[0-9a-f]+)*)?$'
+    ConstraintDescription: "Use subnet IDs such as subnet-0a1b, separated by commas without spaces."
   SecurityGroupIds:
     Type: String
     Description: Security groups for the functions, separated by commas.
     Default: ""
     AllowedPattern: '^(sg-[0-9a-f]+(,sg-[0-9a-f]+)*)?$'
+    ConstraintDescription: "Use security group IDs such as sg-4e5f, separated by commas without spaces."
   Schedule:
     Type: String
     Description: >-
@@ -124,6 +127,7 @@ Parameters:
     Description: An existing bucket to use instead of a new one. Add the rules from the LifecycleRules output to it.
     Default: ""
     AllowedPattern: '^([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])?$'
+    ConstraintDescription: "Use the bucket's name, without s3://."
   EncryptionKey:
     Type: String
     Description: Use create for a new KMS key, sse-s3 for encryption without KMS, or the ARN of an existing KMS key.
@@ -148,11 +152,13 @@ Parameters:
     Description: A versioned bucket in another Region or account to replicate new snapshots to. replica.yaml creates one.
     Default: ""
     AllowedPattern: '^(arn:[a-z0-9-]+:s3:::[a-z0-9][a-z0-9.-]{1,61}[a-z0-9])?$'
+    ConstraintDescription: "Use the ReplicaBucketArn output of the replica stack."
   ReplicaKeyArn:
     Type: String
     Description: The KMS key of the replica bucket.
     Default: ""
     AllowedPattern: '^(arn:[a-z0-9-]+:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+)?$'
+    ConstraintDescription: "Use the ReplicaKeyArn output of the replica stack."
   AdministratorArns:
     Type: String
     Description: >-
@@ -166,11 +172,13 @@ Parameters:
     Description: An existing SNS topic for the alarms, instead of a new one.
     Default: ""
     AllowedPattern: '^(arn:[a-z0-9-]+:sns:[a-z0-9-]+:[0-9]{12}:.+)?$'
+    ConstraintDescription: "Use the ARN of an SNS topic."
   PermissionsBoundaryArn:
     Type: String
     Description: A permissions boundary for all roles of this stack, if your account requires one.
     Default: ""
     AllowedPattern: '^(arn:[a-z0-9-]+:iam::([0-9]{12}|aws):policy/.+)?$'
+    ConstraintDescription: "Use the ARN of an IAM policy."
 
 Rules:
   AlarmsReachSomeone:

@@ -91,7 +91,7 @@ record ModuleRefusals(TerraformProject project, String archive) {
                 "MemoryMegabytes is invalid. Use a number from 512 to 10240.",
                 "MaxAgeHours is invalid.",
                 "ObjectLockDays is invalid.",
-                "SubnetIds is invalid. Use a value that matches ^(subnet-"),
+                "SubnetIds is invalid. Use subnet IDs such as subnet-0a1b"),
             new Mistake(
                 archive,
                 WITHOUT_ALERTS
