@@ -14,7 +14,7 @@ final class OmissionTexts {
       case UNCOMPARED ->
           note.suggest().isCopy()
               ? "not copied, because Vault's API can't write it"
-              : "not compared, because that takes a snapshot of the cluster. If you suspect a change, pass this path by itself to 'recover' with  "
+              : "not compared, because that takes a snapshot of the cluster. If you suspect a change, pass this path by itself to 'recover' with "
                   + note.suggest().snapshotOption();
       case SCHEDULED_DELETION ->
           "matches the snapshot, but Vault will delete it at %s (delete_version_after)"

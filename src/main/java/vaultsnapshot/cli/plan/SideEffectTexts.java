@@ -40,7 +40,7 @@ final class SideEffectTexts {
       case UNDELETES_VERSIONS ->
           "cancels the deletion that delete_version_after set for version " + note.values();
       case SHARED_PATH ->
-          note.item().text().contains("identity/")
+          note.item().text().matches("(?s)(.*/)?identity/(entity|group)/name/.*")
               ? "overwrites the existing entity or group with the same name"
               : "this is the engine's configuration endpoint, not a secret";
       case EXPIRES_AT -> "expires at " + note.values();

@@ -69,7 +69,7 @@ public final class ResumingObjectReader extends BulkReadInputStream {
           readBytes += count;
           return count;
         }
-        resume(new IOException("S3's response ended early"));
+        throw new IOException("S3's response ended early");
       } catch (IOException | software.amazon.awssdk.core.exception.SdkException failure) {
         resume(failure);
       }
