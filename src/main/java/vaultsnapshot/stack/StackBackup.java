@@ -14,7 +14,7 @@ import vaultsnapshot.stack.DeployedFunction.Answer;
 /**
  * Takes a backup by invoking a stack's backup function.
  *
- * @param notes receives progress messages for the user that explain a delay
+ * @param notes receives a message for the user if Lambda must first reactivate an idle function
  */
 public record StackBackup(BackupStack stack, Consumer<String> notes) {
   /** Takes one backup, and returns its receipt. */

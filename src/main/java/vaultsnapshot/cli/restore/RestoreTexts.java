@@ -116,7 +116,7 @@ public final class RestoreTexts {
         + row("To do", report.tasks(), folding);
   }
 
-  /** Returns the rows about mounts that don't respond after the restore, or couldn't be checked. */
+  /** Returns the rows about mounts that fail requests after the restore, or couldn't be checked. */
   static String mounts(MountCheck check, Folding folding) {
     List<String> silent = new ArrayList<>();
     check.silent().forEach((path, error) -> silent.add(Printable.line(path + ": " + error)));

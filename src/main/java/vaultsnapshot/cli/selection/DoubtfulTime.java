@@ -18,8 +18,7 @@ import vaultsnapshot.core.s3.BucketObject;
  */
 public final class DoubtfulTime {
   /**
-   * The most snapshots to examine when looking for the previous snapshot. Each costs one S3
-   * request.
+   * The most snapshots to examine when looking for the previous one, whose Raft index is compared with the selected snapshot's. Each costs at most one S3 request.
    */
   private static final int MAX_CHECKED = 50;
 

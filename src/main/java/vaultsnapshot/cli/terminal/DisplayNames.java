@@ -8,8 +8,7 @@ public final class DisplayNames {
   private DisplayNames() {}
 
   /**
-   * Returns the display name of a state, check or category, or the value itself if it needs no
-   * translation.
+   * Returns the text that is shown for a JSON value: a state of {@code status} or {@code list}, a name or result of {@code check}, or a category of {@code diff}. Other values are returned unchanged.
    */
   public static String of(String value) {
     return switch (value) {

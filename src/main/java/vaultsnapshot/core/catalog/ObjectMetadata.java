@@ -96,7 +96,7 @@ public final class ObjectMetadata {
         .isPresent();
   }
 
-  /** Returns a metadata value, if it exists. */
+  /** Returns the S3 user metadata value with this name, if the object has it. */
   public static Optional<String> text(BucketObject stored, String name) {
     return Optional.ofNullable(stored.metadata().get(name));
   }

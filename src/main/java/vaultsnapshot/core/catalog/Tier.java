@@ -16,7 +16,7 @@ public enum Tier {
   MANUAL;
 
   /**
-   * The key of the S3 object tag that the bucket's lifecycle rules filter on. Objects without this
+   * The key of the S3 object tag that the bucket's lifecycle rules filter on. The function sets it to {@code hourly} or {@code manual} once a snapshot's retention period has expired. Objects without this
    * tag never expire.
    */
   public static final String TAG = "retention";

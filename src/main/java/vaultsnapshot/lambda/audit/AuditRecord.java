@@ -107,6 +107,7 @@ record AuditRecord(
   /**
    * A spare key that an audit has seen.
    *
+   * @param key the spare key's S3 object key
    * @param sha256 the spare key's hash when an audit first read it
    * @param missingSince when an audit first found the spare key missing
    */

@@ -77,7 +77,7 @@ final class LateWriteCheck implements AutoCloseable {
       counters.start();
       isCounting = true;
     } catch (WriteCounters.UnusableException unusable) {
-      // Without the counters, the check relies on the Raft index alone.
+      // Without the counters of sys/metrics, the check relies on the Raft index alone.
     }
   }
 

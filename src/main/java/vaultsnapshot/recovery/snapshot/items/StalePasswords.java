@@ -44,8 +44,7 @@ public final class StalePasswords {
   }
 
   /**
-   * Returns the content of all static roles and library check-outs in a mount, marked as needing a
-   * password rotation, by storage key.
+   * Returns new records, by storage key, that flag all of a mount's passwords for rotation: each static role with the mark added, and a check-out without a borrower in place of each LDAP library check-out.
    */
   public static Map<String, byte[]> markAll(SnapshotMounts snapshot, NamespacedMount mount)
       throws IOException {
