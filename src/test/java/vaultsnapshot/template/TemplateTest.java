@@ -220,15 +220,18 @@ final class TemplateTest {
   }
 
   /** Without a description, CloudFormation and the Terraform module print the raw pattern. */
-@Test
-void everyPatternSaysWhatItAccepts() {
-  assertThat(Template.ofThisProject().section("Parameters").entrySet())
-      .filteredOn(parameter -> parameter.getValue().getAsJsonObject().has("AllowedPattern"))
-      .isNotEmpty()
-      .allSatisfy(parameter -> assertThat(parameter.getValue().getAsJsonObject().keySet()).as(parameter.getKey()).contains("ConstraintDescription"));
-}
+  @Test
+  void everyPatternSaysWhatItAccepts() {
+    assertThat(Template.ofThisProject().section("Parameters").entrySet())
+        .filteredOn(parameter -> parameter.getValue().getAsJsonObject().has("AllowedPattern"))
+        .isNotEmpty()
+        .allSatisfy(parameter ->
+            assertThat(parameter.getValue().getAsJsonObject().keySet())
+                .as(parameter.getKey())
+                .contains("ConstraintDescription"));
+  }
 
-/** Lambda deletes the network interfaces after the stack's update. */
+  /** Lambda deletes the network interfaces after the stack's update. */
   @Test
   void permissionsForSubnetsStayWithoutSubnets() {
     Stack inSubnets =

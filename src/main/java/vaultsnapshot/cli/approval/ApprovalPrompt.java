@@ -182,8 +182,8 @@ public final class ApprovalPrompt {
 
   /**
    * Prompts until the user approves or declines, and returns whether to proceed. After the user
-   * excludes paths, the narrowed plan needs an answer too, even if {@code --yes} or
-   * {@code --confirm} would have approved it.
+   * excludes paths, the narrowed plan needs an answer too, even if {@code --yes} or {@code
+   * --confirm} would have approved it.
    */
   private boolean prompt() throws IOException, InterruptedException {
     int mistakes = 0;

@@ -72,7 +72,9 @@ public final class SpareKeyCommand implements Callable<Integer> {
               : "The backup function's daily audit alerts you if the spare key becomes outdated, for"
                   + " example after a rekey.");
       context.print(
-          "To test the spare key, run: %s verify %s --decrypt --without-kms%s%s".formatted(CommandContext.program(), 
+          "To test the spare key, run: %s verify %s --decrypt --without-kms%s%s"
+              .formatted(
+                  CommandContext.program(),
                   Printable.shellWord(snapshot.location()),
                   file.isPresent() ? " --spare-key " + Printable.shellWord(location) : "",
                   context.aws().typedOptions()));

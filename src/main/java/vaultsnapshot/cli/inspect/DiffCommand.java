@@ -315,7 +315,8 @@ public final class DiffCommand implements Callable<Integer> {
     }
     if (chosen.size() < 2) {
       throw new ExplainedException(
-          "There are fewer than two snapshots to compare since %s. Use an earlier time, or compare with the running cluster: %s diff newest%s".formatted(start, CommandContext.program(), context.sharedOptions()));
+          "There are fewer than two snapshots to compare since %s. Use an earlier time, or compare with the running cluster: %s diff newest%s"
+              .formatted(start, CommandContext.program(), context.sharedOptions()));
     }
     return chosen;
   }

@@ -22,8 +22,8 @@ import vaultsnapshot.stack.AwsAccount;
 import vaultsnapshot.stack.status.ClusterMetrics;
 
 /**
- * Records the result of a restore test ({@code open --record}) as a CloudWatch metric, which
- * {@code status} and the alarms read. It also prints a one-line summary as evidence for auditors.
+ * Records the result of a restore test ({@code open --record}) as a CloudWatch metric, which {@code
+ * status} and the alarms read. It also prints a one-line summary as evidence for auditors.
  */
 final class RestoreTestRecord {
   private static final String UNKNOWN = "unknown";

@@ -17,8 +17,8 @@ public final class HostConfirmation {
    *
    * @param confirmed the value of {@code --confirm}. If it is empty, the user is prompted
    * @param purpose the words that complete the prompt "To ..., type its host name"
-   * @param otherName a name that is accepted in place of the host name, such as
-   *     {@code CLUSTER_NAME}
+   * @param otherName a name that is accepted in place of the host name, such as {@code
+   *     CLUSTER_NAME}
    */
   public static void require(
       CommandContext context,

@@ -10,8 +10,8 @@ import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 
 /**
- * The argument that selects a command's snapshot, given either positionally or as
- * {@code --snapshot}.
+ * The argument that selects a command's snapshot, given either positionally or as {@code
+ * --snapshot}.
  */
 public final class SnapshotArgument {
   @Parameters(paramLabel = "SNAPSHOT", arity = "0..1", description = SnapshotSelector.DESCRIPTION)

@@ -14,8 +14,8 @@ import vaultsnapshot.recovery.access.SecretId;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Describes whom an access change, such as a reverted policy or role, affects. The plans of
- * {@code recover}, {@code undo} and {@code restore} all use these texts.
+ * Describes whom an access change, such as a reverted policy or role, affects. The plans of {@code
+ * recover}, {@code undo} and {@code restore} all use these texts.
  */
 public final class AccessTexts {
   private static final int MAX_SECRET_IDS = 3;

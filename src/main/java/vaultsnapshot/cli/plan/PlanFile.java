@@ -29,9 +29,9 @@ import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * The contents of a saved plan, or of the JSON record of a finished or interrupted run.
- * {@code show} and {@code --plan} both read the file with this class, so {@code --plan} can't
- * approve anything that {@code show} doesn't display.
+ * The contents of a saved plan, or of the JSON record of a finished or interrupted run. {@code
+ * show} and {@code --plan} both read the file with this class, so {@code --plan} can't approve
+ * anything that {@code show} doesn't display.
  *
  * @param result the run's result, or empty for a saved plan
  */
@@ -144,8 +144,8 @@ public record PlanFile(
   }
 
   /**
-   * Returns the command's arguments that a saved plan stores, parsed in the same way as for
-   * {@code --plan}. Returns nothing if the file isn't a saved plan.
+   * Returns the command's arguments that a saved plan stores, parsed in the same way as for {@code
+   * --plan}. Returns nothing if the file isn't a saved plan.
    */
   public <T extends Record> Optional<T> request(Class<T> type, String subject)
       throws InvalidInputException {

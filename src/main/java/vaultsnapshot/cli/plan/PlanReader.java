@@ -26,9 +26,9 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * Parses the JSON that {@link PlanJson} writes into a {@link Plan}. It reads each note's code and
  * values, and never its stored message text.
  *
- * <p>People also review the JSON itself, so they rely on derived fields such as
- * {@code irreversible} and a policy's {@code diff}. If such a field was edited to hide a fact, that
- * fact is left out of the plan, so that it doesn't count as reviewed.
+ * <p>People also review the JSON itself, so they rely on derived fields such as {@code
+ * irreversible} and a policy's {@code diff}. If such a field was edited to hide a fact, that fact
+ * is left out of the plan, so that it doesn't count as reviewed.
  */
 public final class PlanReader {
   private static final Map<String, Note.Code> CODES =

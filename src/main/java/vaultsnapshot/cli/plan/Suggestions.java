@@ -108,8 +108,8 @@ public record Suggestions(
   }
 
   /**
-   * Returns the end of a sentence that says how to recover the items from the snapshot
-   * {@code other} instead of the plan's snapshot.
+   * Returns the end of a sentence that says how to recover the items from the snapshot {@code
+   * other} instead of the plan's snapshot.
    */
   String recoverFrom(String other, List<FullPath> items) {
     return new Suggestions(

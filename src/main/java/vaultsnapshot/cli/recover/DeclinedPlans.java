@@ -92,8 +92,8 @@ final class DeclinedPlans {
   }
 
   /**
-   * Returns warnings about the items that a declined plan would have recreated, and that
-   * {@code plan} omits or recreates with older values.
+   * Returns warnings about the items that a declined plan would have recreated, and that {@code
+   * plan} omits or recreates with older values.
    */
   List<Note> noticesFor(Plan plan, String location, Instant takenAt) {
     Set<FullPath> recreated = recreatedBy(plan);

@@ -32,8 +32,8 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /**
- * Plans and recovers from one snapshot at a time. On a terminal, it first offers
- * {@code --overwrite} and {@code --exact} where the plan needs them.
+ * Plans and recovers from one snapshot at a time. On a terminal, it first offers {@code
+ * --overwrite} and {@code --exact} where the plan needs them.
  *
  * @param cluster the reader of the running cluster, which can reuse one snapshot of that cluster
  *     for several plans

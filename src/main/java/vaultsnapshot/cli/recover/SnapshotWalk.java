@@ -44,9 +44,9 @@ import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
 
 /**
- * Runs {@code recover} on the chosen snapshot, and then on older snapshots as needed.
- * {@link SearchPolicy} decides each step, and this class performs it. One snapshot is open at a
- * time, plus a second during a search.
+ * Runs {@code recover} on the chosen snapshot, and then on older snapshots as needed. {@link
+ * SearchPolicy} decides each step, and this class performs it. One snapshot is open at a time, plus
+ * a second during a search.
  */
 final class SnapshotWalk implements AutoCloseable {
   private final SnapshotRecovery recovery;

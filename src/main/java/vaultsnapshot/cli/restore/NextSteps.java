@@ -56,7 +56,10 @@ final class NextSteps {
       VAULT_ADDR=%s %s restore %s%s%s%s\
     """
         .formatted(
-            word(comparison.target().addressForCommands()), CommandContext.program(), Printable.shellWord(backup), move,
+            word(comparison.target().addressForCommands()),
+            CommandContext.program(),
+            Printable.shellWord(backup),
+            move,
             awsOptions,
             rootTokens);
   }
@@ -278,7 +281,9 @@ final class NextSteps {
           VAULT_ADDR=https://OTHER_NODE:8200 %s raft join %s\
         """
             .formatted(
-                seal.isShamir() ? ", and unseal it with the same keys" : "", CommandContext.program(), word(node.address())));
+                seal.isShamir() ? ", and unseal it with the same keys" : "",
+                CommandContext.program(),
+                word(node.address())));
   }
 
   private static String restart(ClusterComparison comparison, Node node) {

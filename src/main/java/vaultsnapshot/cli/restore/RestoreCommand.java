@@ -377,8 +377,8 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   /**
-   * Asks whether the snapshot's source cluster is still running, if that matters, neither
-   * {@code --copy} nor {@code --move} was given, and there is a terminal.
+   * Asks whether the snapshot's source cluster is still running, if that matters, neither {@code
+   * --copy} nor {@code --move} was given, and there is a terminal.
    */
   private OldCluster askIfUnknown(
       SelectedSnapshot snapshot, ClusterComparison comparison, OldCluster known)

@@ -310,9 +310,8 @@ public final class RestoreTexts {
   }
 
   /**
-   * Returns a warning if the snapshot wasn't taken on the target cluster's nodes, because
-   * {@code VAULT_ADDR} may be wrong. An empty cluster gets no warning, because it has nothing to
-   * lose.
+   * Returns a warning if the snapshot wasn't taken on the target cluster's nodes, because {@code
+   * VAULT_ADDR} may be wrong. An empty cluster gets no warning, because it has nothing to lose.
    */
   private static String otherCluster(
       SelectedSnapshot snapshot, ClusterComparison comparison, Optional<String> clusterName) {

@@ -18,7 +18,8 @@ import vaultsnapshot.core.s3.BucketObject;
  */
 public final class DoubtfulTime {
   /**
-   * The most snapshots to examine when looking for the previous one, whose Raft index is compared with the selected snapshot's. Each costs at most one S3 request.
+   * The most snapshots to examine when looking for the previous one, whose Raft index is compared
+   * with the selected snapshot's. Each costs at most one S3 request.
    */
   private static final int MAX_CHECKED = 50;
 
@@ -55,9 +56,9 @@ public final class DoubtfulTime {
   }
 
   /**
-   * Finds the cluster's last snapshot that was taken before {@code time}. Goes by the
-   * {@code taken-at} metadata instead of the name, because an event that Lambda delivers late gives
-   * newer data an older name.
+   * Finds the cluster's last snapshot that was taken before {@code time}. Goes by the {@code
+   * taken-at} metadata instead of the name, because an event that Lambda delivers late gives newer
+   * data an older name.
    *
    * @param clusterId the cluster ID to look for; empty to accept any cluster, as for a snapshot
    *     that was copied without its metadata

@@ -8,7 +8,9 @@ public final class DisplayNames {
   private DisplayNames() {}
 
   /**
-   * Returns the text that is shown for a JSON value: a state of {@code status} or {@code list}, a name or result of {@code check}, or a category of {@code diff}. Other values are returned unchanged.
+   * Returns the text that is shown for a JSON value: a state of {@code status} or {@code list}, a
+   * name or result of {@code check}, or a category of {@code diff}. Other values are returned
+   * unchanged.
    */
   public static String of(String value) {
     return switch (value) {

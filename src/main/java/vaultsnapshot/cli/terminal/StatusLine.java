@@ -4,8 +4,8 @@ import java.io.PrintStream;
 
 /**
  * A terminal line that shows which of a series of steps is running. Unlike a {@link ProgressLine},
- * it can stay visible while other code runs that may print or prompt, because
- * {@link CommandContext} erases it before any output.
+ * it can stay visible while other code runs that may print or prompt, because {@link
+ * CommandContext} erases it before any output.
  */
 public final class StatusLine {
   private final PrintStream err;

@@ -185,7 +185,8 @@ record UndoPreparation(
 
   /**
    * Returns whether the undo must be refused because it may revert changes made after the requested
-   * end time. Only a person who reviews the plan may accept that, so it requires {@code --out}, or a terminal without {@code --confirm}.
+   * end time. Only a person who reviews the plan may accept that, so it requires {@code --out}, or
+   * a terminal without {@code --confirm}.
    *
    * @param keys the snapshot whose keyring decrypts the stored snapshots
    */

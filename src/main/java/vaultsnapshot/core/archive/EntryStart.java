@@ -59,8 +59,8 @@ final class EntryStart {
   }
 
   /**
-   * Sets {@code position} to the first content byte of the Protobuf field that begins at
-   * {@code start}, and returns the offset at which the field ends.
+   * Sets {@code position} to the first content byte of the Protobuf field that begins at {@code
+   * start}, and returns the offset at which the field ends.
    */
   private int fieldEnd(int start) {
     // Skip the tag byte, which contains the field's number and wire type.

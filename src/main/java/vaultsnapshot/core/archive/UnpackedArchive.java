@@ -147,8 +147,8 @@ public final class UnpackedArchive {
     }
 
     /**
-     * Returns descriptions of content that this program doesn't recognize, as in
-     * {@link VerifiedSnapshot#unknownContent}.
+     * Returns descriptions of content that this program doesn't recognize, as in {@link
+     * VerifiedSnapshot#unknownContent}.
      */
     public List<String> unknownContent() {
       return unknownContent;

@@ -26,8 +26,8 @@ import vaultsnapshot.core.vault.login.VaultToken;
  * creates them.
  *
  * @param buffers the buffers for multipart upload parts, shared by all uploads of this process
- * @param temporaryDirectory the directory for the downloaded snapshot if {@code STAGING} is
- *     {@code tmp}
+ * @param temporaryDirectory the directory for the downloaded snapshot if {@code STAGING} is {@code
+ *     tmp}
  */
 public record RunDependencies(
     Settings settings,

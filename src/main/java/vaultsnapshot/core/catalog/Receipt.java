@@ -24,9 +24,9 @@ import vaultsnapshot.core.text.RecordJson;
  * and returns it.
  *
  * <p>The JSON is flat: the fields of the nested records are on its top level. Receipts are stored
- * for 400 days, so don't rename their fields. Make a new field optional, and fill it in
- * {@link #of}. If only the running backup knows the field's value, store the value in
- * {@link ObjectMetadata}.
+ * for 400 days, so don't rename their fields. Make a new field optional, and fill it in {@link
+ * #of}. If only the running backup knows the field's value, store the value in {@link
+ * ObjectMetadata}.
  *
  * @param toolVersion the version of the program that took the snapshot
  * @param previousKey the S3 key of the previous snapshot; absent for the first snapshot, or if the

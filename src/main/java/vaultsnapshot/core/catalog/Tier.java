@@ -16,8 +16,9 @@ public enum Tier {
   MANUAL;
 
   /**
-   * The key of the S3 object tag that the bucket's lifecycle rules filter on. The function sets it to {@code hourly} or {@code manual} once a snapshot's retention period has expired. Objects without this
-   * tag never expire.
+   * The key of the S3 object tag that the bucket's lifecycle rules filter on. The function sets it
+   * to {@code hourly} or {@code manual} once a snapshot's retention period has expired. Objects
+   * without this tag never expire.
    */
   public static final String TAG = "retention";
 

@@ -26,7 +26,9 @@ import vaultsnapshot.lambda.audit.AuditRecord.AuditedSpareKey;
  * Checks that the spare keys in S3 are unmodified, and that one of them matches the newest
  * snapshot. It compares hashes, and decrypts nothing.
  *
- * <p>The audit can't authenticate a spare key, so it remembers each one's hash to detect changes. Neither Lambda function can forge a spare key or make one expire, because IAM denies them writes and tags under the spare keys' S3 prefix.
+ * <p>The audit can't authenticate a spare key, so it remembers each one's hash to detect changes.
+ * Neither Lambda function can forge a spare key or make one expire, because IAM denies them writes
+ * and tags under the spare keys' S3 prefix.
  */
 final class SpareKeyCheck {
   /**

@@ -18,8 +18,8 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
  * @param parts the items with a special storage format, such as the autopilot settings and audit
  *     devices, by item ID
  * @param secrets the KV secrets, by item ID
- * @param identities each namespace's entities and groups, by the storage prefix of its
- *     {@code identity/} mount
+ * @param identities each namespace's entities and groups, by the storage prefix of its {@code
+ *     identity/} mount
  * @param quotaPaths the path that each rate limit quota applies to, by the quota's own path. Only a
  *     running server reports this reliably, so the map is empty for past states
  */

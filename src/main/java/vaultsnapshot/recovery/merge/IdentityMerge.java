@@ -16,8 +16,8 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 
 /**
  * Merges the entities and groups of a namespace. They are matched by ID, so a different entity or
- * group with the same name inherits nothing from the original, unless it is an exact
- * {@link RecreatedIdentities copy}.
+ * group with the same name inherits nothing from the original, unless it is an exact {@link
+ * RecreatedIdentities copy}.
  *
  * <p>This class decides which entities and groups exist, and their names, policies and metadata. It
  * then runs {@link MembershipMerge} and {@link AliasMerge} for their memberships and aliases.

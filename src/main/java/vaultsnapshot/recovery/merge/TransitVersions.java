@@ -28,8 +28,8 @@ final class TransitVersions {
   }
 
   /**
-   * Returns whether the key was rotated manually between two states. If it had an
-   * {@code auto_rotate_period}, all rotations count as automatic.
+   * Returns whether the key was rotated manually between two states. If it had an {@code
+   * auto_rotate_period}, all rotations count as automatic.
    */
   static boolean wasRotatedByHand(StoredItem from, StoredItem to) {
     return !Fields.isSet(from.fields().get("auto_rotate_period"))

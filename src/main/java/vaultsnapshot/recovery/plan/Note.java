@@ -102,9 +102,9 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
   }
 
   /**
-   * Returns whether this note says that an item keeps current credentials that
-   * {@code --old-credentials} would revert. A rotated transit key doesn't count, because removing
-   * its newer versions would make data unreadable.
+   * Returns whether this note says that an item keeps current credentials that {@code
+   * --old-credentials} would revert. A rotated transit key doesn't count, because removing its
+   * newer versions would make data unreadable.
    */
   public boolean keepsCredentials() {
     return is(MergeSkipReason.KEPT_CREDENTIALS) && !values.contains("latest_version");

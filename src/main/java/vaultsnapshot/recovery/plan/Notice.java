@@ -56,14 +56,14 @@ public enum Notice implements Note.Code {
   WITHOUT_KV_HISTORY,
   /**
    * A PKI engine is recovered through the API, so it lacks its CRL, issued certificates and issuer
-   * IDs. The note's path is the mount, and its optional value is the same as for
-   * {@link #WITHOUT_KV_HISTORY}.
+   * IDs. The note's path is the mount, and its optional value is the same as for {@link
+   * #WITHOUT_KV_HISTORY}.
    */
   WITHOUT_PKI_HISTORY,
   /**
    * A transit engine is recovered through the API, so it lacks its wrapping key for key imports.
-   * The note's path is the mount, and its optional value is the same as for
-   * {@link #WITHOUT_KV_HISTORY}.
+   * The note's path is the mount, and its optional value is the same as for {@link
+   * #WITHOUT_KV_HISTORY}.
    */
   WITHOUT_WRAPPING_KEY,
   /**

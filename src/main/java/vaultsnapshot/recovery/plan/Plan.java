@@ -24,8 +24,8 @@ public record Plan(
     List<PlannedChange> changes, List<Skip> skipped, List<Note> notices, int unchanged) {
 
   /**
-   * Creates a plan, sorting the changes and skips and combining those with the same path. An
-   * {@code OMITTED} skip at the path of a change becomes a note on that change.
+   * Creates a plan, sorting the changes and skips and combining those with the same path. An {@code
+   * OMITTED} skip at the path of a change becomes a note on that change.
    */
   public static Plan of(
       List<PlannedChange> changes, List<Skip> skipped, List<Note> notices, int unchanged) {

@@ -126,8 +126,8 @@ public enum Problem implements Note.Code {
   GROUP_CYCLE,
   /**
    * The write is refused, because it would replace a working reference with an ID that no longer
-   * exists. The note's path is the item that had this ID, and its value is that item's
-   * {@code IdOwner.Kind}.
+   * exists. The note's path is the item that had this ID, and its value is that item's {@code
+   * IdOwner.Kind}.
    */
   BREAKS_REFERENCE,
   /**

@@ -28,8 +28,8 @@ public enum SideEffect implements Note.Code {
    */
   UNDELETES,
   /**
-   * Vault will delete the recovered KV version after some time. The note's value is the
-   * {@code delete_version_after} that applies.
+   * Vault will delete the recovered KV version after some time. The note's value is the {@code
+   * delete_version_after} that applies.
    */
   DELETED_AFTER,
   REPLACES_EXPIRING_VERSION,

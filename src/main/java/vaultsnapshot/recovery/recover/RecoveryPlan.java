@@ -67,8 +67,8 @@ public record RecoveryPlan(
   /**
    * Returns the paths at which the cluster needs attention: those that the plan writes or can't
    * write, moved mounts, and items whose credentials differ, if the user named them or allowed
-   * overwriting. Other items that differ under a requested prefix, and are kept for lack of
-   * {@code --overwrite}, don't count.
+   * overwriting. Other items that differ under a requested prefix, and are kept for lack of {@code
+   * --overwrite}, don't count.
    */
   public Set<FullPath> damaged(RecoveryRequest request) {
     Plan plan = writes.plan();

@@ -22,8 +22,8 @@ public enum BackupPlace {
    * Chooses where to store the pre-restore backup.
    *
    * @param wanted whether the user wants a backup; false with {@code --no-backup}
-   * @param isOwnFolder a check that the S3 prefix belongs to the target cluster (see
-   *     {@link #isOwnFolder}). It is only run if the answer matters
+   * @param isOwnFolder a check that the S3 prefix belongs to the target cluster (see {@link
+   *     #isOwnFolder}). It is only run if the answer matters
    */
   public static BackupPlace choose(
       ClusterComparison comparison, boolean wanted, Task<Boolean> isOwnFolder)

@@ -84,9 +84,9 @@ public record ClusterComparison(
   }
 
   /**
-   * Returns whether the restore can't continue until the user chooses {@code --copy} or
-   * {@code --move}, so that a script must pass one. That is the case if the choice is still open
-   * and the snapshot must be rewritten.
+   * Returns whether the restore can't continue until the user chooses {@code --copy} or {@code
+   * --move}, so that a script must pass one. That is the case if the choice is still open and the
+   * snapshot must be rewritten.
    */
   public boolean requiresDecision(OldCluster oldCluster) {
     return needsRewriting() && needsDecision(oldCluster);

@@ -14,8 +14,8 @@ import vaultsnapshot.recovery.snapshot.edit.Declarations;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
 
 /**
- * Finds the audit devices and plugins that a running cluster's configuration file declares
- * ({@link Declarations}), even without the cluster's unseal keys.
+ * Finds the audit devices and plugins that a running cluster's configuration file declares ({@link
+ * Declarations}), even without the cluster's unseal keys.
  */
 final class DeclaredInCluster {
   private DeclaredInCluster() {}

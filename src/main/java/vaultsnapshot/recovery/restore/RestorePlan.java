@@ -149,8 +149,8 @@ public record RestorePlan(
   }
 
   /**
-   * Replaces the cluster's data, and then checks its mounts and policies. After a failure,
-   * {@code restore.effect()} says whether the data was changed.
+   * Replaces the cluster's data, and then checks its mounts and policies. After a failure, {@code
+   * restore.effect()} says whether the data was changed.
    */
   public RestoreResult run(Restore restore, TickGuard guard)
       throws IOException, InterruptedException {

@@ -26,8 +26,8 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 /**
  * An unsealed snapshot: its keyring is decrypted, so its records can be read.
  *
- * @param entries the storage entries that describe the cluster and its seal, mostly under
- *     {@code core/}, by storage key. They are kept in memory as stored, without decryption
+ * @param entries the storage entries that describe the cluster and its seal, mostly under {@code
+ *     core/}, by storage key. They are kept in memory as stored, without decryption
  * @param rootKeys the decrypted content of the entry {@value SealedSnapshot#ROOT_KEY}, which is a
  *     JSON array with the root key
  * @param rootKeyMessage that entry as the seal encrypted it
@@ -226,8 +226,8 @@ public record OpenSnapshot(
   }
 
   /**
-   * Decrypts one of {@link #entries}, and maps its JSON to a Java record class with
-   * {@link StoredJson}.
+   * Decrypts one of {@link #entries}, and maps its JSON to a Java record class with {@link
+   * StoredJson}.
    */
   public <T extends Record> Optional<T> read(String key, Class<T> form) throws IOException {
     Optional<JsonObject> json = json(key);

@@ -320,9 +320,9 @@ public final class SealedSnapshot {
   }
 
   /**
-   * Verifies the snapshot and decrypts it with the keyring of a newer snapshot, as
-   * {@link #unsealWith(OpenSnapshot, SealKeyUnwrapper)} does. For an external seal key, it uses the
-   * same access that opened {@code newer}.
+   * Verifies the snapshot and decrypts it with the keyring of a newer snapshot, as {@link
+   * #unsealWith(OpenSnapshot, SealKeyUnwrapper)} does. For an external seal key, it uses the same
+   * access that opened {@code newer}.
    */
   public OpenSnapshot unsealWith(OpenSnapshot newer) throws IOException {
     return unsealWith(newer, newer.unwrapper());

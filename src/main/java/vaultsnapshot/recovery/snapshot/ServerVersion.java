@@ -16,8 +16,8 @@ import java.util.Set;
  */
 public record ServerVersion(boolean openBao, Optional<Version> number) {
   /**
-   * A storage key that identifies OpenBao, which writes it since 2.3. Vault's equivalent is
-   * {@code core/master}.
+   * A storage key that identifies OpenBao, which writes it since 2.3. Vault's equivalent is {@code
+   * core/master}.
    */
   private static final String OPENBAO_KEY = "core/root-key";
 

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The products and minor versions that the tests use, as servers or as recorded snapshots.
- * {@code TestedVersionsTest} checks that this list matches those servers and snapshots, and
- * {@code docs/reference/versions.md}.
+ * The products and minor versions that the tests use, as servers or as recorded snapshots. {@code
+ * TestedVersionsTest} checks that this list matches those servers and snapshots, and {@code
+ * docs/reference/versions.md}.
  */
 public final class TestedVersions {
   static final List<ServerVersion> ALL =

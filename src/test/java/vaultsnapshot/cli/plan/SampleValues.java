@@ -59,7 +59,11 @@ record SampleValues(List<String> names) {
               "bound-to-settings",
               "kept-credentials" ->
               "FIELDS";
-          case "takes-alias", "deletes-login-entity", "token-loses-entity", "token-entity-changes" -> "ENTITY";
+          case "takes-alias",
+              "deletes-login-entity",
+              "token-loses-entity",
+              "token-entity-changes" ->
+              "ENTITY";
           case "joins-groups", "regains-subgroups" -> "GROUPS";
           case "gains-alias-members", "loses-alias-members", "regains-alias-members" -> "ENTITIES";
           case "whole-mount", "replaces-empty-mount" -> "TYPE";

@@ -177,9 +177,10 @@ final class RewrittenRestoreIT {
     try (LocalCluster staging = LocalCluster.start(1)) {
       new BaoSetup(staging.admin()).kv("present").write("data", VALUE);
       Map<String, String> variables = new HashMap<>(variables(staging, production));
-// The launcher sets this property if the CLI isn't on the PATH.
-variables.put("JAVA_TOOL_OPTIONS", "-Dvaultsnapshot.program=./vault-snapshot");
-Result done = new CommandLineProcess(oddFolder, variables)
+      // The launcher sets this property if the CLI isn't on the PATH.
+      variables.put("JAVA_TOOL_OPTIONS", "-Dvaultsnapshot.program=./vault-snapshot");
+      Result done =
+          new CommandLineProcess(oddFolder, variables)
               .answer(
                   keys(original, staging), "restore", "newest", "--copy", "--confirm", "127.0.0.1");
       assertThat(done.exitCode()).as(done.err()).isZero();

@@ -32,7 +32,8 @@ public final class RateLimitWait {
    *
    * @param limit how long one request may keep retrying
    * @param isBlocked the check whether the quota lets no request through at all, as during a pause,
-   *     so that waiting is pointless. It is only called until a request has waited for the first time
+   *     so that waiting is pointless. It is only called until a request has waited for the first
+   *     time
    * @param onFirstWait runs once, before the first wait of any request
    */
   public RateLimitWait(Duration limit, BooleanSupplier isBlocked, Runnable onFirstWait) {

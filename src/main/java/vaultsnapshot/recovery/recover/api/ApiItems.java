@@ -14,9 +14,9 @@ import vaultsnapshot.recovery.write.api.ApiItem;
 /** The items of one engine in a snapshot. There can be too many to keep them in memory. */
 public interface ApiItems {
   /**
-   * Passes the wanted items to the receiver. An implementation must call
-   * {@link ApiItemSource#wants} for every item that it finds, because that method also records
-   * which paths exist in the snapshot.
+   * Passes the wanted items to the receiver. An implementation must call {@link
+   * ApiItemSource#wants} for every item that it finds, because that method also records which paths
+   * exist in the snapshot.
    */
   void read(Receiver<ApiItem> receiver) throws IOException, InterruptedException;
 

@@ -75,8 +75,8 @@ public enum ApiKind {
 
   /**
    * Records which entities and groups the snapshot has and the user wants, without comparing them.
-   * They refer to each other, so they are planned together later, and not one by one as an
-   * {@link ApiItem}.
+   * They refer to each other, so they are planned together later, and not one by one as an {@link
+   * ApiItem}.
    */
   private static void offerIdentities(ApiItemSource source) throws IOException {
     if (source.isCopy()) {

@@ -424,8 +424,8 @@ final class CertificateAuthorities {
   }
 
   /**
-   * Returns whether importing this issuer has unintentionally made it the default. With
-   * {@code default_follows_latest_issuer}, Vault makes each imported issuer the default.
+   * Returns whether importing this issuer has unintentionally made it the default. With {@code
+   * default_follows_latest_issuer}, Vault makes each imported issuer the default.
    */
   private boolean hasDisplacedDefault(StoredIssuer issuer)
       throws IOException, InterruptedException {

@@ -113,9 +113,9 @@ final class MissingEngine {
   }
 
   /**
-   * Returns whether the running cluster has a mount at the engine's path. It also checks
-   * {@code sys/mounts}, because a token can be allowed to enable a mount that it may not use, and
-   * the usual lookup then misses it.
+   * Returns whether the running cluster has a mount at the engine's path. It also checks {@code
+   * sys/mounts}, because a token can be allowed to enable a mount that it may not use, and the
+   * usual lookup then misses it.
    */
   private boolean isMounted() throws IOException, InterruptedException {
     return LiveMount.find(live.api(), live.path()).isPresent()

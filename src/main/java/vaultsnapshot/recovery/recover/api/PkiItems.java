@@ -45,8 +45,8 @@ public final class PkiItems implements ApiItems {
    * @param records the engine's storage records in the snapshot that match {@link #RECORDS}
    * @param wants tests whether to read the item with a given name, as {@link ApiItemSource#wants}
    *     does
-   * @param selects tests whether this run tries to recover the item with a given name, as
-   *     {@link ApiItemSource#selects} does
+   * @param selects tests whether this run tries to recover the item with a given name, as {@link
+   *     ApiItemSource#selects} does
    * @param oldPath the engine's path in the snapshot
    */
   PkiItems(

@@ -141,8 +141,8 @@ record StoredIssuer(
   }
 
   /**
-   * Returns the notes about the issuer's stored fields and values that are lost, because
-   * {@link #settings} can't express them.
+   * Returns the notes about the issuer's stored fields and values that are lost, because {@link
+   * #settings} can't express them.
    */
   List<Note> lost(JsonObject entry, boolean forOpenBao) {
     List<String> lost = new ArrayList<>(StoredFields.otherThan(KNOWN, entry));

@@ -26,8 +26,8 @@ public record Decision(Action action, Difference difference) {
      */
     NONE,
     /**
-     * The item needs no write, but Vault is going to delete it, for example after
-     * {@code delete_version_after}.
+     * The item needs no write, but Vault is going to delete it, for example after {@code
+     * delete_version_after}.
      */
     EXPIRES,
     /** The item can't be written. The remarks of the decision's {@code Difference} say why. */

@@ -160,8 +160,8 @@ public final class Findings {
   }
 
   /**
-   * Returns the item's Vault path for a key in the map of decisions, without the suffix
-   * {@code TWIN}.
+   * Returns the item's Vault path for a key in the map of decisions, without the suffix {@code
+   * TWIN}.
    */
   public static FullPath pathOf(String key) {
     return new FullPath(key.replace(TWIN, ""));

@@ -29,8 +29,8 @@ public record RecoveryRequest(
     /** Overwrite current values, even if that destroys them. */
     OVERWRITE,
     /**
-     * Recover a disabled mount as a whole in a pause, even if the API could write its data
-     * ({@code --whole}).
+     * Recover a disabled mount as a whole in a pause, even if the API could write its data ({@code
+     * --whole}).
      */
     WHOLE,
     /**

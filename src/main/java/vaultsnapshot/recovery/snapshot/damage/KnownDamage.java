@@ -50,8 +50,8 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
    * faster, because it skips the records that are identical in an undamaged snapshot that was
    * already checked.
    *
-   * @param checked another snapshot of the cluster that was already checked, as returned by
-   *     {@link #hideIn}
+   * @param checked another snapshot of the cluster that was already checked, as returned by {@link
+   *     #hideIn}
    */
   public static KnownDamage inSnapshot(OpenSnapshot snapshot, OpenSnapshot checked)
       throws IOException {

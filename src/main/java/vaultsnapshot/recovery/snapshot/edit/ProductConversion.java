@@ -38,7 +38,8 @@ final class ProductConversion {
   private static final String ALLOWS_SLASHES = "AllowSlashesInIdentityTemplates";
 
   /**
-   * The plugin types that both Vault and OpenBao have, with their numbers. Vault stores a catalog entry's type as a string and OpenBao as a number, but both can read the number.
+   * The plugin types that both Vault and OpenBao have, with their numbers. Vault stores a catalog
+   * entry's type as a string and OpenBao as a number, but both can read the number.
    */
   private static final Map<String, Integer> PLUGIN_KINDS =
       Map.of("auth", 1, "database", 2, "secret", 3);

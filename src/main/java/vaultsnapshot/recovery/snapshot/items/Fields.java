@@ -20,17 +20,20 @@ import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.text.Json;
 
 /**
- * The rules for comparing and displaying the fields of one kind of item. {@code diff}, {@code recover} and {@code undo} all compare two states of an item through this class, so they can't disagree.
+ * The rules for comparing and displaying the fields of one kind of item. {@code diff}, {@code
+ * recover} and {@code undo} all compare two states of an item through this class, so they can't
+ * disagree.
  *
  * <ul>
  *   <li>The fields of both states are compared. A missing field has its default.
  *   <li>Go stores {@code null}, {@code ""}, 0, {@code false}, {@code []} or {@code {}} for a field
  *       that nobody has set, so these values are equal.
- *   <li>An entry of a map is never unset: {@code {"permit-pty": ""}} allows something. A nested object counts as a map unless the rules say that the server defines its fields.
+ *   <li>An entry of a map is never unset: {@code {"permit-pty": ""}} allows something. A nested
+ *       object counts as a map unless the rules say that the server defines its fields.
  * </ul>
  *
- * <p>The methods that add rules take field names as one space-separated string. {@code a.b} is the field {@code b}
- * in the object {@code a}.
+ * <p>The methods that add rules take field names as one space-separated string. {@code a.b} is the
+ * field {@code b} in the object {@code a}.
  */
 public final class Fields {
   private static final String ZERO_TIME = "0001-01-01T00:00:00Z";

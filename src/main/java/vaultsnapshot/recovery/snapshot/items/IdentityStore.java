@@ -195,7 +195,8 @@ public final class IdentityStore {
 
   /**
    * Returns the IDs of the identities that share a name or an alias with another one. A server that
-   * starts with two such entities merges them, and either one can lose its ID. So a write that would create such a duplicate is refused.
+   * starts with two such entities merges them, and either one can lose its ID. So a write that
+   * would create such a duplicate is refused.
    */
   public Set<String> duplicates() {
     Set<String> ids = new HashSet<>();

@@ -44,7 +44,9 @@ public final class StalePasswords {
   }
 
   /**
-   * Returns new records, by storage key, that flag all of a mount's passwords for rotation: each static role with the mark added, and a check-out without a borrower in place of each LDAP library check-out.
+   * Returns new records, by storage key, that flag all of a mount's passwords for rotation: each
+   * static role with the mark added, and a check-out without a borrower in place of each LDAP
+   * library check-out.
    */
   public static Map<String, byte[]> markAll(SnapshotMounts snapshot, NamespacedMount mount)
       throws IOException {

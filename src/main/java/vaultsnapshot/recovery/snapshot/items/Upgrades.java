@@ -8,7 +8,9 @@ import java.util.Set;
 import vaultsnapshot.core.text.Json;
 
 /**
- * Rules that keep comparisons from reporting the changes that an upgraded server makes on its own, at startup or when it writes an item. Such changes aren't incidents, and reverting them would only last until the next start.
+ * Rules that keep comparisons from reporting the changes that an upgraded server makes on its own,
+ * at startup or when it writes an item. Such changes aren't incidents, and reverting them would
+ * only last until the next start.
  *
  * <table>
  *   <caption>The known changes</caption>

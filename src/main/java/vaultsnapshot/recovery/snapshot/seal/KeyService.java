@@ -22,9 +22,9 @@ import java.util.function.Consumer;
  *       docs/operate/move.md}.
  * </ol>
  *
- * No other class or test needs to change. Every command then opens the seal's snapshots and restores into
- * its clusters, because the messages have one format for all services. Spare keys work only with
- * AWS KMS.
+ * No other class or test needs to change. Every command then opens the seal's snapshots and
+ * restores into its clusters, because the messages have one format for all services. Spare keys
+ * work only with AWS KMS.
  */
 interface KeyService {
   static List<KeyService> all() {
