@@ -185,7 +185,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
     boolean hasLeases =
         !consequences.ended().isEmpty() || !consequences.leases().revived().isEmpty();
     return hasLeases && !listAll && folding.limit() > 1
-        ? "To list the ID of each token and lease, run the command with --dry-run --list-all."
+        ? "To list their lease IDs for 'vault lease revoke', run the command with --dry-run --list-all before you restore."
         : "";
   }
 

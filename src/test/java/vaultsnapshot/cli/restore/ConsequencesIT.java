@@ -47,7 +47,8 @@ final class ConsequencesIT {
       String laterLease,
       List<String> tokens,
       boolean laterUserLogsIn,
-      Optional<Integer> statusOfRevokedToken) {}
+      Optional<Integer> statusOfRevokedToken,
+      Optional<Integer> statusAfterRevokingItsLease) {}
 
   private void startCluster() {
     LocalCluster cluster = LocalCluster.start(1);
@@ -213,6 +214,11 @@ final class ConsequencesIT {
   }
 
   @Test
+  void listedIdRevokesARevivedToken() {
+    assertThat(leaseOutcome().statusAfterRevokingItsLease()).hasValue(403);
+  }
+
+  @Test
   void planOfAMoveNamesOnlyWhatHasRunOut() {
     assertThat(leaseOutcome().planOfMove())
         .containsSubsequence(
@@ -281,6 +287,9 @@ final class ConsequencesIT {
             HOST);
 
     Waiting.until("the end of the user", LIMIT, () -> !logsIn(inUse));
+    Optional<Integer> revived = admin.withToken(stolen).statusOf("auth/token/lookup-self");
+    String listedId = output.replaceFirst("(?s).*?Revoked.*?(auth/token/create/\\S+).*", "$1");
+    admin.post("sys/leases/revoke", Json.of("lease_id", listedId, "sync", true));
     return new LeaseOutcome(
         planOfMove,
         output,
@@ -288,6 +297,7 @@ final class ConsequencesIT {
         leaseId(later),
         List.of(stolen, renewed),
         logsIn(later),
+        revived,
         admin.withToken(stolen).statusOf("auth/token/lookup-self"));
   }
 
