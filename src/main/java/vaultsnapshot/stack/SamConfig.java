@@ -68,7 +68,7 @@ public final class SamConfig {
 
   /**
    * Returns the YAML configuration that SAM would use for this path, if any: the file itself if it
-   * is YAML, or a samconfig.yaml or samconfig.yml that stands in for a missing samconfig.toml.
+   * is YAML, or a samconfig.yaml or samconfig.yml if samconfig.toml is missing.
    */
   public static Optional<Path> findYaml(Path file) {
     Stream<Path> candidates =

@@ -144,8 +144,8 @@ record UndoPreparation(
 
   /**
    * Reads the state at the end of the period to revert. If the end time lies between two snapshots,
-   * uses the later snapshot, because only that one is sure to show the whole incident. Without a
-   * later snapshot, uses the running cluster.
+   * uses the later snapshot, because the earlier one may lack part of the incident. Without a later
+   * snapshot, uses the running cluster.
    *
    * @param from the FROM snapshot
    * @param fresh a snapshot of the running cluster, whose keyring decrypts the stored snapshots

@@ -124,8 +124,9 @@ public final class Retention {
 
   /**
    * Returns when a snapshot's retention period in the daily, weekly or monthly tier starts, or
-   * nothing if the snapshot doesn't qualify for the tier. If the snapshot stands in for later days,
-   * weeks or months that began without a snapshot, the period starts with the last of them.
+   * nothing if the snapshot doesn't qualify for the tier. If the snapshot is retained as a
+   * substitute for later days, weeks or months that began without a snapshot, the period starts
+   * with the last of them.
    */
   private static Optional<Instant> represented(
       Tier tier, LocalDate dayBefore, ListedSnapshot snapshot, ListedSnapshot next) {

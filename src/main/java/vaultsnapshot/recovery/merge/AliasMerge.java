@@ -125,9 +125,9 @@ final class AliasMerge {
   }
 
   /**
-   * Returns whether an alias that the incident added stands in for an old alias of the same owner
-   * and name, whose auth method is gone. The added alias is then kept, because the user needs it to
-   * log in.
+   * Returns whether an alias that the incident added replaces an old alias of the same owner and
+   * name, whose auth method is gone. The added alias is then kept, because the user needs it to log
+   * in.
    */
   private boolean replacesDeadAlias(Owned added) {
     Identity owner = draft.from.get(added.owner().id()).orElseThrow();

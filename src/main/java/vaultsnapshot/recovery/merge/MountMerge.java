@@ -11,8 +11,8 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
 /**
- * Decides which deleted mounts are recovered, and which moved mounts go back to their old paths.
- * Mounts are matched by UUID.
+ * Decides which deleted mounts are recovered, and which remounts are reverted. Mounts are matched
+ * by UUID.
  */
 public final class MountMerge {
   private final ThreeStates states;

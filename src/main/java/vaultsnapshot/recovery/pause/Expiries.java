@@ -43,7 +43,8 @@ public final class Expiries {
     try {
       Leases.forEach(snapshot, expiries::add);
     } catch (ExplainedException unreadable) {
-      // An unreadable lease only makes the forecast incomplete. It needn't stop the pause, which
+      // An unreadable lease only makes the forecast incomplete. It doesn't need to stop the pause,
+      // which
       // copies lease records unchanged.
       expiries.isComplete = false;
     }

@@ -20,7 +20,7 @@ public final class KeyLine {
    * The decoded length above which a value is assumed to be a PGP-encrypted key. No plain encoding
    * of one key is this long.
    */
-  private static final int MAX_PLAIN_BYTES = 120;
+  private static final int MAX_UNENCRYPTED_BYTES = 120;
 
   private static final byte PGP_SESSION_KEY = (byte) 0xc1;
   private static final byte PGP_ENCRYPTED_DATA = (byte) 0xd2;
@@ -57,7 +57,7 @@ public final class KeyLine {
   static boolean looksEncrypted(byte[] line) {
     List<byte[]> values = decodeWords(line);
     values.forEach(KeyLine::erase);
-    return values.stream().anyMatch(value -> value.length > MAX_PLAIN_BYTES);
+    return values.stream().anyMatch(value -> value.length > MAX_UNENCRYPTED_BYTES);
   }
 
   private static List<byte[]> plainKeysIn(byte[] line) {
