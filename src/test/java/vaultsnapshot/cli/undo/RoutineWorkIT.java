@@ -1,4 +1,4 @@
-package vaultsnapshot.cli.recover.undo;
+package vaultsnapshot.cli.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.cli.recover.OperatedCluster.output;

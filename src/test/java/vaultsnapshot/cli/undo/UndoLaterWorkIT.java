@@ -1,4 +1,4 @@
-package vaultsnapshot.cli.recover.undo;
+package vaultsnapshot.cli.undo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

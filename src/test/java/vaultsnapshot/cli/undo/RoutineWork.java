@@ -1,4 +1,4 @@
-package vaultsnapshot.cli.recover.undo;
+package vaultsnapshot.cli.undo;
 
 import com.google.gson.JsonElement;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package vaultsnapshot.cli.recover.undo;
+package vaultsnapshot.cli.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
