@@ -76,6 +76,7 @@ final class ArchitectureTest {
           "recovery.compare",
           "recovery.merge",
           "recovery.plan",
+          "recovery.server",
           "recovery.restore",
           "recovery.access",
           "recovery.inspect.diff",

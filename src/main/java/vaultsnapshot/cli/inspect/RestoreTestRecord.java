@@ -17,7 +17,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.restore.InstalledServer;
+import vaultsnapshot.recovery.server.InstalledServer;
 import vaultsnapshot.stack.AwsAccount;
 import vaultsnapshot.stack.status.ClusterMetrics;
 

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.recovery.server;
 
 import java.util.HashMap;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.recovery.server;
 
 import com.google.gson.JsonObject;
 import java.io.ByteArrayInputStream;
@@ -32,6 +32,9 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.Link;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.restore.Restore;
+import vaultsnapshot.recovery.restore.RewrittenRestore;
+import vaultsnapshot.recovery.restore.TargetCheck;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;

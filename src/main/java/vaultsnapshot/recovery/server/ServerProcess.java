@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.recovery.server;
 
 import com.google.gson.JsonObject;
 import java.io.BufferedReader;

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.recovery.server;
 
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor.Version;
