@@ -1,5 +1,6 @@
 package vaultsnapshot;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -46,13 +47,14 @@ final class ArchitectureTest {
           "lambda.check",
           "cli",
           "cli.help",
+          "cli.restore",
           "cli.recover",
           "cli.undo",
           "cli.approval",
           "cli.pause",
           "cli.stack",
           "cli.inspect",
-          "cli.restore",
+          "cli.cluster",
           "cli.backups",
           "cli.plan",
           "cli.options",
@@ -140,6 +142,20 @@ final class ArchitectureTest {
             dependencies((from, to) ->
                 from.startsWith("recovery.undo") && to.startsWith("recovery.recover")))
         .isEmpty();
+  }
+
+  /** What another command needs from {@code restore} belongs in {@code cli.cluster}. */
+  @Test
+  void onlyTheListOfCommandsUsesRestore() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage(ROOT + "cli.restore")
+        .and()
+        .doNotHaveFullyQualifiedName(ROOT + "cli.Commands")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(ROOT + "cli.restore")
+        .check(CLASSES);
   }
 
   /** Rewording a message must not change what the program does. */

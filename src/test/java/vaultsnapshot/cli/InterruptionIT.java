@@ -27,7 +27,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandLineProcess.Running;
-import vaultsnapshot.cli.restore.StageTexts;
+import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.recovery.restore.Stage;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.SharedCertificates;

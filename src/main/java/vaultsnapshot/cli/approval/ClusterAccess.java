@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.cli.cluster.LiveSnapshots;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.plan.CommandRenderer;
 import vaultsnapshot.cli.plan.PlanReport;
-import vaultsnapshot.cli.restore.CurrentData;
 import vaultsnapshot.cli.selection.DamageWarning;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
@@ -71,13 +71,13 @@ public record ClusterAccess(
   @Override
   public UnpackedArchive takeSnapshot(VaultSession session, StagedFile file)
       throws IOException, InterruptedException {
-    return CurrentData.unpack(context, session, file);
+    return LiveSnapshots.unpack(context, session, file);
   }
 
   @Override
   public OpenSnapshot unseal(SealedSnapshot.Archive fresh)
       throws IOException, InterruptedException {
-    return input.withKeysFirst(() -> CurrentData.unseal(fresh, unsealer));
+    return input.withKeysFirst(() -> LiveSnapshots.unseal(fresh, unsealer));
   }
 
   @Override
@@ -102,7 +102,7 @@ public record ClusterAccess(
    */
   public OpenSnapshot currentKeys() throws IOException, InterruptedException {
     try (StagedFile file = StagedFile.createIn(context.temporaryFolder())) {
-      return CurrentData.open(context, logIn(), file, unsealer);
+      return LiveSnapshots.open(context, logIn(), file, unsealer);
     }
   }
 }

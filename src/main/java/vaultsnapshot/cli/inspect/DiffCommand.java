@@ -15,11 +15,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import vaultsnapshot.cli.cluster.LiveSnapshots;
 import vaultsnapshot.cli.inspect.DiffTexts.Interval;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.SecretPath;
 import vaultsnapshot.cli.options.SpareKeyOption;
-import vaultsnapshot.cli.restore.CurrentData;
 import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.DamageWarning;
 import vaultsnapshot.cli.selection.FutureTime;
@@ -199,7 +199,7 @@ public final class DiffCommand implements Callable<Integer> {
       String address = cluster.node().address().toString();
       context.note("From: " + selected.location());
       context.note("To:   the running cluster at " + address);
-      try (OpenSnapshot current = CurrentData.read(context, cluster, file, unsealer);
+      try (OpenSnapshot current = LiveSnapshots.read(context, cluster, file, unsealer);
           TemporarySnapshot fromFile = TemporarySnapshot.copy(context, selected);
           OpenSnapshot older = unsealer.unsealOlder(fromFile.read(), current)) {
         OpenSnapshot start = DamageWarning.checkSnapshot(context, selected.location(), older);

@@ -14,9 +14,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import vaultsnapshot.cli.cluster.WarningTexts;
 import vaultsnapshot.cli.options.SnapshotArgument;
 import vaultsnapshot.cli.options.SpareKeyOption;
-import vaultsnapshot.cli.restore.RestoreTexts;
 import vaultsnapshot.cli.selection.DamageWarning;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotSelector;
@@ -189,7 +189,7 @@ public final class OpenCommand implements Callable<Integer> {
           context.note("Waiting until the server has loaded the snapshot.");
           RewriteReport report =
               server.load(source, ServerVersion.of(source).reporting(reported), deadline);
-          RestoreTexts.report(report, Folding.NONE).lines().forEach(context::note);
+          WarningTexts.report(report, Folding.NONE).lines().forEach(context::note);
           context.note(
               "Warning: Old credentials work on the temporary server. Other users of this machine can log in with any password, secret ID or root token from the snapshot, even if you have since revoked it.");
           String time = selected.takenAt().map(" (taken %s)"::formatted).orElse("");

@@ -2,8 +2,8 @@ package vaultsnapshot.cli.pause;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import vaultsnapshot.cli.restore.CurrentData;
-import vaultsnapshot.cli.restore.StageTexts;
+import vaultsnapshot.cli.cluster.SafetyBackup;
+import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.pause.PauseCheck;
@@ -28,7 +28,7 @@ public final class PauseReport implements PauseRunner.Listener {
   }
 
   public Path createBackupFile() throws IOException {
-    Path backup = CurrentData.createFile(context);
+    Path backup = SafetyBackup.createFile(context);
     runRecord.keepBeside(backup);
     return backup;
   }

@@ -1,6 +1,6 @@
 package vaultsnapshot.cli.restore;
 
-import static vaultsnapshot.cli.restore.Rows.row;
+import static vaultsnapshot.cli.terminal.Rows.row;
 
 import java.util.List;
 import vaultsnapshot.cli.selection.DamageWarning;

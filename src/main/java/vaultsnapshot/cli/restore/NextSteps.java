@@ -6,6 +6,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import vaultsnapshot.cli.cluster.StageTexts;
+import vaultsnapshot.cli.cluster.WarningTexts;
 import vaultsnapshot.cli.plan.AccessTexts;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Folding;
@@ -93,7 +95,7 @@ final class NextSteps {
       boolean needsSpareKey,
       Folding folding) {
     ClusterComparison comparison = plan.comparison();
-    String report = RestoreTexts.report(plan.replacement().report(), folding);
+    String report = WarningTexts.report(plan.replacement().report(), folding);
     boolean newCluster = comparison.newCluster() && !plan.isRewritten();
     String outcome =
         newCluster && result.sealed()

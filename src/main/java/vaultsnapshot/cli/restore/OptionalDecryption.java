@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.cli.cluster.LiveSnapshots;
 import vaultsnapshot.cli.selection.KeyDialog;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
@@ -128,7 +129,7 @@ final class OptionalDecryption implements AutoCloseable {
   private OpenSnapshot openCurrent(VaultSession cluster) throws IOException, InterruptedException {
     StagedFile file = StagedFile.createIn(context.temporaryFolder());
     closers.push(file);
-    OpenSnapshot current = CurrentData.openUnpacked(context, cluster, file, unsealer);
+    OpenSnapshot current = LiveSnapshots.openUnpacked(context, cluster, file, unsealer);
     closers.push(current::close);
     return current;
   }

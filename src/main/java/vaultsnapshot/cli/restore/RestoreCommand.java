@@ -10,6 +10,9 @@ import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import vaultsnapshot.cli.cluster.LiveSnapshots;
+import vaultsnapshot.cli.cluster.SafetyBackup;
+import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.FormerOptions;
 import vaultsnapshot.cli.options.HostConfirmation;
@@ -332,7 +335,7 @@ public final class RestoreCommand implements Callable<Integer> {
         OpenSnapshot source = unseal(unsealer, file, comparison);
         StagedFile current = StagedFile.createIn(context.temporaryFolder())) {
       comparison.requireOtherCluster(source, known);
-      try (OpenSnapshot target = CurrentData.openUnpacked(context, cluster, current, unsealer)) {
+      try (OpenSnapshot target = LiveSnapshots.openUnpacked(context, cluster, current, unsealer)) {
         OldCluster oldCluster = askIfUnknown(snapshot, comparison, known);
         Decrypted whole = Decrypted.both(source, target);
         // Ignore --skip-damaged-leases when restoring as a copy. A copy gets no leases anyway, and
@@ -406,7 +409,7 @@ public final class RestoreCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     ClusterComparison comparison = plan.comparison();
     Optional<String> clusterName = context.environment().text("CLUSTER_NAME");
-    Optional<CurrentData> backup = CurrentData.of(context, comparison, !noBackup);
+    Optional<SafetyBackup> backup = SafetyBackup.of(context, comparison, !noBackup);
     Optional<Instant> takenAt = snapshot.takenAt();
     DamageTexts damageTexts = new DamageTexts(damage);
     Function<Folding, String> text =

@@ -1,6 +1,6 @@
 package vaultsnapshot.cli.restore;
 
-import static vaultsnapshot.cli.restore.Rows.row;
+import static vaultsnapshot.cli.terminal.Rows.row;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -8,6 +8,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import vaultsnapshot.cli.cluster.SafetyBackup;
+import vaultsnapshot.cli.cluster.StageTexts;
+import vaultsnapshot.cli.cluster.WarningTexts;
 import vaultsnapshot.cli.plan.Times;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.terminal.Folding;
@@ -27,14 +30,13 @@ import vaultsnapshot.recovery.restore.Replacement;
 import vaultsnapshot.recovery.restore.RestoreImpact;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.TargetWarning;
-import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /**
  * The plan and questions that {@code restore} prints before it changes a cluster, and the rows of
  * warnings and failed checks in its result.
  */
-public final class RestoreTexts {
+final class RestoreTexts {
 
   private RestoreTexts() {}
 
@@ -46,7 +48,7 @@ public final class RestoreTexts {
       Optional<Instant> takenAt,
       RestorePlan plan,
       DamageTexts damage,
-      Optional<CurrentData> backup,
+      Optional<SafetyBackup> backup,
       Optional<String> clusterName,
       boolean listAll,
       Folding folding) {
@@ -104,16 +106,9 @@ public final class RestoreTexts {
             silentNodes(plan),
             plan.warnings().stream().map(WarningTexts::inPlan).collect(Collectors.joining("\n")))
         + damage.inPlan()
-        + report(replacement.report(), folding)
+        + WarningTexts.report(replacement.report(), folding)
         + row("Converted", replacement.report().converted(), folding)
         + row("Required", needed(comparison), String.join("\n", plan.needs()));
-  }
-
-  /** Returns the rows that list what won't work as it did in the source cluster. */
-  public static String report(RewriteReport report, Folding folding) {
-    return row("Security", report.wider(), folding)
-        + row("Skipped", report.leftOut(), folding)
-        + row("To do", report.tasks(), folding);
   }
 
   /** Returns the rows about mounts that fail requests after the restore, or couldn't be checked. */

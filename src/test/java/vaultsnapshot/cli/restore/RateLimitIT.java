@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.config.VaultVariables;

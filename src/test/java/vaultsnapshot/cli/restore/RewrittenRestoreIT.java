@@ -29,6 +29,7 @@ import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.FakeKms;
+import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.recovery.restore.Stage;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;

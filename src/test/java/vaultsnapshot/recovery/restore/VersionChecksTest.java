@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.restore.WarningTexts;
+import vaultsnapshot.cli.cluster.WarningTexts;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.CraftedSnapshot;

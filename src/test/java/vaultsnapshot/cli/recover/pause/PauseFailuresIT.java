@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.restore.StageTexts;
+import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.restore.Stage;

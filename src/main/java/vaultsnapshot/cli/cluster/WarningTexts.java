@@ -1,15 +1,19 @@
-package vaultsnapshot.cli.restore;
+package vaultsnapshot.cli.cluster;
+
+import static vaultsnapshot.cli.terminal.Rows.row;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.restore.TargetWarning;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.TestedVersions;
+import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 
-/** The messages for the warnings of the pre-restore checks. */
+/** The messages for the warnings of the pre-restore checks, and of a rewritten snapshot. */
 public final class WarningTexts {
   private WarningTexts() {}
 
@@ -22,7 +26,7 @@ public final class WarningTexts {
    * Returns a one-line description of the risk, without advice. The plan prints it, and the result
    * may repeat it.
    */
-  static String risk(TargetWarning warning) {
+  public static String risk(TargetWarning warning) {
     return switch (warning) {
       case TargetWarning.NewerSnapshot(ServerVersion snapshot, ServerVersion server) ->
           Printable.line(
@@ -55,6 +59,13 @@ public final class WarningTexts {
                   + " list-peers', and fix their status with 'demote' or 'promote'.")
               .formatted(Printable.line(String.join(", ", nodeIds)));
     };
+  }
+
+  /** Returns the rows that list what won't work as it did in the source cluster. */
+  public static String report(RewriteReport report, Folding folding) {
+    return row("Security", report.wider(), folding)
+        + row("Skipped", report.leftOut(), folding)
+        + row("To do", report.tasks(), folding);
   }
 
   private static String untested(String subject, ServerVersion version) {

@@ -1,18 +1,17 @@
-package vaultsnapshot.cli.restore;
+package vaultsnapshot.cli.terminal;
 
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.terminal.Folding;
 
 /** Formats the labeled rows of a restore's plan and result. */
-final class Rows {
+public final class Rows {
   private Rows() {}
 
   /**
    * Returns a label with the texts stacked beside it, or an empty string if all texts are empty.
    */
-  static String row(String label, String... texts) {
+  public static String row(String label, String... texts) {
     String lines =
         Stream.of(texts).flatMap(String::lines).collect(Collectors.joining("\n" + " ".repeat(10)));
     return lines.isEmpty() ? "" : "%-10s%s\n".formatted(label, lines);
@@ -22,7 +21,7 @@ final class Rows {
    * Returns a labeled row that lists as many of the texts as {@code folding} allows, and counts the
    * rest.
    */
-  static String row(String label, List<String> texts, Folding folding) {
+  public static String row(String label, List<String> texts, Folding folding) {
     return row(label, folding.first(texts).stream().map(folding::cut).toArray(String[]::new));
   }
 }

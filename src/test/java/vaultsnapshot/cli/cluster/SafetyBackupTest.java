@@ -1,4 +1,4 @@
-package vaultsnapshot.cli.restore;
+package vaultsnapshot.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,12 +10,12 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class CurrentDataTest {
+final class SafetyBackupTest {
   /** Scripts restore several clusters at once from one folder. */
   @Test
   void backupsOfTheSameSecondGetFilesOfTheirOwn(@TempDir Path folder) throws IOException {
-    Path first = Files.writeString(CurrentData.createFile(folder, Instant.EPOCH), "first");
-    Path second = CurrentData.createFile(folder, Instant.EPOCH);
+    Path first = Files.writeString(SafetyBackup.createFile(folder, Instant.EPOCH), "first");
+    Path second = SafetyBackup.createFile(folder, Instant.EPOCH);
 
     assertThat(first).hasFileName("19700101T000000Z-before-restore.snap").hasContent("first");
     assertThat(second).hasFileName("19700101T000000Z-2-before-restore.snap").isEmptyFile();
@@ -23,7 +23,7 @@ final class CurrentDataTest {
 
   @Test
   void folderThatCantBeWrittenIsNamed(@TempDir Path folder) {
-    assertThatThrownBy(() -> CurrentData.createFile(folder.resolve("missing"), Instant.EPOCH))
+    assertThatThrownBy(() -> SafetyBackup.createFile(folder.resolve("missing"), Instant.EPOCH))
         .hasMessageContaining("Run the command in a writable directory");
   }
 }

@@ -1,4 +1,4 @@
-package vaultsnapshot.cli.restore;
+package vaultsnapshot.cli.cluster;
 
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.terminal.CommandContext;

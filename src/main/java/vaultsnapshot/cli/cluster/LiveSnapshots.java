@@ -1,148 +1,34 @@
-package vaultsnapshot.cli.restore;
+package vaultsnapshot.cli.cluster;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.ToLongFunction;
-import vaultsnapshot.cli.backups.ManualBackup;
-import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.cli.terminal.ProgressLine;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.UnpackedArchive;
-import vaultsnapshot.core.backup.BackupException;
-import vaultsnapshot.core.catalog.NewestSnapshot;
-import vaultsnapshot.core.catalog.Receipt;
-import vaultsnapshot.core.catalog.SnapshotName;
-import vaultsnapshot.core.config.Environment;
-import vaultsnapshot.core.config.StorageSettings;
-import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.restore.BackupPlace;
-import vaultsnapshot.recovery.restore.ClusterComparison;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
-/**
- * Takes snapshots of the running cluster: the backup of the data that a restore replaces, and
- * temporary snapshots that other commands read.
- *
- * @param folder the S3 bucket and prefix for the backup, or empty to store it in a local file
- */
-public record CurrentData(CommandContext context, Optional<StorageSettings> folder) {
+/** Takes verified, current snapshots of the running cluster, and decrypts them. */
+public final class LiveSnapshots {
+  private static final String READING = "Reading the current data";
   private static final int MAX_DOWNLOAD_ATTEMPTS = 3;
   private static final Duration STANDBY_DELAY = Duration.ofMillis(500);
 
-  /**
-   * Chooses where to store the pre-restore backup (see {@link BackupPlace}). Returns nothing if no
-   * backup will be taken.
-   */
-  static Optional<CurrentData> of(
-      CommandContext context, ClusterComparison comparison, boolean wanted)
-      throws IOException, InterruptedException {
-    BackupPlace place =
-        BackupPlace.choose(comparison, wanted, () -> hasOwnFolder(context, comparison.target()));
-    return switch (place) {
-      case NONE -> Optional.empty();
-      case LOCAL_FILE -> Optional.of(new CurrentData(context, Optional.empty()));
-      case FOLDER -> {
-        try (CatalogConnection store = CatalogConnection.open(context)) {
-          yield Optional.of(new CurrentData(context, Optional.of(store.settings())));
-        }
-      }
-    };
-  }
-
-  private static boolean hasOwnFolder(CommandContext context, TargetCluster cluster)
-      throws InterruptedException {
-    Environment environment = context.environment();
-    if (environment.text("SNAPSHOT_BUCKET").isEmpty()
-        || environment.text("CLUSTER_NAME").isEmpty()) {
-      return false;
-    }
-    try (CatalogConnection store = CatalogConnection.open(context)) {
-      return BackupPlace.isOwnFolder(store.catalog(), cluster);
-    } catch (IOException failure) {
-      context.note("The pre-restore backup can't be stored in the bucket. " + failure.getMessage());
-      return false;
-    }
-  }
-
-  /** Describes where the backup will be stored, for the restore's plan. */
-  String location() {
-    return folder
-        .map(storage -> storage.location(storage.keyPrefix()))
-        .orElse("a file in the working directory");
-  }
-
-  /**
-   * Takes the backup, and returns its S3 URI or file path. Unlike a bare S3 key, either can be
-   * passed to {@code restore} whatever {@code CLUSTER_NAME} is set to.
-   */
-  String backUp(VaultSession cluster) throws IOException, InterruptedException {
-    if (folder.isPresent()) {
-      try {
-        Receipt receipt =
-            ManualBackup.take(context, NewestSnapshot.BEFORE_RESTORE, ManualBackup.Output.NOTHING);
-        return folder.get().location(receipt.object().key());
-      } catch (BackupException failure) {
-        context.note(
-            failure.getMessage() + " Storing the pre-restore backup in a local file instead.");
-      }
-    }
-    Path file = createFile(context);
-    try {
-      download(context, cluster, file);
-    } catch (IOException | InterruptedException | RuntimeException failure) {
-      file.toFile().delete();
-      throw failure;
-    }
-    return file.toString();
-  }
-
-  /** Creates an empty file for a backup in the working directory. */
-  public static Path createFile(CommandContext context) throws IOException {
-    return createFile(Path.of("").toAbsolutePath(), context.clock().instant());
-  }
-
-  static Path createFile(Path folder, Instant now) throws IOException {
-    for (int number = 1; true; number++) {
-      Path file =
-          folder.resolve(
-              "%s%s-%s.snap"
-                  .formatted(
-                      SnapshotName.stamp(now),
-                      number == 1 ? "" : "-" + number,
-                      NewestSnapshot.BEFORE_RESTORE));
-      try {
-        return Files.createFile(
-            file,
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-      } catch (FileAlreadyExistsException taken) {
-        // Another command started a backup in the same second, so try the next number.
-      } catch (IOException refused) {
-        throw new ExplainedException(
-            ("The backup of the current data can't be written to %s. Run the command in a"
-                    + " writable directory.")
-                .formatted(file),
-            refused);
-      }
-    }
-  }
+  private LiveSnapshots() {}
 
   /**
    * Takes a snapshot of the cluster into {@code file}, and decrypts it with the cluster's seal. The
@@ -160,7 +46,7 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
    * cluster's seal. The file is larger than with {@link #open}, but much faster to read, which
    * suits callers that read it several times.
    */
-  static OpenSnapshot openUnpacked(
+  public static OpenSnapshot openUnpacked(
       CommandContext context, VaultSession cluster, StagedFile file, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
     UnpackedArchive content = unpack(context, cluster, file);
@@ -191,11 +77,12 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
     return unsealer.unseal(new SealedSnapshot(file::open), KeyRequest.Owner.RUNNING_CLUSTER);
   }
 
-  private static void download(CommandContext context, VaultSession cluster, Path file)
+  static void download(CommandContext context, VaultSession cluster, Path file, String activity)
       throws IOException, InterruptedException {
     untilFresh(
         context,
         cluster,
+        activity,
         (session, onBytes) -> {
           try (OutputStream out = Files.newOutputStream(file)) {
             return session.downloadTo(out, onBytes);
@@ -209,6 +96,7 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
     untilFresh(
         context,
         cluster,
+        READING,
         (session, onBytes) -> {
           file.clear();
           return session.downloadTo(file, onBytes);
@@ -223,6 +111,7 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
     return untilFresh(
         context,
         cluster,
+        READING,
         (session, onBytes) -> {
           file.clear();
           return session.unpackTo(file, onBytes);
@@ -243,6 +132,7 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
   private static <T> T untilFresh(
       CommandContext context,
       VaultSession cluster,
+      String activity,
       Download<T> download,
       ToLongFunction<T> raftIndex)
       throws IOException, InterruptedException {
@@ -250,7 +140,8 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
       VaultSession session = cluster.until(Deadlines.transfer());
       ActiveNode node = withNewestIndex(session);
       for (int attempt = 1; true; attempt++) {
-        T snapshot = download.run(session, shownIn(progress));
+        T snapshot =
+            download.run(session, done -> progress.reached(activity, done, Optional.empty()));
         try {
           node.requireFresh(raftIndex.applyAsLong(snapshot));
           return snapshot;
@@ -272,9 +163,5 @@ public record CurrentData(CommandContext context, Optional<StorageSettings> fold
       // still a valid lower bound, and a Vault standby redirects the download to the active node.
       return cluster.node();
     }
-  }
-
-  private static LongConsumer shownIn(ProgressLine progress) {
-    return done -> progress.reached("Reading the current data", done, Optional.empty());
   }
 }

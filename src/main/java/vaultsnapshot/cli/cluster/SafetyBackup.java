@@ -1,0 +1,142 @@
+package vaultsnapshot.cli.cluster;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.Optional;
+import vaultsnapshot.cli.backups.ManualBackup;
+import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.backup.BackupException;
+import vaultsnapshot.core.catalog.NewestSnapshot;
+import vaultsnapshot.core.catalog.Receipt;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.restore.BackupPlace;
+import vaultsnapshot.recovery.restore.ClusterComparison;
+
+/**
+ * The backup of a cluster that a command takes before it writes, so that the user can roll back.
+ *
+ * @param folder the S3 bucket and prefix for the backup, or empty to store it in a local file
+ */
+public record SafetyBackup(CommandContext context, Optional<StorageSettings> folder) {
+  /**
+   * Chooses where to store the pre-restore backup (see {@link BackupPlace}). Returns nothing if no
+   * backup will be taken.
+   */
+  public static Optional<SafetyBackup> of(
+      CommandContext context, ClusterComparison comparison, boolean wanted)
+      throws IOException, InterruptedException {
+    BackupPlace place =
+        BackupPlace.choose(comparison, wanted, () -> hasOwnFolder(context, comparison.target()));
+    return switch (place) {
+      case NONE -> Optional.empty();
+      case LOCAL_FILE -> Optional.of(new SafetyBackup(context, Optional.empty()));
+      case FOLDER -> {
+        try (CatalogConnection store = CatalogConnection.open(context)) {
+          yield Optional.of(new SafetyBackup(context, Optional.of(store.settings())));
+        }
+      }
+    };
+  }
+
+  private static boolean hasOwnFolder(CommandContext context, TargetCluster cluster)
+      throws InterruptedException {
+    Environment environment = context.environment();
+    if (environment.text("SNAPSHOT_BUCKET").isEmpty()
+        || environment.text("CLUSTER_NAME").isEmpty()) {
+      return false;
+    }
+    try (CatalogConnection store = CatalogConnection.open(context)) {
+      return BackupPlace.isOwnFolder(store.catalog(), cluster);
+    } catch (IOException failure) {
+      context.note("The pre-restore backup can't be stored in the bucket. " + failure.getMessage());
+      return false;
+    }
+  }
+
+  /** Describes where the backup will be stored, for the restore's plan. */
+  public String location() {
+    return folder
+        .map(storage -> storage.location(storage.keyPrefix()))
+        .orElse("a file in the working directory");
+  }
+
+  /**
+   * Takes the backup, and returns its S3 URI or file path. Unlike a bare S3 key, either can be
+   * passed to {@code restore} whatever {@code CLUSTER_NAME} is set to.
+   */
+  public String backUp(VaultSession cluster) throws IOException, InterruptedException {
+    if (folder.isPresent()) {
+      try {
+        Receipt receipt =
+            ManualBackup.take(context, NewestSnapshot.BEFORE_RESTORE, ManualBackup.Output.NOTHING);
+        return folder.get().location(receipt.object().key());
+      } catch (BackupException failure) {
+        context.note(
+            failure.getMessage() + " Storing the pre-restore backup in a local file instead.");
+      }
+    }
+    Path file = createFile(context);
+    download(context, cluster, file);
+    return file.toString();
+  }
+
+  /**
+   * Downloads a verified, current snapshot of the cluster to {@code file}, and shows the progress.
+   * A new file is readable only by the user. If the download fails, the file is deleted.
+   */
+  public static void download(CommandContext context, VaultSession cluster, Path file)
+      throws IOException, InterruptedException {
+    if (Files.notExists(file)) {
+      createPrivate(file);
+    }
+    try {
+      LiveSnapshots.download(context, cluster, file, "Backing up the current data");
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      file.toFile().delete();
+      throw failure;
+    }
+  }
+
+  /** Creates an empty file for a backup in the working directory. */
+  public static Path createFile(CommandContext context) throws IOException {
+    return createFile(Path.of("").toAbsolutePath(), context.clock().instant());
+  }
+
+  static Path createFile(Path folder, Instant now) throws IOException {
+    for (int number = 1; true; number++) {
+      Path file =
+          folder.resolve(
+              "%s%s-%s.snap"
+                  .formatted(
+                      SnapshotName.stamp(now),
+                      number == 1 ? "" : "-" + number,
+                      NewestSnapshot.BEFORE_RESTORE));
+      try {
+        return createPrivate(file);
+      } catch (FileAlreadyExistsException taken) {
+        // Another command started a backup in the same second, so try the next number.
+      } catch (IOException refused) {
+        throw new ExplainedException(
+            ("The backup of the current data can't be written to %s. Run the command in a"
+                    + " writable directory.")
+                .formatted(file),
+            refused);
+      }
+    }
+  }
+
+  private static Path createPrivate(Path file) throws IOException {
+    return Files.createFile(
+        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+  }
+}
