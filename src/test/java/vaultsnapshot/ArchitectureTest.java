@@ -59,6 +59,7 @@ final class ArchitectureTest {
           "cli.plan",
           "cli.options",
           "cli.selection",
+          "cli.advice",
           "cli.terminal",
           "stack.status",
           "stack",

@@ -24,6 +24,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.apply.PlannedRun;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.merge.UndoSelection;
@@ -366,6 +367,9 @@ public final class ApprovalPrompt {
             : "Saved the plan, without any secret values. To review it, run:"
                 + report.suggestions().commands().show(file)
                 + "\nTo apply it later, run:"
-                + report.suggestions().commands().apply(report.operation(), file));
+                + report
+                    .suggestions()
+                    .commands()
+                    .apply(RecordJson.label(report.operation()), file));
   }
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.options.SnapshotArgument;
 import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.KeyDialog;
@@ -26,7 +27,7 @@ import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.catalog.SpareKeyFolder;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.SpareKeyMaker;
@@ -72,12 +73,9 @@ public final class SpareKeyCommand implements Callable<Integer> {
               : "The backup function's daily audit alerts you if the spare key becomes outdated, for"
                   + " example after a rekey.");
       context.print(
-          "To test the spare key, run: %s verify %s --decrypt --without-kms%s%s"
-              .formatted(
-                  CommandContext.program(),
-                  Printable.shellWord(snapshot.location()),
-                  file.isPresent() ? " --spare-key " + Printable.shellWord(location) : "",
-                  context.aws().typedOptions()));
+          "To test the spare key, run: "
+              + CommandRenderer.of(context, ParallelCalls.DEFAULT_THREADS, file)
+                  .inline("verify", snapshot.location(), "--decrypt", "--without-kms"));
     }
     return ExitCode.SUCCESS;
   }

@@ -15,10 +15,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.cluster.LiveSnapshots;
 import vaultsnapshot.cli.inspect.DiffTexts.Interval;
 import vaultsnapshot.cli.options.ClusterLogin;
-import vaultsnapshot.cli.options.SecretPath;
 import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.DamageWarning;
@@ -33,6 +33,7 @@ import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.selection.UncoveredTime;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.terminal.SecretPath;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
@@ -189,7 +190,7 @@ public final class DiffCommand implements Callable<Integer> {
 
   private Interval withCluster(String first, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
-    CatalogConnection.refuseVaultPath(first);
+    CatalogConnection.refuseVaultPath(context, first);
     try (VaultClient vault = ClusterLogin.connectWithRetries(context);
         SelectedSnapshot selected = SnapshotSelector.select(context, first);
         StagedFile file = StagedFile.createIn(context.temporaryFolder())) {
@@ -315,8 +316,8 @@ public final class DiffCommand implements Callable<Integer> {
     }
     if (chosen.size() < 2) {
       throw new ExplainedException(
-          "There are fewer than two snapshots to compare since %s. Use an earlier time, or compare with the running cluster: %s diff newest%s"
-              .formatted(start, CommandContext.program(), context.sharedOptions()));
+          "There are fewer than two snapshots to compare since %s. Use an earlier time, or compare with the running cluster: %s"
+              .formatted(start, CommandRenderer.of(context).inline("diff", "newest")));
     }
     return chosen;
   }

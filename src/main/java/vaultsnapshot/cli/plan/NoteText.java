@@ -2,6 +2,7 @@ package vaultsnapshot.cli.plan;
 
 import java.util.List;
 import java.util.stream.Collectors;
+import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.SuggestedCommand.Flag;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;

@@ -15,11 +15,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.advice.CommandRenderer;
+import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.core.config.TextDecoder;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.plan.Note;
@@ -97,12 +97,7 @@ public record PlanFile(
                 .map(downtime -> new PlanReport.Downtime(downtime.seconds(), List.of())),
             header.excluded().stream().map(FullPath::new).toList(),
             new Suggestions(
-                new CommandRenderer(
-                    CommandContext.program(),
-                    header.cluster().namespace(),
-                    "",
-                    ParallelCalls.DEFAULT_THREADS,
-                    Optional.empty()),
+                CommandRenderer.plain(header.cluster().namespace()),
                 header.snapshots().getFirst().location(),
                 Json.object(json, "request").map(request -> commandOf(header, request)),
                 plan.paths().sorted().toList(),

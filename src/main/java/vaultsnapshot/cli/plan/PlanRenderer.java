@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
@@ -155,7 +156,7 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
             .formatted(
                 Amounts.count(paths.size(), "item"),
                 fits
-                    ? "To revert them, "
+                    ? "Only if the current ones are wrong, "
                         + command.replaceFirst(
                             "^run:", replacesPlan ? "run this instead:" : "run this too:")
                     : "The full plan has the command for that."),

@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.plan;
 
 import java.util.stream.Collectors;
+import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.SuggestedCommand.Flag;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.compare.IdOwner;

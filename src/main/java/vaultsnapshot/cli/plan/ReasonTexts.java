@@ -4,6 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.SuggestedCommand.Flag;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.recover.model.WantedPath;
@@ -82,7 +83,7 @@ final class ReasonTexts {
               .formatted(note.values());
       case KEPT_CREDENTIALS ->
           note.note().keepsCredentials()
-              ? "keeps its current %s. To revert that too, %s"
+              ? "keeps its current %s. Only if the current credentials are wrong, %s"
                   .formatted(note.unquoted(), withOldCredentials(note))
               : "was rotated, and keeps its new key versions so that recent data stays readable";
       case KEPT_SIGNING_KEYS ->

@@ -99,7 +99,7 @@ public record ResultRenderer(
     if (!isUndo && !withCurrentCredentials.isEmpty()) {
       lines.addAll(
           text(
-              "The passwords, keys or IDs of %s weren't reverted, so clients with the old ones can still fail. To revert them too, %s"
+              "The passwords, keys or IDs of %s weren't reverted. Only if the current ones are wrong, %s"
                   .formatted(
                       Amounts.count(withCurrentCredentials.size(), "item"),
                       report.suggestions().oldCredentials(withCurrentCredentials)),
@@ -357,8 +357,9 @@ public record ResultRenderer(
                 .formatted(
                     Amounts.count(credentials.size(), "item"),
                     report.plan().canApply()
-                        ? "To revert them, " + report.suggestions().oldCredentials(credentials)
-                        : "The plan above shows how to revert them."));
+                        ? "Only if the current ones are wrong, "
+                            + report.suggestions().oldCredentials(credentials)
+                        : "If the current ones are wrong, see the plan above."));
   }
 
   private List<FullPath> remaining(Predicate<Note> hasReason) {

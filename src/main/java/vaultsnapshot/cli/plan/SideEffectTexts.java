@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.plan;
 
 import java.util.List;
+import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.recovery.plan.SideEffect;
 
 /** The wording for what a write does beyond changing fields. */

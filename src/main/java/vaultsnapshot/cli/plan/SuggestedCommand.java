@@ -2,6 +2,7 @@ package vaultsnapshot.cli.plan;
 
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.cli.advice.CliCommand;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
@@ -12,7 +13,8 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * <p>A derived command never selects more than the running one, plus the paths that are passed in.
  * Where that can't be guaranteed, the methods return nothing.
  */
-public sealed interface SuggestedCommand permits SuggestedRecover, SuggestedUndo {
+public sealed interface SuggestedCommand extends CliCommand
+    permits SuggestedRecover, SuggestedUndo {
   /**
    * The options without a value that a suggested {@code recover} can have. A suggested {@code undo}
    * can have only {@code --exact}.
@@ -62,10 +64,4 @@ public sealed interface SuggestedCommand permits SuggestedRecover, SuggestedUndo
    * Returns a {@code recover --to} command that copies one item from the snapshot to another path.
    */
   Optional<SuggestedCommand> copyTo(FullPath item, FullPath target);
-
-  /**
-   * Returns the command's arguments with paths relative to the namespace, or nothing if a path
-   * can't be expressed as an argument there.
-   */
-  Optional<List<String>> words(String namespace);
 }

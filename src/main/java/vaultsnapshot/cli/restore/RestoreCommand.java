@@ -212,7 +212,7 @@ public final class RestoreCommand implements Callable<Integer> {
     try {
       return ClusterLogin.connectWithRetries(context);
     } catch (InvalidInputException incomplete) {
-      throw CatalogConnection.explain(incomplete, argument);
+      throw CatalogConnection.explain(context, incomplete, argument);
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import software.amazon.awssdk.services.s3.S3Client;
+import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.core.catalog.BucketOverview;
@@ -63,7 +64,7 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
           "Unknown date '" + snapshot + "'",
           "specify a valid UTC date or time, such as 2026-11-22 or 2026-11-22T14:00Z");
     }
-    refuseVaultPath(snapshot);
+    refuseVaultPath(context, snapshot);
     context.cluster().findBucket(context);
     try {
       CatalogConnection store = open(context, Map.of());
@@ -74,7 +75,7 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
         return open(context, Map.of("CLUSTER_NAME", store.findCluster(snapshot)));
       }
     } catch (InvalidInputException incomplete) {
-      throw explain(incomplete, snapshot);
+      throw explain(context, incomplete, snapshot);
     }
   }
 
@@ -82,9 +83,10 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
    * Improves a configuration error by adding that {@code snapshot} isn't a local file, in case the
    * user mistyped a file name.
    */
-  public static InvalidInputException explain(InvalidInputException incomplete, String snapshot) {
+  public static InvalidInputException explain(
+      CommandContext context, InvalidInputException incomplete, String snapshot) {
     if (isVaultPath(snapshot)) {
-      return notASnapshot(snapshot);
+      return notASnapshot(context, snapshot);
     }
     return SnapshotSelector.until(snapshot).isPresent()
             || isAddress(snapshot)
@@ -97,9 +99,10 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
   }
 
   /** Fails if the user has typed a path in Vault instead of a snapshot. */
-  public static void refuseVaultPath(String snapshot) throws InvalidInputException {
+  public static void refuseVaultPath(CommandContext context, String snapshot)
+      throws InvalidInputException {
     if (isVaultPath(snapshot)) {
-      throw notASnapshot(snapshot);
+      throw notASnapshot(context, snapshot);
     }
   }
 
@@ -114,16 +117,13 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
         && !Files.exists(Path.of(text.substring(0, text.indexOf('/'))));
   }
 
-  private static InvalidInputException notASnapshot(String path) {
+  private static InvalidInputException notASnapshot(CommandContext context, String path) {
+    CommandRenderer commands = CommandRenderer.of(context);
     return new InvalidInputException(
         "Unknown snapshot '" + path + "'",
-"""
-there is no such file, and it looks like a path in Vault. To recover that path, run:
-  %2$s recover %1$s
-To see how it has changed, run:
-  %2$s diff newest --path %1$s\
-"""
-            .formatted(Printable.shellWord(path), CommandContext.program()));
+        "there is no such file, and it looks like a path in Vault. To recover that path, run:%s\nTo see how it has changed, run:%s"
+            .formatted(
+                commands.line("recover", path), commands.line("diff", "newest", "--path", path)));
   }
 
   private static String whyNoFile(Path path) {

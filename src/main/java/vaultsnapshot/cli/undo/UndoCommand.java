@@ -3,19 +3,18 @@ package vaultsnapshot.cli.undo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 import vaultsnapshot.cli.approval.ClusterAccess;
 import vaultsnapshot.cli.approval.Interaction;
@@ -25,7 +24,6 @@ import vaultsnapshot.cli.approval.PauseOptions;
 import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.approval.PlanOptions;
 import vaultsnapshot.cli.approval.TokenCheck;
-import vaultsnapshot.cli.options.SecretPath;
 import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.options.YesOption;
 import vaultsnapshot.cli.pause.RunRecord;
@@ -41,6 +39,7 @@ import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.ScriptInput;
+import vaultsnapshot.cli.terminal.SecretPath;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.vault.VaultClient;
@@ -65,6 +64,17 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 public final class UndoCommand implements Callable<Integer> {
   private static final List<String> SELECTING =
       List.of("--path", "--paths", "--exclude", "--old-credentials", "--exact");
+
+  /** The options that the commands in a refusal repeat as they were typed. */
+  private static final Set<String> REPEATED =
+      Set.of(
+          "--paths",
+          "--confirm",
+          "--allow-lost-writes",
+          "--no-backup",
+          "--dry-run",
+          "--all",
+          "--json");
 
   private final CommandContext context;
   private final ScriptInput input;
@@ -199,7 +209,7 @@ public final class UndoCommand implements Callable<Integer> {
     try (SelectedSnapshot first = SnapshotSelector.select(execution.context(), from);
         SelectedSnapshot second =
             to.isPresent() ? SnapshotSelector.select(execution.context(), to.get()) : null) {
-      UndoTimes times = UndoTimes.of(from, first, to, Optional.ofNullable(second), typedCommand());
+      UndoTimes times = UndoTimes.of(from, first, to, Optional.ofNullable(second));
       PlanReport.Cluster cluster = execution.checkCluster();
       new TokenCheck(execution.access()).forUndo();
       context.note("From: " + first.location());
@@ -213,7 +223,13 @@ public final class UndoCommand implements Callable<Integer> {
                     ? "the running cluster at " + cluster.address()
                     : second.location()));
       }
-      return new UndoPreparation(execution, cluster, times, arguments).run();
+      return new UndoPreparation(
+              execution,
+              cluster,
+              times,
+              arguments,
+              new PeriodRefusal(times, execution.access().commands(), repeatedOptions()))
+          .run();
     }
   }
 
@@ -252,16 +268,17 @@ public final class UndoCommand implements Callable<Integer> {
         .toList();
   }
 
-  private List<String> typedCommand() {
-    ParseResult parsed = Objects.requireNonNull(spec).commandLine().getParseResult();
-    List<String> words = new ArrayList<>(parsed.originalArgs());
-    // Replace an age such as 2h with its absolute time. Otherwise, a suggested command would select
-    // another snapshot when it is run later.
-    for (PositionalParamSpec end : parsed.matchedPositionals()) {
-      Collections.replaceAll(
-          words,
-          end.originalStringValues().getFirst(),
-          end.index().contains(0) ? from : to.orElseThrow());
+  private List<String> repeatedOptions() {
+    List<String> words = new ArrayList<>();
+    for (OptionSpec option :
+        Objects.requireNonNull(spec).commandLine().getParseResult().matchedOptions()) {
+      Object value = option.getValue();
+      if (REPEATED.contains(option.longestName()) && !Boolean.FALSE.equals(value)) {
+        words.add(option.longestName());
+        if (value instanceof Optional<?> argument) {
+          words.add(argument.orElseThrow().toString());
+        }
+      }
     }
     return words;
   }

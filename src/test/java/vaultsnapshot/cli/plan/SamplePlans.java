@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.recovery.access.AccessChange;
@@ -70,7 +71,13 @@ final class SamplePlans {
         List.of(),
         Suggestions.of(
             new CommandRenderer(
-                "./vault-snapshot", "", "", ParallelCalls.DEFAULT_THREADS, Optional.empty()),
+                "./vault-snapshot",
+                "",
+                Map.of(),
+                false,
+                "",
+                ParallelCalls.DEFAULT_THREADS,
+                Optional.empty()),
             operation == Operation.UNDO
                 ? SuggestedUndo.of("before.snap", Optional.of("after.snap"), List.of())
                 : SuggestedRecover.of("before.snap", List.of(new FullPath("ITEM"))),

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.plan.SuggestedCommand.Flag;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
@@ -22,7 +24,8 @@ final class SuggestedCommandTest {
   private static final String T1 = "2026-12-24T13:40Z";
   private static final String T2 = "2026-12-24T13:45Z";
   private static final CommandRenderer RENDERER =
-      new CommandRenderer("vs", "", "", ParallelCalls.DEFAULT_THREADS, Optional.empty());
+      new CommandRenderer(
+          "vs", "", Map.of(), false, "", ParallelCalls.DEFAULT_THREADS, Optional.empty());
 
   private static List<FullPath> paths(String... texts) {
     return Stream.of(texts).map(FullPath::new).toList();

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.ParseResult;
+import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.plan.SuggestedCommand.Flag;
 import vaultsnapshot.cli.recover.RecoverCommand;
 import vaultsnapshot.cli.selection.RelativeTime;
@@ -80,6 +81,8 @@ final class SuggestionRoundTripTest {
           new CommandRenderer(
               "words",
               namespace,
+              Map.of(),
+              false,
               "",
               pick(List.of(2, 8)),
               pick(List.of(Optional.empty(), Optional.of(Path.of("my key")))));

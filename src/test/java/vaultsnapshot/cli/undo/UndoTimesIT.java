@@ -78,7 +78,10 @@ final class UndoTimesIT {
     assertThat(output)
         .contains("cover a longer period: 2025-12-24T13:23:00Z to 2025-12-24T14:23:00Z")
         .doesNotContain("before-restore");
-    assertThat(output(run(output.replaceFirst("(?s).*run:\n  vault-snapshot ([^\n]*).*", "$1")), 0))
+    assertThat(
+            output(
+                run(output.replaceFirst("(?s).*run:\n  \\S+ \\S+ vault-snapshot ([^\n]*).*", "$1")),
+                0))
         .contains("covers more time", "that no snapshot captured", "Undone.");
     assertThat(vault.has("kv/db")).isTrue();
   }
@@ -100,7 +103,7 @@ final class UndoTimesIT {
     assertThat(output(run("undo 13:00 14:00 --confirm 127.0.0.1"), 2))
         .contains(
             "repeat your command with --dry-run",
-            "over by 2025-12-24T13:23:00Z, this command reverts every change from 2025-12-24T12:23:00Z");
+            "over by 2025-12-24T13:23:00Z, and you want to revert every change from 2025-12-24T12:23:00Z");
 
     assertThat(vault.read("kv/good", "a")).isEqualTo("new");
   }

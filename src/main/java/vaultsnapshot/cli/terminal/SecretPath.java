@@ -1,4 +1,4 @@
-package vaultsnapshot.cli.options;
+package vaultsnapshot.cli.terminal;
 
 import java.util.List;
 import java.util.regex.Matcher;

@@ -1,4 +1,4 @@
-package vaultsnapshot.cli.plan;
+package vaultsnapshot.cli.advice;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -35,7 +35,7 @@ public final class SafeText {
             space -> HexFormat.of().withPrefix("\\\\x").formatHex(space.group().getBytes(UTF_8)));
   }
 
-  static String words(Collection<String> texts) {
+  public static String words(Collection<String> texts) {
     return texts.stream().map(SafeText::word).collect(Collectors.joining(", "));
   }
 }

@@ -1,18 +1,18 @@
-package vaultsnapshot.cli.plan;
+package vaultsnapshot.cli.advice;
 
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import vaultsnapshot.cli.options.SecretPath;
+import vaultsnapshot.cli.terminal.SecretPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
  * Collects the arguments of a suggested command, written so that the CLI parses each path and file
  * name as intended.
  */
-final class CommandWords {
+public final class CommandWords {
   /**
    * Matches a first character that the argument parser would misread: a dash starts an option, an
    * at sign names a file of arguments, and leading whitespace is stripped.
@@ -23,12 +23,12 @@ final class CommandWords {
   private final List<String> words = new ArrayList<>();
   private boolean isTypeable = true;
 
-  CommandWords(String namespace, String... start) {
+  public CommandWords(String namespace, String... start) {
     this.namespace = namespace;
     add(start);
   }
 
-  CommandWords add(String... more) {
+  public CommandWords add(String... more) {
     words.addAll(List.of(more));
     return this;
   }
@@ -37,11 +37,11 @@ final class CommandWords {
    * Adds a file name or another argument that selects a snapshot. Prepends "./" if the parser would
    * misread its first character.
    */
-  CommandWords file(String name) {
+  public CommandWords file(String name) {
     return add(MISREAD_START.matcher(name).lookingAt() ? "./" + name : name);
   }
 
-  CommandWords path(FullPath path) {
+  public CommandWords path(FullPath path) {
     String typed = path.typedIn(namespace);
     String word = MISREAD_START.matcher(typed).lookingAt() ? "/" + typed : typed;
     isTypeable &=
@@ -51,7 +51,7 @@ final class CommandWords {
   }
 
   /** Adds the option once for each path. */
-  CommandWords each(String option, Collection<FullPath> paths) {
+  public CommandWords each(String option, Collection<FullPath> paths) {
     paths.stream().sorted().forEach(path -> add(option).path(path));
     return this;
   }
@@ -60,7 +60,7 @@ final class CommandWords {
    * Returns the arguments, or nothing if the CLI would parse one of the added paths as a different
    * path.
    */
-  Optional<List<String>> toList() {
+  public Optional<List<String>> toList() {
     return Optional.of(List.copyOf(words)).filter(_ -> isTypeable);
   }
 }

@@ -1,0 +1,237 @@
+package vaultsnapshot.cli.advice;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.tasks.ParallelCalls;
+import vaultsnapshot.core.vault.UrlPaths;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Renders suggested commands so that they work when pasted. Each command starts on a new line, and
+ * its indentation keeps it from being word-wrapped.
+ *
+ * @param program the name or path with which the user started the CLI
+ * @param namespace the user's {@code VAULT_NAMESPACE}, to which paths in commands are relative
+ * @param addresses the address variables that the user set, {@code VAULT_ADDR} or {@code BAO_ADDR},
+ *     with their values
+ * @param namesTarget whether even a command that asks before it writes names its cluster and
+ *     namespace
+ * @param sharedOptions the options, such as {@code --cluster} and {@code --profile}, that a
+ *     suggested command needs to find the same S3 bucket
+ * @param parallelism the running command's {@code --parallelism}, which is passed on because the
+ *     user may have lowered it to stay within a rate limit quota
+ */
+public record CommandRenderer(
+    String program,
+    String namespace,
+    Map<String, String> addresses,
+    boolean namesTarget,
+    String sharedOptions,
+    int parallelism,
+    Optional<Path> spareKey) {
+  private static final int MAX_HISTORY_PATHS = 5;
+
+  public static CommandRenderer of(CommandContext context) {
+    return of(context, ParallelCalls.DEFAULT_THREADS, Optional.empty());
+  }
+
+  public static CommandRenderer of(
+      CommandContext context, int parallelism, Optional<Path> spareKey) {
+    Map<String, String> addresses =
+        Stream.of("VAULT_ADDR", "BAO_ADDR")
+            .filter(name -> !context.variables().getOrDefault(name, "").isBlank())
+            .collect(
+                Collectors.toMap(name -> name, name -> context.variables().getOrDefault(name, "")));
+    return new CommandRenderer(
+        CommandContext.program(),
+        context.namespace(),
+        addresses,
+        /* namesTarget= */ false,
+        context.sharedOptions(),
+        parallelism,
+        spareKey);
+  }
+
+  /** Returns a renderer that carries over nothing from the running command. */
+  public static CommandRenderer plain() {
+    return plain("");
+  }
+
+  /** Returns a renderer for this namespace that carries over nothing from the running command. */
+  public static CommandRenderer plain(String namespace) {
+    return new CommandRenderer(
+        CommandContext.program(),
+        namespace,
+        Map.of(),
+        /* namesTarget= */ false,
+        "",
+        ParallelCalls.DEFAULT_THREADS,
+        Optional.empty());
+  }
+
+  /** Returns a renderer for commands that may be run much later, or in another shell. */
+  public CommandRenderer namingTarget() {
+    return new CommandRenderer(
+        program,
+        namespace,
+        addresses,
+        /* namesTarget= */ true,
+        sharedOptions,
+        parallelism,
+        spareKey);
+  }
+
+  /**
+   * Returns a renderer for commands that must reach this address. They override each address
+   * variable that the user set, because the CLI refuses two that disagree.
+   */
+  public CommandRenderer at(URI address) {
+    Map<String, String> others =
+        (addresses.isEmpty() ? Stream.of("VAULT_ADDR") : addresses.keySet().stream())
+            .collect(Collectors.toMap(name -> name, _ -> address.toString()));
+    return new CommandRenderer(
+        program, namespace, others, /* namesTarget= */ true, sharedOptions, parallelism, spareKey);
+  }
+
+  /**
+   * Returns the command as a line to paste, or nothing if one of its paths can't be expressed as a
+   * command-line argument.
+   */
+  public Optional<String> render(CliCommand command) {
+    return command.words(namespace).map(this::line);
+  }
+
+  /** Returns a command with these arguments, on a line of its own. */
+  public String line(String... arguments) {
+    return line(List.of(arguments));
+  }
+
+  public String line(List<String> arguments) {
+    return "\n  " + inline(arguments);
+  }
+
+  private String line(CommandWords words) {
+    return line(words.toList().orElseThrow());
+  }
+
+  /** Returns a command with these arguments, for the end of a sentence or a JSON field. */
+  public String inline(String... arguments) {
+    return inline(List.of(arguments));
+  }
+
+  public String inline(List<String> arguments) {
+    String name = arguments.getFirst();
+    List<String> words = new ArrayList<>(arguments);
+    if (spareKey.isPresent() && name.matches("recover|diff|kv|verify|usage|open|restore")) {
+      words.addAll(List.of("--spare-key", spareKey.get().toString()));
+    }
+    if (parallelism != ParallelCalls.DEFAULT_THREADS && name.matches("recover|undo")) {
+      words.addAll(List.of("--parallelism", Integer.toString(parallelism)));
+    }
+    return "%s%s %s%s"
+        .formatted(
+            variablesFor(arguments),
+            program,
+            words.stream().map(SafeText::word).collect(Collectors.joining(" ")),
+            name.matches("show|raft|end-pause") ? "" : sharedOptions);
+  }
+
+  /**
+   * Returns the variables that precede a command. The user may have set them for the running
+   * command only, so a command that writes without asking never relies on those of the shell.
+   */
+  private String variablesFor(List<String> arguments) {
+    boolean needsTarget =
+        namesTarget || arguments.contains("--confirm") || arguments.contains("--yes");
+    Map<String, String> variables = new TreeMap<>(needsTarget ? addresses : Map.of());
+    if (arguments.getFirst().matches("recover|undo|diff|kv|show")
+        && (needsTarget || !namespace.isEmpty())) {
+      // An empty value wouldn't override BAO_NAMESPACE.
+      variables.put("VAULT_NAMESPACE", namespace.isEmpty() ? "root" : namespace);
+    }
+    return variables.entrySet().stream()
+        .map(variable -> variable.getKey() + "=" + SafeText.word(variable.getValue()) + " ")
+        .collect(Collectors.joining());
+  }
+
+  private CommandWords words(String... start) {
+    return new CommandWords(namespace, start);
+  }
+
+  /** Returns a {@code diff --since} command that shows when the data at these paths changed. */
+  public String history(List<FullPath> paths) {
+    return words("diff", "--since", "7d")
+        .each("--path", paths)
+        .toList()
+        .filter(_ -> paths.size() <= MAX_HISTORY_PATHS)
+        .map(this::line)
+        .orElseGet(() -> line(words("diff", "--since", "7d")));
+  }
+
+  /**
+   * Returns the command that compares two snapshots.
+   *
+   * @param to the second snapshot, or empty to compare with the running cluster
+   */
+  public String diff(String from, Optional<String> to, List<String> options) {
+    CommandWords words = words("diff").file(from);
+    to.ifPresent(words::file);
+    options.forEach(words::add);
+    return line(words);
+  }
+
+  public Optional<String> readVersion(FullPath path, String version, String snapshot) {
+    return words("kv", "get")
+        .path(path)
+        .add("--secret-version", version, "--snapshot")
+        .file(snapshot)
+        .toList()
+        .map(this::line);
+  }
+
+  public String show(Path savedPlan) {
+    return line(words("show").file(savedPlan.toString()));
+  }
+
+  public String apply(String subcommand, Path savedPlan) {
+    return line(words(subcommand, "--plan").file(savedPlan.toString()));
+  }
+
+  public String path(FullPath path) {
+    return SafeText.word(path.typedIn(namespace));
+  }
+
+  public String vault(String subcommand, String arguments) {
+    return "\n  vault %s %s%s"
+        .formatted(
+            subcommand,
+            namespace.isEmpty() ? "" : "-namespace=" + SafeText.word(namespace) + " ",
+            arguments);
+  }
+
+  /** Returns the commands that show the aliases of an entity or group, and delete one of them. */
+  public String deleteAlias(FullPath owner) {
+    FullPath alias =
+        new FullPath(
+            owner
+                .text()
+                .replaceFirst("(?s)(identity/(?:entity|group))/name/.*", "$1-alias/id/ALIAS_ID"));
+    if (UrlPaths.worksInCommand(owner.text())) {
+      return vault("read -format=json", path(owner)) + vault("delete", path(alias));
+    }
+    FullPath lookup =
+        new FullPath(
+            owner.text().replaceFirst("(?s)identity/(entity|group)/name/.*", "identity/lookup/$1"));
+    String name = owner.text().replaceFirst("(?s).*?identity/(entity|group)/name/", "name=");
+    return vault("write -format=json", path(lookup) + " " + SafeText.word(name))
+        + vault("delete", path(alias));
+  }
+}
