@@ -1,9 +1,6 @@
 package vaultsnapshot.cli.restore;
 
-import java.io.Closeable;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.cluster.LiveSnapshots;
@@ -38,9 +35,7 @@ final class OptionalDecryption implements AutoCloseable {
   private final Asking asking;
   private final SnapshotUnsealer unsealer;
   private final SkippedChecks checks = new SkippedChecks();
-
-  /** The open snapshots and temporary files, which are closed in reverse order of opening. */
-  private final Deque<Closeable> closers = new ArrayDeque<>();
+  private final OpenResources resources = new OpenResources();
 
   /**
    * Whether the command prompts for unseal keys. A snapshot with auto-unseal needs no prompt, so it
@@ -116,38 +111,28 @@ final class OptionalDecryption implements AutoCloseable {
 
   private SealedSnapshot copy(SelectedSnapshot selected) throws IOException, InterruptedException {
     TemporarySnapshot file = TemporarySnapshot.copy(context, selected);
-    closers.push(file::close);
+    resources.add(file::close);
     return file.read();
   }
 
   private OpenSnapshot unseal(SealedSnapshot sealed) throws IOException, InterruptedException {
     OpenSnapshot snapshot = unsealer.unsealWithSeal(sealed, KeyRequest.Owner.SNAPSHOT);
-    closers.push(snapshot::close);
+    resources.add(snapshot::close);
     return snapshot;
   }
 
   private OpenSnapshot openCurrent(VaultSession cluster) throws IOException, InterruptedException {
     StagedFile file = StagedFile.createIn(context.temporaryFolder());
-    closers.push(file);
+    resources.add(file);
     OpenSnapshot current = LiveSnapshots.openUnpacked(context, cluster, file, unsealer);
-    closers.push(current::close);
+    resources.add(current::close);
     return current;
   }
 
   @Override
   public void close() throws IOException {
-    release();
-  }
-
-  /**
-   * Closes the decrypted snapshots early. Afterwards, nothing can be read from the result of {@link
-   * #open}.
-   */
-  void release() throws IOException {
     unsealer.close();
-    while (!closers.isEmpty()) {
-      closers.pop().close();
-    }
+    resources.close();
   }
 
   private record SkippableDialog(KeyDialog dialog) implements UnsealDialog {

@@ -1,0 +1,14 @@
+package vaultsnapshot.cli.restore;
+
+import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.restore.RestoreDamage;
+import vaultsnapshot.recovery.restore.RestorePlan;
+
+/** A restore's plan, with everything that the CLI needs to show it and carry it out. */
+record PreparedRestore(
+    VaultSession cluster,
+    SelectedSnapshot snapshot,
+    RestorePlan plan,
+    RestoreDamage damage,
+    boolean needsSpareKey) {}

@@ -1,0 +1,35 @@
+package vaultsnapshot.cli.restore;
+
+import java.io.IOException;
+import java.util.Optional;
+import vaultsnapshot.cli.options.HostConfirmation;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.recovery.restore.ClusterComparison;
+import vaultsnapshot.recovery.restore.OldCluster;
+
+/**
+ * The options of {@code restore}.
+ *
+ * @param oldCluster what {@code --copy} or {@code --move} says about the snapshot's source cluster
+ */
+record RestoreArguments(
+    boolean newCluster,
+    OldCluster oldCluster,
+    boolean noBackup,
+    Optional<String> confirmed,
+    boolean dryRun,
+    boolean decrypt,
+    boolean skipDamagedLeases,
+    boolean listAll) {
+
+  /** Checks the value of {@code --confirm}, or asks for the cluster's host name. */
+  void confirm(CommandContext context, ClusterComparison comparison)
+      throws IOException, InterruptedException {
+    HostConfirmation.require(
+        context,
+        comparison.target(),
+        confirmed,
+        "replace this cluster's data",
+        context.environment().text("CLUSTER_NAME").filter(_ -> comparison.acceptsClusterName()));
+  }
+}

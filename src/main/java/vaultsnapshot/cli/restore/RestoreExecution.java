@@ -1,0 +1,160 @@
+package vaultsnapshot.cli.restore;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import vaultsnapshot.cli.cluster.SafetyBackup;
+import vaultsnapshot.cli.cluster.StageTexts;
+import vaultsnapshot.cli.selection.DoubtfulTime;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.cli.selection.SnapshotFile;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.restore.Consequences;
+import vaultsnapshot.recovery.restore.Effect;
+import vaultsnapshot.recovery.restore.OldCluster;
+import vaultsnapshot.recovery.restore.Restore;
+import vaultsnapshot.recovery.restore.RestorePlan;
+import vaultsnapshot.recovery.restore.RestoreResult;
+import vaultsnapshot.recovery.restore.Rotations;
+import vaultsnapshot.recovery.restore.TickGuard;
+
+/**
+ * Shows a restore's plan, asks for confirmation, backs up the current data, restores the snapshot,
+ * and prints the next steps.
+ */
+final class RestoreExecution {
+  private final CommandContext context;
+  private final RestoreArguments arguments;
+  private final PreparedRestore prepared;
+  private final RestorePlan plan;
+  private final DamageTexts damageTexts;
+
+  /** The S3 URI or file path of the pre-restore backup, once it is taken. */
+  private Optional<String> stored = Optional.empty();
+
+  RestoreExecution(CommandContext context, RestoreArguments arguments, PreparedRestore prepared) {
+    this.context = context;
+    this.arguments = arguments;
+    this.prepared = prepared;
+    this.plan = prepared.plan();
+    this.damageTexts = new DamageTexts(prepared.damage());
+  }
+
+  /** Returns the command's exit code. */
+  int run() throws IOException, InterruptedException {
+    Optional<SafetyBackup> backup =
+        SafetyBackup.of(context, plan.comparison(), !arguments.noBackup());
+    showPlan(backup);
+    if (arguments.dryRun()) {
+      context.print(CommandContext.DRY_RUN);
+      return ExitCode.SUCCESS;
+    }
+    arguments.confirm(context, plan.comparison());
+    Instant begin = context.clock().instant();
+    RestoreResult result = backUpAndRestore(backup);
+    showResult(result, begin);
+    return result.isUsable() ? ExitCode.SUCCESS : ExitCode.FAILED;
+  }
+
+  private void showPlan(Optional<SafetyBackup> backup) throws IOException, InterruptedException {
+    SelectedSnapshot snapshot = prepared.snapshot();
+    Optional<String> clusterName = context.environment().text("CLUSTER_NAME");
+    Optional<Instant> takenAt = snapshot.takenAt();
+    Function<Folding, String> text =
+        folding ->
+            RestoreTexts.plan(
+                    snapshot,
+                    takenAt,
+                    plan,
+                    damageTexts,
+                    backup,
+                    clusterName,
+                    arguments.listAll(),
+                    folding)
+                .stripTrailing();
+    context.print(text.apply(folding(Folding.PLAN_LINES, text)));
+    DoubtfulTime.warn(context, snapshot, plan.comparison().meta().index());
+  }
+
+  private RestoreResult backUpAndRestore(Optional<SafetyBackup> backup)
+      throws IOException, InterruptedException {
+    VaultSession cluster = prepared.cluster();
+    Restore restore =
+        new Restore(
+            cluster.until(Deadlines.transfer()),
+            plan.target(),
+            plan.link(),
+            stage -> context.print(StageTexts.stage(stage)),
+            Polling.REAL_TIME);
+    try {
+      // Observe the timing of autopilot's checks before the backup, not after it. That takes time,
+      // and any write between the backup and the restore is lost for good.
+      TickGuard guard =
+          TickGuard.observe(
+              cluster,
+              plan.target(),
+              plan.link(),
+              () -> context.warn(StageTexts.UNGUARDED),
+              Polling.REAL_TIME);
+      if (backup.isPresent()) {
+        stored = Optional.of(backup.get().backUp(cluster));
+        context.print(
+            NextSteps.undo(plan.comparison(), stored.get(), context.aws().typedOptions()));
+      }
+      return prepared.damage().acceptIn(plan.run(restore, guard));
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      context.fail(StageTexts.effect(restore.effect()));
+      if (restore.effect() != Effect.UNCHANGED) {
+        DeclarationTexts.afterFailure(plan.impact()).ifPresent(context::fail);
+        repairs().stream().flatMap(String::lines).forEach(context::print);
+      }
+      throw failure;
+    }
+  }
+
+  private void showResult(RestoreResult result, Instant begin) {
+    boolean needsSpareKey = prepared.needsSpareKey();
+    // Leave out the repair commands when calculating how much to shorten the result's lists. The
+    // commands can't be shortened, and would leave no room for the lists.
+    Folding folding =
+        folding(
+            Folding.RESULT_LINES,
+            each -> NextSteps.after(plan, result, List.of(), needsSpareKey, each));
+    context.print(NextSteps.after(plan, result, repairs(), needsSpareKey, folding));
+    if (!damageTexts.inResult().isEmpty()) {
+      context.print(damageTexts.inResult().stripTrailing());
+    }
+    boolean usesBucket =
+        !(prepared.snapshot() instanceof SnapshotFile)
+            || context.environment().text("SNAPSHOT_BUCKET").isPresent();
+    if (plan.oldCluster() != OldCluster.RUNS && usesBucket) {
+      context.print(NextSteps.otherSnapshot(plan.comparison(), begin));
+    }
+  }
+
+  private Folding folding(int lines, Function<Folding, String> text) {
+    return arguments.listAll() ? Folding.NONE : Folding.toFit(context.layouts().out(), lines, text);
+  }
+
+  private List<String> repairs() {
+    Optional<Rotations> rotations = plan.impact().consequences().map(Consequences::rotations);
+    if (rotations.isEmpty() || stored.isEmpty()) {
+      return List.of();
+    }
+    boolean inNamespace = !context.namespace().isEmpty();
+    return new RepairTexts(
+            rotations.get(),
+            plan.target().addressForCommands(),
+            stored.get(),
+            inNamespace,
+            context.aws().typedOptions())
+        .steps();
+  }
+}

@@ -1,0 +1,287 @@
+package vaultsnapshot.cli.restore;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import vaultsnapshot.cli.cluster.LiveSnapshots;
+import vaultsnapshot.cli.options.ClusterLogin;
+import vaultsnapshot.cli.options.HostConfirmation;
+import vaultsnapshot.cli.selection.SealKeyChange;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.cli.terminal.ProgressLine;
+import vaultsnapshot.core.archive.SnapshotMeta;
+import vaultsnapshot.core.archive.VerifiedSnapshot;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.PermissionCheck;
+import vaultsnapshot.recovery.cluster.RequiredCapabilities;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.restore.ClusterComparison;
+import vaultsnapshot.recovery.restore.Decrypted;
+import vaultsnapshot.recovery.restore.IncomingSnapshot;
+import vaultsnapshot.recovery.restore.OldCluster;
+import vaultsnapshot.recovery.restore.PlainRestore;
+import vaultsnapshot.recovery.restore.Replacement;
+import vaultsnapshot.recovery.restore.RestoreDamage;
+import vaultsnapshot.recovery.restore.RestoreImpact;
+import vaultsnapshot.recovery.restore.RestoreMethod;
+import vaultsnapshot.recovery.restore.RestorePlan;
+import vaultsnapshot.recovery.restore.RestoreToken;
+import vaultsnapshot.recovery.restore.RewrittenRestore;
+import vaultsnapshot.recovery.restore.TargetCheck;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
+import vaultsnapshot.recovery.snapshot.UnknownContent;
+import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
+import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
+import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
+import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.recovery.snapshot.seal.SealServices;
+import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
+
+/**
+ * Compares a snapshot with the cluster and plans its restore, without changing the cluster. The
+ * plan reads from decrypted snapshots and temporary files, so it is valid until this object is
+ * closed.
+ */
+final class RestorePreparation implements AutoCloseable {
+  private final CommandContext context;
+  private final RestoreArguments arguments;
+  private final SnapshotUnsealer unsealer;
+  private final VaultSession cluster;
+  private final SelectedSnapshot snapshot;
+  private final VerifiedSnapshot verified;
+  private final ClusterComparison comparison;
+  private final OpenResources resources = new OpenResources();
+
+  private RestorePreparation(
+      CommandContext context,
+      RestoreArguments arguments,
+      SnapshotUnsealer unsealer,
+      VaultSession cluster,
+      SelectedSnapshot snapshot,
+      VerifiedSnapshot verified,
+      ClusterComparison comparison) {
+    this.context = context;
+    this.arguments = arguments;
+    this.unsealer = unsealer;
+    this.cluster = cluster;
+    this.snapshot = snapshot;
+    this.verified = verified;
+    this.comparison = comparison;
+  }
+
+  /** Logs in, verifies the snapshot, and refuses a restore that can't work. It asks nothing. */
+  static RestorePreparation begin(
+      CommandContext context,
+      RestoreArguments arguments,
+      SnapshotUnsealer unsealer,
+      VaultClient vault,
+      SelectedSnapshot snapshot)
+      throws IOException, InterruptedException {
+    ClientPause.requireNone(vault.data(ClusterLogin.token(context), ""));
+    VaultSession cluster = ClusterLogin.logIn(context, vault);
+    RestoreToken.require(cluster, arguments.newCluster());
+    TargetCluster target =
+        new PermissionCheck(cluster, RequiredCapabilities.RESTORE)
+            .run(() -> TargetCluster.read(cluster));
+    if (arguments.newCluster()) {
+      target.requireNew();
+    }
+    SnapshotOrigin origin = new SnapshotOrigin();
+    VerifiedSnapshot verified = snapshot.verify(context, origin);
+    SnapshotMeta meta = verified.meta();
+    ClusterComparison comparison =
+        new ClusterComparison(
+            target,
+            snapshot.clusterId(),
+            snapshot.reportedVersion(),
+            meta,
+            origin,
+            arguments.newCluster());
+    comparison.requirePossible();
+    return new RestorePreparation(
+        context, arguments, unsealer, cluster, snapshot, verified, comparison);
+  }
+
+  /** Asks for the keys and decisions that the plan needs, and makes the plan. */
+  PreparedRestore prepare() throws IOException, InterruptedException {
+    if (arguments.confirmed().isPresent() && context.terminal() && !arguments.dryRun()) {
+      // Reject a wrong --confirm host name before the key holders are asked for their unseal keys.
+      arguments.confirm(context, comparison);
+    }
+    OldCluster oldCluster = arguments.oldCluster();
+    RestoreMethod method = RestoreMethod.choose(comparison, oldCluster, unsealer.services()::opens);
+    // Report a missing permission before the key holders are asked for their keys.
+    TargetCheck.requirePermission(cluster, arguments.newCluster() && method == RestoreMethod.PLAIN);
+    if (method == RestoreMethod.PLAIN) {
+      return preparePlain(oldCluster);
+    }
+    // Fail early if the snapshot has content that the CLI doesn't recognize. Re-encrypting the
+    // snapshot would fail on it too, but only after prompting for the unseal keys of both the
+    // snapshot and the cluster.
+    UnknownContent.requireNone(UnknownContent.OF_SNAPSHOT, verified.unknownContent());
+    UnknownContent.requireNone(
+        UnknownContent.OF_CLUSTER,
+        comparison.target().seal().isFound()
+            ? List.of()
+            : List.of("seal settings that aren't stored where the CLI expects them"));
+    return prepareRewritten(oldCluster);
+  }
+
+  /**
+   * Plans to restore a snapshot without re-encrypting it, so that the cluster gets the snapshot's
+   * seal and keys. Like {@link #prepareRewritten}, it prompts for unseal keys before asking whether
+   * the source cluster still runs.
+   */
+  private PreparedRestore preparePlain(OldCluster known) throws IOException, InterruptedException {
+    checkSealKey(snapshot.location(), comparison.origin().seal());
+    OptionalDecryption decryption = new OptionalDecryption(context, asking());
+    resources.add(decryption::close);
+    Decrypted data = decryption.open(cluster, snapshot, comparison);
+    OldCluster oldCluster = askIfUnknown(known);
+    if (RestoreMethod.PLAIN.with(oldCluster) == RestoreMethod.REWRITTEN) {
+      decryption.close();
+      return prepareRewritten(oldCluster);
+    }
+    SealServices services = unsealer.services();
+    PlainRestore unchanged = plain(services, data.current().isPresent());
+    RestoreDamage damage = RestoreDamage.find(data, arguments.skipDamagedLeases());
+    damage.requireSafe(_ -> true);
+    Decrypted readable = damage.readable(data);
+    RestorePlan plan = plan(oldCluster, damage.applyTo(unchanged, readable), readable);
+    if (plan.replacement().report().leftOut().isEmpty() && damage.dropped().leases().isEmpty()) {
+      // The snapshot is sent unchanged, so free the temporary files: the backup or the server may
+      // need the disk space.
+      decryption.close();
+    }
+    return new PreparedRestore(cluster, snapshot, plan, damage, /* needsSpareKey= */ false);
+  }
+
+  private OptionalDecryption.Asking asking() {
+    if (arguments.decrypt() || arguments.skipDamagedLeases()) {
+      return OptionalDecryption.Asking.REQUIRED;
+    }
+    return context.terminal() && arguments.confirmed().isEmpty()
+        ? OptionalDecryption.Asking.OPTIONAL
+        : OptionalDecryption.Asking.NEVER;
+  }
+
+  private RestorePlan plan(OldCluster oldCluster, Replacement replacement, Decrypted data)
+      throws IOException, InterruptedException {
+    VaultSession session = cluster.until(Deadlines.transfer());
+    RestoreImpact impact =
+        RestoreImpact.of(
+            session.data(""),
+            comparison,
+            oldCluster,
+            replacement,
+            data,
+            snapshot.takenAt(),
+            context.clock().instant());
+    return RestorePlan.of(session, comparison, oldCluster, impact);
+  }
+
+  private PlainRestore plain(SealServices services, boolean sealHasWorked) {
+    Task<MountTableSize> mountTable =
+        () -> MountTableSize.read(snapshot.open(Deadlines.transfer()));
+    Task<InputStream> upload =
+        () ->
+            new ProgressLine(context)
+                .follow(snapshot.open(Deadlines.transfer()), "Restoring", snapshot.sizeBytes());
+    return new PlainRestore(
+        new IncomingSnapshot.Unchanged(comparison, mountTable, services, sealHasWorked),
+        upload,
+        snapshot.sizeBytes(),
+        new RewriteReport());
+  }
+
+  /**
+   * Plans to restore a snapshot after re-encrypting it for the target cluster's seal. It prompts
+   * for all unseal keys before asking whether the source cluster still runs and for the host name,
+   * because those answers are echoed on the screen.
+   */
+  private PreparedRestore prepareRewritten(OldCluster known)
+      throws IOException, InterruptedException {
+    if (comparison.requiresDecision(known) && !context.terminal()) {
+      throw HostConfirmation.refused(
+          "--copy or --move is missing. The snapshot comes from %s. If that source cluster is still running, add --copy, which leaves its leases and static roles alone. If it is gone, add --move to take them over"
+              .formatted(RestoreTexts.origin(snapshot, comparison)));
+    }
+    context.print(RestoreTexts.whyRewritten(comparison, known == OldCluster.RUNS));
+    TemporarySnapshot file = TemporarySnapshot.copy(context, snapshot);
+    resources.add(file::close);
+    OpenSnapshot source = unseal(file);
+    resources.add(source::close);
+    StagedFile current = StagedFile.createIn(context.temporaryFolder());
+    resources.add(current);
+    comparison.requireOtherCluster(source, known);
+    OpenSnapshot target = LiveSnapshots.openUnpacked(context, cluster, current, unsealer);
+    resources.add(target::close);
+    OldCluster oldCluster = askIfUnknown(known);
+    Decrypted whole = Decrypted.both(source, target);
+    // Ignore --skip-damaged-leases when restoring as a copy. A copy gets no leases anyway, and
+    // the source cluster still revokes their credentials.
+    RestoreDamage damage =
+        RestoreDamage.find(whole, arguments.skipDamagedLeases() && oldCluster != OldCluster.RUNS);
+    Decrypted data = damage.readable(whole);
+    RewrittenRestore rewritten =
+        RewrittenRestore.prepare(
+            KnownDamage.reveal(data.snapshot().orElseThrow()),
+            comparison.reported(ServerVersion.of(source)),
+            data.current().orElseThrow(),
+            oldCluster.purpose(),
+            comparison.target().plugins());
+    damage.requireSafe(rewritten.carriesRecord());
+    RestorePlan plan = plan(oldCluster, rewritten, data);
+    boolean needsSpareKey =
+        unsealer.hasUsedSpareKey() && comparison.target().seal().allowsSpareKey();
+    return new PreparedRestore(cluster, snapshot, plan, damage, needsSpareKey);
+  }
+
+  private OpenSnapshot unseal(TemporarySnapshot file) throws IOException, InterruptedException {
+    SealedSnapshot sealed = file.read();
+    checkSealKey(file.location(), sealed.seal());
+    return unsealer.unseal(sealed, KeyRequest.Owner.SNAPSHOT);
+  }
+
+  private void checkSealKey(String location, Seal seal) throws IOException, InterruptedException {
+    if (comparison.target().seal().hasKeyOf(seal)) {
+      return;
+    }
+    if (arguments.dryRun()) {
+      SealKeyChange.warn(context, location, seal);
+    } else {
+      SealKeyChange.confirm(context, location, seal);
+    }
+  }
+
+  /**
+   * Asks whether the snapshot's source cluster is still running, if that matters, neither {@code
+   * --copy} nor {@code --move} was given, and there is a terminal.
+   */
+  private OldCluster askIfUnknown(OldCluster known) throws IOException, InterruptedException {
+    String question = RestoreTexts.question(snapshot, comparison);
+    while (comparison.needsDecision(known) && context.terminal()) {
+      String answer = context.ask(question, "yes or no");
+      if (answer.matches("(?i)y|yes|n|no")) {
+        return answer.matches("(?i)y|yes") ? OldCluster.RUNS : OldCluster.IS_GONE;
+      }
+    }
+    return known;
+  }
+
+  @Override
+  public void close() throws IOException {
+    resources.close();
+  }
+}
