@@ -75,6 +75,15 @@ final class LoginMethodsIT {
   }
 
   @Test
+  void blankCredentialsAreNamedAfterTheAwsLoginFails() {
+    deployment.putSecret(cluster.secret(Map.of("role_id", "", "secret_id", " ")).toString());
+
+    assertThat(function.failure(Events.labelled("blank")))
+        .contains("has no value for role_id, secret_id")
+        .doesNotContain("bound_iam_principal_arn");
+  }
+
+  @Test
   void batchTokenIsNotRevoked() {
     cluster.setup().enableAuth("approle", "batch");
     deployment.putSecret(

@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -51,6 +52,7 @@ final class ClusterSecretReader {
   private final UnaryOperator<String> naming;
   private final Problems problems;
   private final Set<String> usedKeys = new TreeSet<>();
+  private final Set<String> blankKeys = new HashSet<>();
 
   private ClusterSecretReader(UnaryOperator<String> naming, Problems problems) {
     this.naming = naming;
@@ -88,9 +90,11 @@ final class ClusterSecretReader {
                   .map(item -> item.isJsonPrimitive() ? item.getAsString() : item.toString())
                   .collect(Collectors.joining(",")));
     }
-    if (FORMER_KEYS.contains(member.getKey())
-        || value.isJsonNull()
-        || (value.isJsonPrimitive() && value.getAsString().isBlank())) {
+    if (FORMER_KEYS.contains(member.getKey())) {
+      return;
+    }
+    if (value.isJsonNull() || (value.isJsonPrimitive() && value.getAsString().isBlank())) {
+      blankKeys.add(key);
       return;
     }
     if (SecretKeyNames.isKnown(member.getKey()) && json.has(key) && !json.get(key).equals(value)) {
@@ -131,7 +135,7 @@ final class ClusterSecretReader {
               .formatted(method, String.join(", ", usedKeys)));
     }
     return SecretKeyNames.similarTo(extraKey)
-        .filter(known -> !has(known))
+        .filter(known -> usedKeys.contains(known) && !has(known))
         .findFirst()
         .map(known ->
             "looks like a misspelling of "
@@ -215,6 +219,10 @@ final class ClusterSecretReader {
       return "userpass";
     } else if (has("jwt")) {
       return "jwt";
+    } else if (has("secret_id")) {
+      return "approle";
+    } else if (has("password")) {
+      return "userpass";
     } else if (has("client_cert")) {
       return "cert";
     }
@@ -239,7 +247,8 @@ final class ClusterSecretReader {
               mount,
               text("role"),
               text("server_id", HEADER_TEXT, "a string without spaces"),
-              text("sts_region", "[a-z]{2,4}(-[a-z]+)+-[0-9]{1,2}", "a Region such as eu-west-1"));
+              text("sts_region", "[a-z]{2,4}(-[a-z]+)+-[0-9]{1,2}", "a Region such as eu-west-1"),
+              blankCredentials());
       case "jwt" -> new Login.Jwt(mount, text("role"), new Secret(required("jwt", method)));
       default -> {
         problems.add(naming.apply("method"), "must be " + METHODS);
@@ -247,6 +256,16 @@ final class ClusterSecretReader {
         yield new Login.Token(new Secret(""));
       }
     };
+  }
+
+  /** Returns the credentials that are blank, unless another key shows that aws is intended. */
+  private List<String> blankCredentials() {
+    if (Stream.of("method", "role", "server_id", "sts_region").anyMatch(this::has)) {
+      return List.of();
+    }
+    return Stream.of("token", "role_id", "secret_id", "username", "password", "jwt", "client_cert")
+        .filter(key -> blankKeys.contains(letters(key)))
+        .toList();
   }
 
   /**

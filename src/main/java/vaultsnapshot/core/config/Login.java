@@ -1,5 +1,6 @@
 package vaultsnapshot.core.config;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -38,10 +39,24 @@ public sealed interface Login {
    * @param serverId the value of the header X-Vault-AWS-IAM-Server-ID, if Vault requires it
    * @param stsRegion the Region of the STS endpoint; empty for the global endpoint, whose requests
    *     are signed for us-east-1
+   * @param blankCredentials the secret's blank keys that would have selected another auth method if
+   *     they had a value
    */
   record Aws(
-      String mount, Optional<String> role, Optional<String> serverId, Optional<String> stsRegion)
-      implements Login {}
+      String mount,
+      Optional<String> role,
+      Optional<String> serverId,
+      Optional<String> stsRegion,
+      List<String> blankCredentials)
+      implements Login {
+    public Aws(
+        String mount,
+        Optional<String> role,
+        Optional<String> serverId,
+        Optional<String> stsRegion) {
+      this(mount, role, serverId, stsRegion, List.of());
+    }
+  }
 
   /** A login with a JSON web token. */
   record Jwt(String mount, Optional<String> role, Secret jwt) implements Login {}

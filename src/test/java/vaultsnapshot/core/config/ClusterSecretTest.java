@@ -50,6 +50,12 @@ final class ClusterSecretTest {
         .isEqualTo(new Login.Aws("aws", Optional.empty(), Optional.empty(), Optional.empty()));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"'method':'aws'", "'role':'r'", "'sts_region':'eu-west-1'"})
+  void blankKeysAreNotBlamedIfAwsIsIntended(String setting) {
+    assertThat(login("{'role_id':''," + setting + "}")).isEqualTo(login("{" + setting + "}"));
+  }
+
   @Test
   void connectionSettingsAreRead() {
     ClusterSecret secret =
@@ -124,9 +130,9 @@ final class ClusterSecretTest {
       value = {
         "canary | The Secrets Manager secret isn't a JSON object",
         "{'role_id':'canary','token':{}} | token must be a string",
-        "{'token':'','secret_id':'canary'} | secret_id isn't used by the aws auth method",
+        "{'token':'','secret_id':'canary'} | role_id is missing",
         "{'token':'t','role':'canary'} | role isn't used by the token auth method",
-        "{'token':'t','passwort':'canary'} | passwort looks like a misspelling of password",
+        "{'username':'u','passwort':'canary'} | passwort looks like a misspelling of password",
         "{'token':'t','ca_cret':'canary'} | ca_cret looks like a misspelling of ca_cert",
         "{'role_id':'r','secret_id_accessor':'canary'} | secret_id is missing, and",
         "{'role_id':'r','canary':'x'} | secret_id is missing, and",
@@ -185,6 +191,7 @@ final class ClusterSecretTest {
         "{'role_id':'r','secret_id':'1','secret_id_accessor':'a','secret_id_ttl':0}",
         "{'role_id':'r','secret_id':'1','secret_id2':'a'}",
         "{'token':'t','rotated_at':1,'rotatedAt':2,'metadata':{'by':['job']}}",
+        "{'role_id':'r','secret_id':'1','note':'a'}",
         "{'method':'aws','rotated_at':1}",
         "{'role':'r','sts_region':'eusc-de-east-1'}",
         "{'role':'r','sts_region':'eu-west-1','rotated_at':1}"

@@ -69,6 +69,10 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   }
 
   private static String advice(Login login, Attempt attempt, VaultResponse response) {
+    if (login instanceof Login.Aws aws && !aws.blankCredentials().isEmpty()) {
+      return "The Secrets Manager secret has no value for %s, so the function tried the aws auth method. Store the credentials, or set 'method' to aws if you use that method"
+          .formatted(String.join(", ", aws.blankCredentials()));
+    }
     String check =
         attempt.check()
             + ". If the auth method is mounted at a custom path, set 'mount' to that path in the Secrets Manager secret";
