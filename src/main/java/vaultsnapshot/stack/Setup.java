@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +25,9 @@ import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.core.vault.login.RevocationResult;
 import vaultsnapshot.stack.SetupPlan.Part;
@@ -70,6 +74,7 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
     SnapshotRole role = new SnapshotRole(admin, request.role());
     Set<Part> missing = role.findMissing();
     boolean hasHeaders = false;
+    Optional<URI> unverifiedServer = Optional.empty();
     if (secret.isEmpty()) {
       missing.add(Part.SECRET);
       LoginSecret.cas(vault);
@@ -93,6 +98,7 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
       }
       wanted.put(SamConfig.SECRET, secret.get());
       hasHeaders = !stored.get().headers().isEmpty();
+      unverifiedServer = findUnverifiedServer(stored.get());
     }
     role.requirePermissions(missing);
     wanted.entrySet().removeIf(value -> value.getValue().equals(present.get(value.getKey())));
@@ -109,7 +115,8 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
             keepsAddresses ? List.of() : findNodes(),
             config.isUsed() ? Map.of() : findShared(config, addresses),
             wanted.containsKey("SubnetIds") || !present.getOrDefault("SubnetIds", "").isEmpty(),
-            hasHeaders);
+            hasHeaders,
+            unverifiedServer);
     // Detect problems with samconfig.toml before anything is created.
     Path file = request.file().toRealPath();
     if (!edit(plan, secret.orElse("arn")).text().equals(config.text())
@@ -118,6 +125,36 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
           file + " can't be updated. Check the permissions of the file and its directory.");
     }
     return plan;
+  }
+
+  /**
+   * Connects to the active node with the secret's CAs, and returns its address if they reject it.
+   */
+  private Optional<URI> findUnverifiedServer(ClusterSecret secret) throws InterruptedException {
+    if (secret.caCertificates().equals(vault.caCertificates())) {
+      return Optional.empty();
+    }
+    // All other settings stay the user's, which work, so that only the CAs can cause a failure.
+    VaultSettings settings =
+        new VaultSettings(
+            vault.addresses(),
+            vault.proxy(),
+            secret.caCertificates(),
+            vault.tlsServerName(),
+            vault.allowedHosts(),
+            vault.clientCertificate(),
+            vault.headers(),
+            vault.timeouts());
+    URI address = admin.node().address();
+    try (VaultClient client =
+        new VaultClient(settings, Instant.now().plus(vault.timeouts().stall()))) {
+      client.system().sealStatus(address);
+      return Optional.empty();
+    } catch (VaultException failure) {
+      return Optional.of(address)
+          .filter(_ ->
+              Failures.chain(failure).stream().anyMatch(CertificateException.class::isInstance));
+    }
   }
 
   private String functionAddresses() throws InvalidInputException {

@@ -24,6 +24,8 @@ import java.util.stream.Stream;
  * @param hasSubnets whether the function will run in VPC subnets
  * @param hasHeaders whether the secret has HTTP headers for a gateway in front of Vault, or will be
  *     created with the user's headers
+ * @param unverifiedServer the Vault address whose certificate the existing secret's CAs don't
+ *     verify
  */
 public record SetupPlan(
     SetupRequest request,
@@ -36,7 +38,8 @@ public record SetupPlan(
     List<URI> nodes,
     Map<URI, String> shared,
     boolean hasSubnets,
-    boolean hasHeaders) {
+    boolean hasHeaders,
+    Optional<URI> unverifiedServer) {
   /**
    * The resources that the backup function needs to authenticate to Vault: an ACL policy, the
    * AppRole auth method, a role, and the Secrets Manager secret with the role's credentials.
@@ -88,7 +91,8 @@ public record SetupPlan(
         List.of(),
         shared,
         hasSubnets,
-        hasHeaders);
+        hasHeaders,
+        unverifiedServer);
   }
 
   /**
@@ -106,7 +110,8 @@ public record SetupPlan(
         nodes,
         shared,
         hasSubnets,
-        true);
+        true,
+        unverifiedServer);
   }
 
   public static String join(List<URI> addresses) {

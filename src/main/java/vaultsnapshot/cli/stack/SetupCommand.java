@@ -111,7 +111,10 @@ public final class SetupCommand implements Callable<Integer> {
       plan = askAboutHeaders(plan, settings.headers());
       warn(plan, settings);
       if (plan.changesNothing()) {
-        context.print("Setup found nothing to create or update. Nothing was changed.");
+        context.print(
+            plan.unverifiedServer().isPresent()
+                ? "Nothing was changed, because setup never replaces a secret."
+                : "Setup found nothing to create or update. Nothing was changed.");
       } else if (dryRun) {
         context.print(CommandContext.DRY_RUN);
         return ExitCode.SUCCESS;
@@ -287,6 +290,11 @@ public final class SetupCommand implements Callable<Integer> {
             context.note(
                 "Warning: %s is also the address of [%s], another environment in your SAM configuration, so two stacks would back up the same cluster. Check VAULT_ADDR and --cluster-name."
                     .formatted(other.getKey(), other.getValue())));
+    plan.unverifiedServer()
+        .ifPresent(address ->
+            context.note(
+                "Warning: The Secrets Manager secret has no ca_cert that verifies the certificate of %s. Backups fail if the function gets the same certificate. Follow \"Update the CA certificate\" in docs/setup/login.md."
+                    .formatted(address)));
     if (vault.clientCertificate().isPresent() && plan.missing().contains(Part.SECRET)) {
       context.note(
           "Warning: Your client certificate isn't copied to the Secrets Manager secret. If Vault requires one, add client_cert and client_key to the secret.");

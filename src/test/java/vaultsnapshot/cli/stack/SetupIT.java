@@ -32,11 +32,13 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.docs.Page;
+import vaultsnapshot.docs.Shell;
 import vaultsnapshot.support.SampleSamConfig;
 import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.InstallGuide;
 import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Terminal;
 
@@ -128,6 +130,33 @@ final class SetupIT {
 
     assertThat(cli.out()).contains("Setup found nothing to create or update. Nothing was changed.");
     assertThat(state()).isEqualTo(state);
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void outdatedCaIsReportedUntilTheDocumentedUpdate() throws Exception {
+    assertThat(setUp(YES)).as(cli.err()).isZero();
+    String oldCa = new LocalCa().pem();
+    JsonObject secret = storedSecret(stack);
+    secret.addProperty("ca_cert", oldCa);
+    secrets.putSecretValue(request -> request.secretId(stack).secretString(secret.toString()));
+    String state = state();
+
+    assertThat(setUp(List.of())).as(cli.err()).isZero();
+    assertThat(cli.err()).contains("no ca_cert that verifies", "Update the CA certificate");
+    assertThat(cli.out()).doesNotContain("nothing to create or update");
+    assertThat(state()).isEqualTo(state);
+
+    Files.writeString(folder.resolve("vault-ca.pem"), oldCa + cluster.ca().pem());
+    String update =
+        Page.read("docs/setup/login.md").section("Update the CA certificate").commands();
+    Shell.BASH.type(
+        Shell.awsCli(LocalAws.shared()) + "STACK=" + stack + "\n" + update,
+        folder,
+        LocalAws.shared().environment());
+    cli = new TestCommandLine(variables);
+    assertThat(setUp(List.of())).as(cli.err()).isZero();
+    assertThat(cli.err()).doesNotContain("ca_cert");
   }
 
   @Test
