@@ -219,7 +219,7 @@ record RetentionCheck(
         && DueSnapshots.days(catalog, folder, limit).orElse(days).equals(days)) {
       problems.add(
           stay.name().key(),
-          "This snapshot should have expired, but it lacks the tag 'retention', which S3's lifecycle rules need to delete it. The next backup should add the tag. If this warning repeats tomorrow, check the snapshot function's log.");
+          "This snapshot should have expired, but it lacks the tag 'retention', which S3's lifecycle rules need to delete it. The next backup should add the tag. If this warning repeats tomorrow, check the snapshot function's log. The function can't tag a snapshot while its receipt has retention=kept (see \"Stop keeping a snapshot\" in docs/operate/retention.md).");
     }
     return end.isAfter(nextAudit()) ? "kept" : stay.expiryTag();
   }

@@ -32,6 +32,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.support.fakes.LoopbackServer;
 
 final class SnapshotCatalogTest {
   private static final String KEY = "prod/20261122T020000Z.snap";
@@ -209,6 +210,28 @@ final class SnapshotCatalogTest {
   @Test
   void missingReceiptIsEmpty() throws Exception {
     assertThat(catalog.bucket().text(NAME.receiptKey())).isEmpty();
+  }
+
+  @Test
+  void missingReceiptIsEmptyBehindAGatewayWithItsOwn404Page() throws Exception {
+    bucket.answering(FakeBucket.GET, LoopbackServer.text(404, "404 page not found"));
+
+    assertThat(catalog.findReceipt(NAME)).isEmpty();
+  }
+
+  @Test
+  void gateways404DoesNotHideAReceiptThatExists() {
+    bucket.put(RECEIPT, CONTENT, Map.of());
+    bucket.answering(FakeBucket.GET, LoopbackServer.text(404, "404 page not found"));
+
+    assertThatThrownBy(() -> catalog.findReceipt(NAME)).hasMessageContaining("404");
+  }
+
+  @Test
+  void gateways404ForTagsIsAnError() {
+    bucket.answering("GET .*tagging.*", LoopbackServer.text(404, "404 page not found"));
+
+    assertThatThrownBy(() -> catalog.retention(NAME)).hasMessageContaining("404");
   }
 
   @Test

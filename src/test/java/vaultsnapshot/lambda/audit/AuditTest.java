@@ -331,7 +331,7 @@ final class AuditTest {
         .singleElement()
         .satisfies(problem -> {
           assertThat(problem.subject()).isEqualTo(snapshot(HOURLY));
-          assertThat(problem.message()).contains("lacks the tag 'retention'");
+          assertThat(problem.message()).contains("lacks the tag 'retention'", "its receipt");
         });
   }
 
