@@ -13,14 +13,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
@@ -43,8 +45,7 @@ import vaultsnapshot.support.servers.Product;
  * Each check of the target, on each way to restore. The two Vaults have the same transit seal, so a
  * restore between them is plain, unless the user may use the seal's key too.
  *
- * <p>The restores replace the clusters' data, so the set-up runs all commands, and the tests check
- * their results.
+ * <p>Only {@link AfterAnUpgrade}, which JUnit runs last, replaces the data of a shared cluster.
  */
 @Tag("vault")
 final class TargetChecksIT {
@@ -68,17 +69,6 @@ final class TargetChecksIT {
   private static String ofOldVault;
   private static String ofNewVault;
 
-  private static List<DynamicTest> checks;
-  private static Result upgrade;
-  private static Optional<Integer> statusOfCorrectedPolicy;
-  private static Rollback rollback;
-  private static String nonVoter;
-  private static Result moveToOpenBao;
-
-  /** The results of commands for the old Vault, with data that the new one has written. */
-  private record Rollback(
-      Result recover, Result restore, Result backup, Result planForBackup, Result openOfBackup) {}
-
   private enum Way {
     PLAIN,
     REWRITTEN,
@@ -92,17 +82,7 @@ final class TargetChecksIT {
     openBao = LocalCluster.start(Product.OPENBAO, 2);
     openBao.admin().post("sys/mounts/transit", Json.of("type", "transit"));
     openBao.admin().post("transit/keys/seal");
-    newVault =
-        LocalCluster.start(
-            Product.VAULT,
-            1,
-            node -> {
-              useTransitSeal(node);
-              node.getAsJsonObject("storage")
-                  .getAsJsonObject("raft")
-                  .addProperty("max_entry_size", "4000000");
-            },
-            "seal");
+    newVault = startNewVault();
     openBao.admin().post("transit/keys/seal/rotate");
     oldVault = LocalCluster.startOldVault(TargetChecksIT::useTransitSeal, "seal");
     for (String engine : List.of("one", "two", "three")) {
@@ -119,12 +99,19 @@ final class TargetChecksIT {
     oldVault.admin().delete("sys/auth/userpass");
     oldVault.admin().delete("sys/mounts/two");
     addLargeMount(oldVault, "three");
+  }
 
-    checks = runChecks();
-    upgrade();
-    rollback = rollBack();
-    // This deletes the transit key, which both Vaults need.
-    moveToOpenBao = moveToOpenBao();
+  private static LocalCluster startNewVault() {
+    return LocalCluster.start(
+        Product.VAULT,
+        1,
+        node -> {
+          useTransitSeal(node);
+          node.getAsJsonObject("storage")
+              .getAsJsonObject("raft")
+              .addProperty("max_entry_size", "4000000");
+        },
+        "seal");
   }
 
   @AfterAll
@@ -132,22 +119,17 @@ final class TargetChecksIT {
     Stream.of(oldVault, newVault, openBao).filter(Objects::nonNull).forEach(LocalCluster::close);
   }
 
+  /** The compiler demands that each check has a case for each way. */
   @TestFactory
   List<DynamicTest> eachCheckAppliesToEachWayOrSaysWhyNot() {
-    return checks;
-  }
-
-  /** The compiler demands that each check has a case for each way. */
-  private static List<DynamicTest> runChecks() {
-    Result newerData = plain(oldVault, ofNewVault);
     List<Map.Entry<String, Function<Way, Case>>> all =
         List.of(
             Map.entry("permission", TargetChecksIT::permission),
-            Map.entry("version", way -> version(way, newerData)),
-            Map.entry("mount table", way -> mountTable(way, newerData)),
+            Map.entry("version", TargetChecksIT::version),
+            Map.entry("mount table", TargetChecksIT::mountTable),
             Map.entry("non-voters", TargetChecksIT::nonVoters),
             Map.entry("seal", TargetChecksIT::seal),
-            Map.entry("key version", way -> keyVersion(way, newerData)));
+            Map.entry("key version", TargetChecksIT::keyVersion));
     List<DynamicTest> tests = new ArrayList<>();
     for (Map.Entry<String, Function<Way, Case>> check : all) {
       for (Way way : Way.values()) {
@@ -168,72 +150,66 @@ final class TargetChecksIT {
 
   private record CannotFail(String reason) implements Case {}
 
-  private static Case refused(Result result, String reason) {
-    return new Applies(() -> assertRefused(result, reason));
+  private static Case refused(Supplier<Result> command, String reason) {
+    return new Applies(() -> assertRefused(command.get(), reason));
   }
 
-  private static Case warned(Result result, String... texts) {
-    return new Applies(() -> assertThat(succeed(result).out()).contains(texts));
+  private static Case warned(Supplier<Result> command, String... texts) {
+    return new Applies(() -> assertThat(succeed(command.get()).out()).contains(texts));
   }
 
   private static Case permission(Way way) {
     return switch (way) {
       case PLAIN, REWRITTEN, PAUSE ->
           refused(
-              dryRunOnOldVault(way, Map.of("VAULT_TOKEN", tokenThatCantRestore())),
+              () -> dryRunOnOldVault(way, Map.of("VAULT_TOKEN", tokenThatCantRestore())),
               "sys/storage/raft/snapshot");
       case OPEN -> new CannotFail("The command has the root token of its own server.");
     };
   }
 
-  private static Case version(Way way, Result newerData) {
+  private static Case version(Way way) {
     return switch (way) {
       case PLAIN ->
           new Applies(() ->
-              assertThat(succeed(newerData).out())
+              assertThat(succeed(newerData()).out())
                   .containsPattern("data written by Vault 2.*runs the older Vault 1.19.0"));
       case REWRITTEN ->
           refused(
-              rewritten(oldVault, ofNewVault),
+              () -> rewritten(oldVault, ofNewVault),
               "runs Vault 1.19.0, which is older. Upgrade the cluster");
       case PAUSE ->
           new TestedElsewhere("It needs one cluster with both versions: pauseRefusesNewerData.");
       case OPEN ->
-          refused(open(InstalledTools.oldVault(), newVault, ofNewVault), "Install Vault 2.");
+          refused(() -> open(InstalledTools.oldVault(), newVault, ofNewVault), "Install Vault 2.");
     };
   }
 
-  private static Case mountTable(Way way, Result newerData) {
+  private static Case mountTable(Way way) {
     return switch (way) {
-      case PLAIN -> warned(newerData, "limits a storage entry to 1,048,576", "max_entry_size");
-      case REWRITTEN -> {
-        Result defaultLimit = rewritten(oldVault, ofOpenBao);
-        Result higherLimit = rewritten(newVault, ofOpenBao);
-        yield new Applies(() -> {
-          assertRefused(defaultLimit, "Set max_entry_size");
-          assertThat(succeed(higherLimit).out()).doesNotContain("max_entry_size");
-        });
-      }
-      case PAUSE -> refused(pause(Map.of(), "two/", "--whole"), "Set max_entry_size");
-      case OPEN -> {
-        Result opened = open(Product.VAULT.program(), openBao, ofOpenBao);
-        yield new Applies(() -> succeed(opened));
-      }
+      case PLAIN ->
+          warned(
+              TargetChecksIT::newerData, "limits a storage entry to 1,048,576", "max_entry_size");
+      case REWRITTEN ->
+          new Applies(() -> {
+            assertRefused(rewritten(oldVault, ofOpenBao), "Set max_entry_size");
+            assertThat(succeed(rewritten(newVault, ofOpenBao)).out())
+                .doesNotContain("max_entry_size");
+          });
+      case PAUSE -> refused(() -> pause(Map.of(), "two/", "--whole"), "Set max_entry_size");
+      case OPEN -> new Applies(() -> succeed(open(Product.VAULT.program(), openBao, ofOpenBao)));
     };
   }
 
   private static Case nonVoters(Way way) {
     return switch (way) {
-      case PLAIN -> {
-        Result sameVoters = plain(openBao, ofOpenBao);
-        nonVoter = openBao.standbys().getFirst().id();
-        openBao.admin().post("sys/storage/raft/demote", Json.of("server_id", nonVoter));
-        Result otherVoters = plain(openBao, ofOpenBao);
-        yield new Applies(() -> {
-          assertThat(succeed(sameVoters).out()).doesNotContain("non-voters");
-          assertThat(succeed(otherVoters).out()).contains("gain or lose voter status: " + nonVoter);
-        });
-      }
+      case PLAIN ->
+          new Applies(() -> {
+            assertThat(succeed(plain(openBao, ofOpenBao)).out()).doesNotContain("non-voters");
+            String nonVoter = demoteStandby(openBao);
+            assertThat(succeed(plain(openBao, ofOpenBao)).out())
+                .contains("gain or lose voter status: " + nonVoter);
+          });
       case REWRITTEN -> new TestedElsewhere("The target keeps its list: moveKeepsTheNonVoters.");
       case PAUSE -> new CannotFail("The list comes from a fresh snapshot.");
       case OPEN -> new CannotFail("The server has one node.");
@@ -242,96 +218,127 @@ final class TargetChecksIT {
 
   private static Case seal(Way way) {
     return switch (way) {
-      case PLAIN, REWRITTEN, PAUSE -> {
-        Result allowed = dryRunOnOldVault(way, Map.of());
-        // Only the cluster's own token stops working.
-        new BaoSetup(openBao.admin()).policy("seal", sealPolicy("deny"));
-        Result denied = dryRunOnOldVault(way, Map.of());
-        new BaoSetup(openBao.admin()).policy("seal", sealPolicy("update"));
-        yield new Applies(() -> {
-          succeed(allowed);
-          assertRefused(denied, "can use its KMS key");
-        });
-      }
+      case PLAIN, REWRITTEN, PAUSE ->
+          new Applies(() -> {
+            succeed(dryRunOnOldVault(way, Map.of()));
+            // Only the cluster's own token stops working.
+            new BaoSetup(openBao.admin()).policy("seal", sealPolicy("deny"));
+            try {
+              assertRefused(dryRunOnOldVault(way, Map.of()), "can use its KMS key");
+            } finally {
+              new BaoSetup(openBao.admin()).policy("seal", sealPolicy("update"));
+            }
+          });
       case OPEN -> new CannotFail("The server has an unseal key.");
     };
   }
 
-  private static Case keyVersion(Way way, Result newerData) {
+  private static Case keyVersion(Way way) {
     return switch (way) {
-      case PLAIN -> warned(newerData, "needs an old version of the seal's key (transit/v1)");
+      case PLAIN ->
+          warned(TargetChecksIT::newerData, "needs an old version of the seal's key (transit/v1)");
       case REWRITTEN, PAUSE, OPEN -> new CannotFail("The target's seal encrypts the root key.");
     };
   }
 
   @Test
   void policyThatTheNewerVersionRefusesIsNoSuccess() {
-    assertThat(upgrade.exitCode()).as(upgrade.out() + upgrade.err()).isEqualTo(ExitCode.FAILED);
-    assertThat(upgrade.out())
-        .contains("clients can't use all of it", "Broken    sys/policies/acl/twice: ")
-        .doesNotContain("acl/default", "Not all policies");
-    assertThat(statusOfCorrectedPolicy).as("the advice works").hasValue(200);
-  }
+    try (LocalCluster target = startNewVault()) {
+      Result upgrade = cli(target, transit()).run(move(ofOldVault));
 
-  @Test
-  void pauseRefusesNewerData() {
-    assertRefused(rollback.recover(), "The snapshot comes from Vault 2.");
-  }
-
-  @Test
-  void newerDataIsNamedBeforeAndAfterARollback() {
-    assertThat(succeed(rollback.restore()).out())
-        .containsSubsequence("runs the older Vault 1.19.0", "Restored.", "runs the older Vault");
-  }
-
-  /** The data names the newer version from now on, but a backup knows which one took it. */
-  @Test
-  void backupAfterARollbackCountsAsDataOfTheOlderVersion() {
-    succeed(rollback.backup());
-    assertThat(succeed(rollback.planForBackup()).out()).doesNotContain("the older");
-    succeed(rollback.openOfBackup());
+      assertThat(upgrade.exitCode()).as(upgrade.out() + upgrade.err()).isEqualTo(ExitCode.FAILED);
+      assertThat(upgrade.out())
+          .contains("clients can't use all of it", "Broken    sys/policies/acl/twice: ")
+          .doesNotContain("acl/default", "Not all policies");
+      new BaoSetup(target.admin()).policy("twice", "path \"kv/*\" { capabilities = [\"read\"] }");
+      assertThat(target.admin().statusOf("sys/policies/acl/twice"))
+          .as("the advice works")
+          .hasValue(200);
+    }
   }
 
   @Test
   void moveKeepsTheNonVoters() throws IOException {
-    succeed(moveToOpenBao);
-    try (InputStream after = Files.newInputStream(Path.of(snapshot(openBao, "moved")))) {
-      assertThat(SnapshotOrigin.readBeginning(after).nonVoters()).containsExactly(nonVoter);
+    try (LocalCluster target = LocalCluster.start(Product.OPENBAO, 2)) {
+      String nonVoter = demoteStandby(target);
+      List<String> keys = new ArrayList<>(OpenableSnapshots.shares().subList(0, 3));
+      keys.addAll(unsealKeys(target));
+
+      succeed(
+          cli(target, Map.of())
+              .answer(keys, move(OpenableSnapshots.file("snapshot.snap").toString())));
+
+      try (InputStream after = Files.newInputStream(Path.of(snapshot(target, "moved")))) {
+        assertThat(SnapshotOrigin.readBeginning(after).nonVoters()).containsExactly(nonVoter);
+      }
     }
   }
 
-  /**
-   * Moves the old Vault's data into the new one, and corrects the policy as the command advises.
-   */
-  private static void upgrade() {
-    upgrade = cli(newVault, transit()).run(move(ofOldVault));
-    new BaoSetup(newVault.admin()).policy("twice", "path \"kv/*\" { capabilities = [\"read\"] }");
-    statusOfCorrectedPolicy = newVault.admin().statusOf("sys/policies/acl/twice");
+  /** An old Vault gets data that a new one has written with the same keyring. */
+  @Nested
+  final class AfterAnUpgrade {
+    @AutoClose private static LocalCluster target;
+    private static String upgraded;
+
+    @BeforeAll
+    static void upgrade() {
+      target = LocalCluster.startOldVault(TargetChecksIT::useTransitSeal, "seal");
+      succeed(cli(newVault, transit()).run(move(snapshot(target, "before-upgrade"))));
+      newVault.admin().post("sys/auth/later", Json.of("type", "userpass"));
+      upgraded = snapshot(newVault, "upgraded");
+    }
+
+    @Test
+    void pauseRefusesNewerData() {
+      assertRefused(
+          cli(target, transit()).run("recover", "auth/later/", "--snapshot", upgraded, "--dry-run"),
+          "The snapshot comes from Vault 2.");
+    }
+
+    @Nested
+    final class AndARollback {
+      private static Result rollback;
+
+      @BeforeAll
+      static void rollBack() {
+        rollback = succeed(cli(target, Map.of()).run(move(upgraded)));
+      }
+
+      @Test
+      void newerDataIsNamedBeforeAndAfterARollback() {
+        assertThat(rollback.out())
+            .containsSubsequence(
+                "runs the older Vault 1.19.0", "Restored.", "runs the older Vault");
+      }
+
+      /** The data names the newer version from now on, but a backup knows which one took it. */
+      @Test
+      void backupAfterARollbackCountsAsDataOfTheOlderVersion() {
+        LocalAws.shared().createBucket("rolled-back");
+        CommandRunner cli =
+            cli(target, Map.of("SNAPSHOT_BUCKET", "rolled-back", "CLUSTER_NAME", "prod"));
+        Map<String, String> withTransit = new HashMap<>(cli.variables());
+        withTransit.putAll(transit());
+
+        succeed(cli.run("snapshot"));
+
+        assertThat(succeed(cli.run("restore", "newest", "--dry-run")).out())
+            .doesNotContain("the older");
+        succeed(
+            CommandLineProcess.withServer(InstalledTools.oldVault(), folder, withTransit)
+                .run("open", "newest", "--", "true"));
+      }
+    }
   }
 
-  /** After the move, both clusters have the same keyring, as before and after an upgrade. */
-  private static Rollback rollBack() {
-    newVault.admin().post("sys/auth/later", Json.of("type", "userpass"));
-    String upgraded = snapshot(newVault, "upgraded");
-    LocalAws.shared().createBucket("rolled-back");
-    CommandRunner cli =
-        cli(oldVault, Map.of("SNAPSHOT_BUCKET", "rolled-back", "CLUSTER_NAME", "prod"));
-    Map<String, String> withTransit = new HashMap<>(cli.variables());
-    withTransit.putAll(transit());
-    return new Rollback(
-        cli(oldVault, transit()).run("recover", "auth/later/", "--snapshot", upgraded, "--dry-run"),
-        cli(oldVault, Map.of()).run(move(upgraded)),
-        cli.run("snapshot"),
-        cli.run("restore", "newest", "--dry-run"),
-        CommandLineProcess.withServer(InstalledTools.oldVault(), folder, withTransit)
-            .run("open", "newest", "--", "true"));
+  private static String demoteStandby(LocalCluster cluster) {
+    String id = cluster.standbys().getFirst().id();
+    cluster.admin().post("sys/storage/raft/demote", Json.of("server_id", id));
+    return id;
   }
 
-  private static Result moveToOpenBao() {
-    List<String> keys = new ArrayList<>(OpenableSnapshots.shares().subList(0, 3));
-    keys.addAll(unsealKeys(openBao));
-    return cli(openBao, Map.of())
-        .answer(keys, move(OpenableSnapshots.file("snapshot.snap").toString()));
+  private static Result newerData() {
+    return plain(oldVault, ofNewVault);
   }
 
   private static Result dryRunOnOldVault(Way way, Map<String, String> variables) {
