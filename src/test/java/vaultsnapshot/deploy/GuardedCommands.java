@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Properties;
 import mockwebserver3.MockResponse;
 import mockwebserver3.RecordedRequest;
+import okio.Buffer;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.Commands;
@@ -19,6 +20,8 @@ import vaultsnapshot.cli.terminal.ClusterChoice;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.support.fakes.CloudWatchAnswer;
+import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.iam.GuardedAws;
 import vaultsnapshot.support.iam.Policies;
 import vaultsnapshot.support.servers.LocalAws;
@@ -86,6 +89,21 @@ final class GuardedCommands implements AutoCloseable {
 
   void answerInvocations(int times, MockResponse answer) {
     guard.proxy().fault(times, GuardedCommands::isInvocation, _ -> answer);
+  }
+
+  /** Presents the bucket that {@link StandInStack#withLog} calls AuditFunction as a function. */
+  void showAuditFunction() {
+    guard
+        .proxy()
+        .fault(
+            Integer.MAX_VALUE,
+            request -> FakeVault.body(request).contains("Action=DescribeStackResources"),
+            request -> {
+              Buffer resources = new Buffer();
+              guard.proxy().forward(request).getBody().writeTo(resources);
+              return LoopbackServer.text(
+                  200, resources.readUtf8().replace("AWS::S3::Bucket", "AWS::Lambda::Function"));
+            });
   }
 
   long invocations() {

@@ -14,6 +14,8 @@ import software.amazon.awssdk.services.cloudformation.model.Parameter;
 import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
 import software.amazon.awssdk.services.cloudwatch.model.Dimension;
 import software.amazon.awssdk.services.cloudwatch.model.MetricDatum;
+import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
+import software.amazon.awssdk.services.cloudwatchlogs.model.InputLogEvent;
 import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
 import software.amazon.awssdk.services.eventbridge.model.Target;
 import software.amazon.awssdk.services.sns.SnsClient;
@@ -80,6 +82,19 @@ final class StandInStack implements AutoCloseable {
   /** Returns a stack with the parameters of the releases that called themselves 0.1.0. */
   static StandInStack ofFirstVersion() {
     return new StandInStack(TEMPLATE.replaceFirst(" *RestoreTestDays.*\n", ""), Map.of());
+  }
+
+  /**
+   * Returns a stack with a log group. Its {@code AuditFunction} needs {@link
+   * GuardedCommands#showAuditFunction}.
+   */
+  static StandInStack withLog(Map<String, String> parameters) {
+    String resources =
+        """
+          Logs: {Type: 'AWS::Logs::LogGroup', Properties: {LogGroupName: !Sub 'vault-snapshot-Logs-${ClusterName}'}}
+          AuditFunction: {Type: 'AWS::S3::Bucket'}
+        """;
+    return new StandInStack(TEMPLATE.replace("Outputs:", resources + "Outputs:"), parameters);
   }
 
   private StandInStack(String template, Map<String, String> parameters) {
@@ -171,6 +186,25 @@ final class StandInStack implements AutoCloseable {
             request -> request.bucket(name).key(key),
             RequestBody.fromBytes(SyntheticSnapshot.small(1)));
     return key;
+  }
+
+  /** Stores a function's output as Lambda would. LocalStack ignores a function's LoggingConfig. */
+  void addLog(String function, Instant time, List<String> lines) {
+    String group = physicalId("Logs");
+    String stream = "2026/12/17/" + function + "[$LATEST]" + UUID.randomUUID();
+    List<InputLogEvent> log = new ArrayList<>();
+    for (String line : lines) {
+      log.add(
+          InputLogEvent.builder()
+              .timestamp(time.toEpochMilli() + log.size())
+              .message(line)
+              .build());
+    }
+    try (CloudWatchLogsClient logs = LocalAws.shared().client(CloudWatchLogsClient.builder())) {
+      logs.createLogStream(request -> request.logGroupName(group).logStreamName(stream));
+      logs.putLogEvents(
+          request -> request.logGroupName(group).logStreamName(stream).logEvents(log));
+    }
   }
 
   /** LocalStack makes no metrics from the functions' log lines. */

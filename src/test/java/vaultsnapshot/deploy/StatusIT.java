@@ -2,14 +2,17 @@ package vaultsnapshot.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import mockwebserver3.RecordedRequest;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -22,11 +25,17 @@ import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.docs.Page;
 import vaultsnapshot.lambda.audit.Audit;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.iam.Policies;
 import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.function.FunctionOptions;
+import vaultsnapshot.support.servers.function.FunctionProcess;
+import vaultsnapshot.support.servers.function.InvocationResult;
+import vaultsnapshot.support.servers.function.OutputLine;
 
 /** What status and check say about stacks whose age, metrics and permissions the tests choose. */
 final class StatusIT {
@@ -40,6 +49,7 @@ final class StatusIT {
   static GuardedCommands commands(Policies policies) {
     GuardedCommands commands = new GuardedCommands(policies);
     commands.answerInvocations(FakeVault.json(200, PASSED));
+    commands.showAuditFunction();
     return commands;
   }
 
@@ -83,6 +93,144 @@ final class StatusIT {
               RequestBody.fromString("snapshot"));
       assertThat(output(cli.run(check), 1)).contains("failed: No scheduled backup has succeeded");
     }
+  }
+
+  @Test
+  void errorOfAFailedInvocationIsShown() {
+    try (StandInStack stack = StandInStack.withLog(Map.of())) {
+      stack.fire("TooOldAlarm");
+      assertThat(output(cli.run("status"), 1)).contains("because the stack is new");
+
+      String error = failBackup(stack);
+
+      assertThat(output(cli.run("status"), 1))
+          .contains("The backup function's newest error, at ", "Z: " + error)
+          .doesNotContain("because the stack is new", "audit function's");
+      assertThat(output(cli.run("check --cluster " + stack.name), 0)).contains(error);
+      cli.later = Duration.ofHours(4);
+      assertThat(output(cli.run("status"), 1)).contains(error).doesNotContain("Check the schedule");
+      JsonObject json = loggedError("lastBackup");
+      assertThat(json.keySet()).containsExactly("time", "message", "newest");
+      assertThat(json.get("message").getAsString()).startsWith(error);
+    }
+  }
+
+  /** Runs the packaged function without its secret, stores its log, and returns its error. */
+  private static String failBackup(StandInStack stack) {
+    Map<String, String> variables =
+        Map.of(
+            "VAULT_ADDR", "https://vault.invalid",
+            "CREDENTIALS_SECRET", "deleted",
+            "SNAPSHOT_BUCKET", stack.name,
+            "CLUSTER_NAME", stack.name,
+            "RETENTION_DAYS", "2,14,60,400");
+    Duration limit = Duration.ofMinutes(5);
+    try (FunctionProcess function =
+        FunctionProcess.start(FunctionOptions.packaged(variables).using(LocalAws.shared()))) {
+      InvocationResult.Failure failure = (InvocationResult.Failure) function.invoke("{}", limit);
+      Waiting.until(
+          "the error's log line", limit, () -> function.outputText().contains("\"ERROR\""));
+      stack.addLog(
+          StandInStack.FUNCTION,
+          Instant.now(),
+          function.output().stream()
+              .map(OutputLine::text)
+              .filter(line -> !line.isEmpty())
+              .toList());
+      return failure.message();
+    }
+  }
+
+  @Test
+  void eachFunctionShowsItsOwnErrorSinceItsLastSuccess() {
+    try (StandInStack stack = StandInStack.withLog(Map.of())) {
+      String audit = stack.physicalId("AuditFunction");
+      stack.addLog(StandInStack.FUNCTION, Instant.now(), List.of(errorLine("solved")));
+      // S3's times are whole seconds.
+      Instant nextSecond = Instant.now().plusSeconds(1);
+      Waiting.until("the next second", HOUR, () -> Instant.now().isAfter(nextSecond));
+      stack.addSnapshot(now);
+      stack.addMetric("AuditProblems", Map.of(now.minus(HOUR), 0L));
+      stack.addLog(audit, now.plus(HOUR), List.of(errorLine("second")));
+      stack.addLog(audit, Instant.now(), List.of(errorLine("first")));
+
+      output(cli.run("status"), 0);
+      assertThat(cli.guard.used()).doesNotContain("logs:FilterLogEvents");
+
+      cli.later = Duration.ofDays(2);
+      assertThat(output(cli.run("status"), 1))
+          .containsPattern("The audit function's newest error, at \\S+: second")
+          .doesNotContain("backup function's");
+
+      cli.later = Duration.ZERO;
+      stack.fire("FailedEventsAlarm");
+      stack.addLog(StandInStack.FUNCTION, Instant.now(), List.of(errorLine("sealed")));
+      assertThat(Json.text(loggedError("lastBackup"), "message")).contains("sealed");
+      assertThat(Json.text(loggedError("lastAudit"), "message")).contains("second");
+    }
+  }
+
+  @Test
+  void searchContinuesAfterEmptyPagesUpToItsLimit() {
+    try (StandInStack _ = StandInStack.withLog(Map.of())) {
+      JsonObject event =
+          Json.of(
+              "timestamp",
+              now.toEpochMilli(),
+              "logStreamName",
+              "2026/12/17/" + StandInStack.FUNCTION + "[$LATEST]0",
+              "message",
+              errorLine("sealed"));
+      cli.guard
+          .proxy()
+          .fault(
+              Integer.MAX_VALUE,
+              StatusIT::isLogSearch,
+              request -> {
+                List<JsonObject> events =
+                    FakeVault.body(request).contains("nextToken") ? List.of(event) : List.of();
+                return FakeVault.json(
+                    200, Json.of("events", events, "nextToken", "more").toString());
+              });
+
+      Result status = cli.run("status");
+
+      assertThat(output(status, 1))
+          .contains("One of the backup function's errors", "sealed")
+          .doesNotContain("newest");
+      assertThat(status.err()).containsOnlyOnce("Only part of the log group");
+      assertThat(cli.guard.proxy().requests()).filteredOn(StatusIT::isLogSearch).hasSize(20);
+    }
+  }
+
+  @Test
+  void unreadableLogIsOnlyANote() {
+    try (StandInStack stack = StandInStack.withLog(Map.of());
+        GuardedCommands denied = commands(Policies.allBut("logs:FilterLogEvents"))) {
+      stack.fire("TooOldAlarm");
+      stack.fire("FailedEventsAlarm");
+
+      assertThat(output(denied.run("check --cluster " + stack.name), 0))
+          .contains("FailedEventsAlarm is firing. Do this.", "have this permission")
+          .containsOnlyOnce("logs:FilterLogEvents")
+          .doesNotContain("because the stack is new");
+    }
+  }
+
+  private static boolean isLogSearch(RecordedRequest request) {
+    return "Logs_20140328.FilterLogEvents".equals(request.getHeaders().get("X-Amz-Target"));
+  }
+
+  private static String errorLine(String error) {
+    return Json.of("level", "ERROR", "error", error).toString();
+  }
+
+  private JsonObject loggedError(String column) {
+    JsonObject status = Json.object(output(cli.run("status --json"), 1)).orElseThrow();
+    return Json.objects(status, "clusters")
+        .getFirst()
+        .getAsJsonObject(column)
+        .getAsJsonObject("error");
   }
 
   @Test
@@ -131,8 +279,10 @@ final class StatusIT {
   @Test
   void statusNeedsExactlyThePagesPermissions() throws Exception {
     try (StandInStack stack =
-        healthy(
+        StandInStack.withLog(
             Map.of("ReplicaBucketArn", "arn:aws:s3:::replica", "AlarmEmail", "a@example.com"))) {
+      stack.addSnapshot(now.minus(Duration.ofMinutes(23)));
+      stack.fire("FailedEventsAlarm");
       audit(stack);
       Policies policies = policyOfPage("docs/reference/iam.md", "`status`", stack);
       try (GuardedCommands reader = new GuardedCommands(policies)) {

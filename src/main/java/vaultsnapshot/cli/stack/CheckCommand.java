@@ -91,6 +91,7 @@ public final class CheckCommand implements Callable<Integer> {
       String result = problem.severity() == Problem.Severity.FAILED ? "failed" : "note";
       context.print(result + ": " + Printable.line(problem.message()));
     }
+    StatusTexts.errors(status).forEach(error -> context.print("log: " + error));
     rest.notes().forEach(note -> context.print("note: " + Printable.line(note)));
     boolean hasNotes =
         !status.isHealthy()

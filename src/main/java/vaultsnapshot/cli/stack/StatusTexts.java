@@ -3,6 +3,7 @@ package vaultsnapshot.cli.stack;
 import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -14,6 +15,7 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.stack.status.ClusterStatus;
 import vaultsnapshot.stack.status.Health;
+import vaultsnapshot.stack.status.LoggedError;
 import vaultsnapshot.stack.status.Problem;
 
 /** Formats the output of {@code status}: its table, problems and notes, or its JSON. */
@@ -47,8 +49,25 @@ final class StatusTexts {
       for (Problem problem : status.problems()) {
         lines.add(Printable.line(title(status, clusters) + ": " + problem.message()));
       }
+      errors(status)
+          .forEach(error -> lines.add(Printable.line(title(status, clusters)) + ": " + error));
     }
     return String.join("\n", lines);
+  }
+
+  /** Returns a line for each function whose log has an error. */
+  static List<String> errors(ClusterStatus status) {
+    return Stream.concat(
+            status.lastBackup().error().map(error -> describe("backup", error)).stream(),
+            status.lastAudit().error().map(error -> describe("audit", error)).stream())
+        .toList();
+  }
+
+  private static String describe(String function, LoggedError error) {
+    return (error.newest()
+            ? "The %s function's newest error, at %s: %s"
+            : "One of the %s function's errors, at %s: %s")
+        .formatted(function, error.time().truncatedTo(ChronoUnit.SECONDS), error.message());
   }
 
   static List<String> notes(List<ClusterStatus> clusters) {
@@ -116,6 +135,12 @@ final class StatusTexts {
   }
 
   private static JsonObject json(Health health) {
-    return Json.of("state", health.state(), "time", health.time().map(Instant::toString));
+    return Json.of(
+        "state",
+        health.state(),
+        "time",
+        health.time().map(Instant::toString),
+        "error",
+        health.error().map(RecordJson::tree));
   }
 }

@@ -23,7 +23,12 @@ import vaultsnapshot.stack.StackCheck.Finding;
 import vaultsnapshot.stack.status.Problem.Severity;
 
 /** Finds the alarms of a stack that are firing, or that can't alert anybody. */
-record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
+record AlarmStatus(
+    BackupStack stack,
+    Health lastBackup,
+    FunctionLog backupLog,
+    FunctionLog auditLog,
+    Instant now) {
   /**
    * The one alarm that intentionally has no alarm action, and so isn't reported as muted.
    * NewAuditProblemsAlarm sends the email about audit problems instead.
@@ -41,6 +46,8 @@ record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
       throw new ExplainedException("The stack has no alarms. Deploy it again.");
     }
     Map<String, MetricAlarm> alarms = describe(names.values());
+    MetricAlarm failedEvents = alarms.get(names.getOrDefault("FailedEventsAlarm", ""));
+    boolean runFailed = failedEvents != null && failedEvents.stateValue() == StateValue.ALARM;
     List<String> states = new ArrayList<>();
     List<Problem> problems = new ArrayList<>();
     for (Map.Entry<String, String> resource : names.entrySet()) {
@@ -57,7 +64,9 @@ record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
       }
       if (alarm.stateValue() == StateValue.ALARM) {
         states.add(title);
-        problems.add(new Problem(severity(title), title + " is firing. " + explain(title, alarm)));
+        problems.add(
+            new Problem(
+                severity(title), title + " is firing. " + explain(title, alarm, runFailed)));
       }
       if (alarm.alarmActions().isEmpty() && !title.equals(WITHOUT_MAIL)) {
         states.add(title + " muted");
@@ -115,11 +124,30 @@ record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
                     .collect(Collectors.toMap(MetricAlarm::alarmName, alarm -> alarm)));
   }
 
-  private String explain(String title, MetricAlarm alarm) {
-    if (stack.isNew(now) && Set.of("TooOldAlarm", "AuditMissingAlarm").contains(title)) {
+  private String explain(String title, MetricAlarm alarm, boolean runFailed) {
+    List<LoggedError> errors =
+        logsBehind(title).stream().flatMap(log -> log.findError().stream()).toList();
+    if (!errors.isEmpty()) {
+      return "Fix the logged error. To clear the alarm, see \"%s\" in docs/operate/alarms.md."
+          .formatted(title);
+    }
+    if (stack.isNew(now)
+        && Set.of("TooOldAlarm", "AuditMissingAlarm").contains(title)
+        && !runFailed
+        && backupLog.findError().isEmpty()) {
       return "This is expected, because the stack is new. Run 'vault-snapshot backup' if you haven't yet. The alarm clears within an hour after that.";
     }
     return Objects.requireNonNullElse(alarm.alarmDescription(), "See docs/operate/alarms.md.");
+  }
+
+  /** Returns the logs of the functions whose failure can fire this alarm. */
+  private List<FunctionLog> logsBehind(String title) {
+    return switch (title) {
+      // TooOldAlarm also fires if the audit function's hourly age check fails.
+      case "FailedEventsAlarm", "TooOldAlarm" -> List.of(backupLog, auditLog);
+      case "AuditMissingAlarm" -> List.of(auditLog);
+      default -> List.of();
+    };
   }
 
   private Severity severity(String title) {

@@ -41,13 +41,22 @@ final class BucketStatus {
 
   private final BackupStack stack;
   private final SnapshotCatalog catalog;
+  private final FunctionLog backupLog;
+  private final FunctionLog auditLog;
   private final Instant now;
   private Optional<SnapshotListing> folder = Optional.empty();
   private Optional<LastAudit> audit = Optional.empty();
 
-  BucketStatus(BackupStack stack, SnapshotCatalog catalog, Instant now) {
+  BucketStatus(
+      BackupStack stack,
+      SnapshotCatalog catalog,
+      FunctionLog backupLog,
+      FunctionLog auditLog,
+      Instant now) {
     this.stack = stack;
     this.catalog = catalog;
+    this.backupLog = backupLog;
+    this.auditLog = auditLog;
     this.now = now;
   }
 
@@ -63,7 +72,7 @@ final class BucketStatus {
       return scheduleHadTime
           ? Health.bad("none", Severity.FAILED, "The bucket has no usable snapshot. " + findCause())
           : Health.bad(
-              NONE_YET, Severity.WARNING, "There is no backup yet. Run: " + backupCommand());
+              NONE_YET, Severity.WARNING, "There is no backup yet. " + backupAdvice("Run: "));
     }
     // Use the time in the name, because an old snapshot that was copied into the bucket has a
     // recent modification time.
@@ -74,6 +83,7 @@ final class BucketStatus {
               "only by hand", Severity.FAILED, "No scheduled backup has succeeded. " + findCause())
           .at(time);
     }
+    backupLog.succeededAt(snapshots.getFirst().storedAt());
     if (!time.plus(stack.maxAge()).isBefore(now)) {
       return Health.good(Health.OK).at(time);
     }
@@ -101,7 +111,20 @@ final class BucketStatus {
   }
 
   private String findCause() {
-    return "Check the schedule. To see why a backup fails, run: " + backupCommand();
+    return backupAdvice("Check the schedule. To see why a backup fails, run: ");
+  }
+
+  private String backupAdvice(String withoutError) {
+    return (backupLog.findError().isPresent()
+            ? "Fix the logged error, and then run: "
+            : withoutError)
+        + backupCommand();
+  }
+
+  private String auditAdvice(String withoutError) {
+    return auditLog.findError().isPresent()
+        ? "Fix the logged error, and then follow \"Start an audit now\" in docs/operate/alarms.md."
+        : withoutError;
   }
 
   private String backupCommand() {
@@ -144,10 +167,11 @@ final class BucketStatus {
           NONE_YET,
           Severity.WARNING,
           "No backup audit has finished yet. The audit checks the snapshots in S3 once a day. "
-              + (stack.isInFirstDay(now)
-                  ? "Wait for it, or take a backup now, which also runs the first audit: "
-                      + backupCommand()
-                  : "It should have run by now. Follow \"Start an audit now\" in docs/operate/alarms.md."));
+              + auditAdvice(
+                  stack.isInFirstDay(now)
+                      ? "Wait for it, or take a backup now, which also runs the first audit: "
+                          + backupCommand()
+                      : "It should have run by now. Follow \"Start an audit now\" in docs/operate/alarms.md."));
     }
     long count = Math.round(last.get().value());
     return describeAudit(
@@ -160,6 +184,7 @@ final class BucketStatus {
   }
 
   private Health describeAudit(Instant time, long count, List<String> messages) {
+    auditLog.succeededAt(time);
     List<Problem> problems = new ArrayList<>();
     String state = count == 0 ? "passed" : Amounts.count(count, "problem");
     if (time.plus(MAX_AUDIT_AGE).isBefore(now)) {
@@ -167,8 +192,11 @@ final class BucketStatus {
       problems.add(
           new Problem(
               Severity.WARNING,
-              "No backup audit has finished for %d hours. The audit should check the snapshots in S3 once a day. To find the cause, read the audit function's latest entries in the stack's log group."
-                  .formatted(MAX_AUDIT_AGE.toHours())));
+              "No backup audit has finished for %d hours. The audit should check the snapshots in S3 once a day. %s"
+                  .formatted(
+                      MAX_AUDIT_AGE.toHours(),
+                      auditAdvice(
+                          "To find the cause, read the audit function's latest entries in the stack's log group."))));
     }
     messages.forEach(message -> problems.add(new Problem(Severity.WARNING, message)));
     // Make the advice a separate note instead of appending it to a problem, because a problem's

@@ -93,7 +93,7 @@ public record ClusterStatus(
 
   public List<String> notes() {
     Stream<String> unchecked = columns().stream().flatMap(column -> column.notes().stream());
-    return Stream.concat(unchecked, version.advice().stream()).toList();
+    return Stream.concat(unchecked, version.advice().stream()).distinct().toList();
   }
 
   public boolean isHealthy() {

@@ -19,11 +19,21 @@ import vaultsnapshot.stack.status.Problem.Severity;
  * @param state the short text to show in the column, such as "switched off"
  * @param time when the backup, audit or restore test ran, if the column is about one
  * @param findings the results of extra checks, such as whether the alarms reach somebody
+ * @param error the error that the function has logged since that backup or audit, if a problem led
+ *     to a search
  */
 public record Health(
-    String state, Optional<Instant> time, List<Problem> ownProblems, List<Finding> findings) {
+    String state,
+    Optional<Instant> time,
+    List<Problem> ownProblems,
+    List<Finding> findings,
+    Optional<LoggedError> error) {
   public static final String OK = "ok";
   static final String UNKNOWN = "unknown";
+
+  Health(String state, Optional<Instant> time, List<Problem> problems, List<Finding> findings) {
+    this(state, time, problems, findings, Optional.empty());
+  }
 
   Health(String state, Optional<Instant> time, List<Problem> problems) {
     this(state, time, problems, List.of());
@@ -62,7 +72,7 @@ public record Health(
   }
 
   Health at(Instant when) {
-    return new Health(state, Optional.of(when), ownProblems, findings);
+    return new Health(state, Optional.of(when), ownProblems, findings, error);
   }
 
   public List<Problem> problems() {
@@ -98,6 +108,7 @@ public record Health(
         state,
         time,
         ownProblems,
-        findings.stream().filter(finding -> !StackCheck.isOwn(finding)).toList());
+        findings.stream().filter(finding -> !StackCheck.isOwn(finding)).toList(),
+        error);
   }
 }

@@ -34,19 +34,26 @@ public record StatusReader(BackupStack stack, boolean pathStyle, Instant now) {
     StorageSettings storage = new StorageSettings(stack.bucket(), stack.cluster(), pathStyle);
     try (S3Client s3 = stack.account().s3(storage)) {
       Bucket bucket = new Bucket(s3, storage, Instant.now().plus(S3_LIMIT));
-      BucketStatus stored = new BucketStatus(stack, new SnapshotCatalog(bucket), now);
+      FunctionLog backupLog = new FunctionLog(stack, FunctionLog.Kind.BACKUP);
+      FunctionLog auditLog = new FunctionLog(stack, FunctionLog.Kind.AUDIT);
+      BucketStatus stored =
+          new BucketStatus(stack, new SnapshotCatalog(bucket), backupLog, auditLog, now);
       Health lastBackup = Health.read(stored::lastBackup);
+      Health lastAudit = Health.read(stored::lastAudit);
+      // Read the alarms after the bucket, which tells both logs when their function last succeeded.
+      Health alarms =
+          Health.read(new AlarmStatus(stack, lastBackup, backupLog, auditLog, now)::read);
       return new ClusterStatus(
           stack.cluster(),
           stack.name(),
           stack.account().region(),
           stored.version(),
-          lastBackup,
+          backupLog.addTo(lastBackup),
           Health.read(new ScheduleStatus(stack)::read),
-          Health.read(stored::lastAudit),
+          auditLog.addTo(lastAudit),
           Health.read(stored::copy),
           Health.read(this::restoreTest),
-          Health.read(new AlarmStatus(stack, lastBackup, now)::read));
+          alarms);
     }
   }
 

@@ -46,6 +46,13 @@ record RequiredPermissions(String region, String key) {
         String target = Objects.requireNonNull(request.getHeaders().get("X-Amz-Target"));
         yield List.of(AccessRequest.of(target.replace("AWSEvents.", "events:"), "*"));
       }
+      case "logs" -> {
+        String target = Objects.requireNonNull(request.getHeaders().get("X-Amz-Target"));
+        String group = Json.object(body).orElseThrow().get("logGroupName").getAsString();
+        String arn =
+            "arn:aws:logs:%s:123456789012:log-group:%s:log-stream:".formatted(region, group);
+        yield List.of(AccessRequest.of(target.replace("Logs_20140328.", "logs:"), arn));
+      }
       case "sns" -> List.of(AccessRequest.of("sns:" + action(body), "*"));
       case "lambda" -> {
         String function = request.getUrl().pathSegments().get(2);

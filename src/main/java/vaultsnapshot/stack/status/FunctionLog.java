@@ -1,0 +1,125 @@
+package vaultsnapshot.stack.status;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsClient;
+import software.amazon.awssdk.services.cloudwatchlogs.model.FilterLogEventsRequest;
+import software.amazon.awssdk.services.cloudwatchlogs.model.FilterLogEventsResponse;
+import software.amazon.awssdk.services.cloudwatchlogs.model.FilteredLogEvent;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.stack.BackupStack;
+import vaultsnapshot.stack.StackCheck.Finding;
+import vaultsnapshot.stack.StackCheck.Result;
+
+/**
+ * Finds one function's newest error in the stack's log group. The log is searched at most once, and
+ * only when a problem calls for it, so a healthy stack costs no request.
+ */
+final class FunctionLog {
+  enum Kind {
+    BACKUP,
+    AUDIT
+  }
+
+  private static final int MAX_PAGES = 10;
+  private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(20);
+
+  private final BackupStack stack;
+  private final Kind kind;
+  private Instant since;
+  private boolean searched;
+  private Optional<LoggedError> error = Optional.empty();
+  private Optional<String> note = Optional.empty();
+
+  FunctionLog(BackupStack stack, Kind kind) {
+    this.stack = stack;
+    this.kind = kind;
+    this.since = stack.createdAt();
+  }
+
+  /**
+   * Excludes the errors before the function's last success. Call this before {@link #findError}.
+   */
+  void succeededAt(Instant time) {
+    if (time.isAfter(since)) {
+      since = time;
+    }
+  }
+
+  /** Returns the newest error, or nothing if the log has none or can't be read. */
+  Optional<LoggedError> findError() {
+    if (!searched) {
+      searched = true;
+      try {
+        error = search();
+      } catch (ExplainedException failure) {
+        note = Optional.of(Finding.unchecked("log", "the log has an error", failure).text());
+      }
+    }
+    return error;
+  }
+
+  /**
+   * Adds the result of the search, if there was one, to the function's status column. A failed
+   * search is only a note, so that it doesn't affect the exit code.
+   */
+  Health addTo(Health column) {
+    List<Finding> findings = new ArrayList<>(column.findings());
+    note.ifPresent(text -> findings.add(new Finding(Result.NOTE, "log", text)));
+    return new Health(column.state(), column.time(), column.ownProblems(), findings, error);
+  }
+
+  private Optional<LoggedError> search() throws ExplainedException {
+    String group = stack.resources("AWS::Logs::LogGroup").get("Logs");
+    if (group == null) {
+      return Optional.empty();
+    }
+    String function = kind == Kind.BACKUP ? stack.function() : stack.auditFunction();
+    return stack
+        .account()
+        .call(
+            CloudWatchLogsClient.builder(),
+            "logs:FilterLogEvents",
+            logs -> search(logs, group, function));
+  }
+
+  private Optional<LoggedError> search(CloudWatchLogsClient logs, String group, String function) {
+    // Ask for the newest events first, but don't rely on that order: an endpoint that doesn't know
+    // startFromHead ignores it.
+    FilterLogEventsRequest.Builder request =
+        FilterLogEventsRequest.builder()
+            .logGroupName(group)
+            .filterPattern(ErrorEvent.FILTER_PATTERN)
+            .startTime(since.toEpochMilli())
+            .startFromHead(false)
+            .overrideConfiguration(limits -> limits.apiCallTimeout(PAGE_TIMEOUT));
+    List<ErrorEvent> events = new ArrayList<>();
+    FilterLogEventsResponse page;
+    int pages = 0;
+    // A page can be empty although more follow. Only a missing token ends the results.
+    do {
+      page = logs.filterLogEvents(request.build());
+      for (FilteredLogEvent event : page.events()) {
+        // In a shared log group, Lambda names a stream YYYY/MM/DD/FUNCTION[VERSION]INSTANCE.
+        if (event.logStreamName().contains("/" + function + "[")) {
+          ErrorEvent.parse(
+                  Instant.ofEpochMilli(event.timestamp()), event.logStreamName(), event.message())
+              .ifPresent(events::add);
+        }
+      }
+      request.nextToken(page.nextToken());
+    } while (page.nextToken() != null && ++pages < MAX_PAGES);
+    boolean complete = page.nextToken() == null;
+    if (!complete) {
+      note =
+          Optional.of(
+              "Only part of the log group %s was searched for errors. See \"Read the log\" in docs/operate/alarms.md."
+                  .formatted(group));
+    }
+    return ErrorEvent.newest(events)
+        .map(event -> new LoggedError(event.time(), event.message(), complete));
+  }
+}
