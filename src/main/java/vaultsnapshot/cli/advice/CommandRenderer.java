@@ -101,6 +101,12 @@ public record CommandRenderer(
         program, namespace, others, /* namesTarget= */ true, sharedOptions, parallelism, spareKey);
   }
 
+  /** Returns a renderer for commands whose paths start at the root namespace. */
+  public CommandRenderer inRootNamespace() {
+    return new CommandRenderer(
+        program, "", addresses, /* namesTarget= */ true, sharedOptions, parallelism, spareKey);
+  }
+
   /**
    * Returns the command as a line to paste, or nothing if one of its paths can't be expressed as a
    * command-line argument.
@@ -157,6 +163,10 @@ public record CommandRenderer(
       // An empty value wouldn't override BAO_NAMESPACE.
       variables.put("VAULT_NAMESPACE", namespace.isEmpty() ? "root" : namespace);
     }
+    return assignments(variables);
+  }
+
+  private static String assignments(Map<String, String> variables) {
     return variables.entrySet().stream()
         .map(variable -> variable.getKey() + "=" + SafeText.word(variable.getValue()) + " ")
         .collect(Collectors.joining());
@@ -215,6 +225,22 @@ public record CommandRenderer(
             subcommand,
             namespace.isEmpty() ? "" : "-namespace=" + SafeText.word(namespace) + " ",
             arguments);
+  }
+
+  /**
+   * Returns a {@code vault} or {@code bao} command that ignores the user's namespace, on a line of
+   * its own. Call {@link #at} first, because those programs don't accept a list of addresses.
+   */
+  public String serverLine(String binary, List<String> arguments) {
+    Map<String, String> variables = new TreeMap<>(addresses);
+    // Vault's CLI doesn't read BAO_ADDR.
+    addresses.values().forEach(address -> variables.putIfAbsent("VAULT_ADDR", address));
+    return "\n  %s%s%s %s"
+        .formatted(
+            assignments(variables),
+            namespace.isEmpty() ? "" : "VAULT_NAMESPACE= BAO_NAMESPACE= ",
+            binary,
+            arguments.stream().map(SafeText::word).collect(Collectors.joining(" ")));
   }
 
   /** Returns the commands that show the aliases of an entity or group, and delete one of them. */

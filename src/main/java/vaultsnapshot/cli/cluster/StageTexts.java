@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.cluster;
 
 import java.util.stream.Collectors;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.SealableNamespace;
@@ -16,7 +16,7 @@ public final class StageTexts {
   public static final String UNGUARDED =
       "Warning: The CLI couldn't observe autopilot, so it can't time the restore to avoid a rare deadlock in Vault. The restore continues, so don't interrupt it. For the causes, and if Vault hangs, see docs/outage/restore-hangs.md";
 
-  private static final String END = CommandContext.program() + " end-pause";
+  private static final String END = CommandRenderer.plain().inline("end-pause");
 
   private StageTexts() {}
 

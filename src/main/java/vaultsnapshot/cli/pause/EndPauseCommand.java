@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.YesOption;
@@ -37,13 +38,6 @@ public final class EndPauseCommand implements Callable<Integer> {
       If you already had a global rate limit quota, the CLI lowered it instead of adding one. In that case, delete your quota in step 2, and recreate it afterwards.\
       """
           .formatted(ClientPause.ADDED_LIMIT);
-
-  private static final String OLD_LIMITS =
-      """
-      Your original quota settings, including rate_limit_exempt_paths, couldn't be put back automatically. Recover them from a snapshot taken before the downtime:
-        vault-snapshot recover sys/quotas/ --overwrite --snapshot SNAPSHOT
-      This overwrites any later quota changes. The interrupted command may have left a suitable snapshot in its working directory, named *-before-restore.snap.\
-      """;
 
   private final CommandContext context;
 
@@ -92,7 +86,7 @@ public final class EndPauseCommand implements Callable<Integer> {
     PauseState state = pause.get().end(api);
     context.print(StageTexts.state(state, openBao ? "bao" : "vault"));
     if (pause.get().own().isEmpty()) {
-      context.print(OLD_LIMITS);
+      context.print(recoverQuotas());
     }
     context.print(
         (openBao
@@ -102,6 +96,17 @@ public final class EndPauseCommand implements Callable<Integer> {
     return state.mayBePaused() || !state.openedLimits().isEmpty()
         ? ExitCode.FAILED
         : ExitCode.SUCCESS;
+  }
+
+  private String recoverQuotas() {
+    return """
+    Your original quota settings, including rate_limit_exempt_paths, couldn't be put back automatically. Recover them from a snapshot taken before the downtime:%s
+    This overwrites any later quota changes. The interrupted command may have left a suitable snapshot in its working directory, named *-before-restore.snap.\
+    """
+        .formatted(
+            CommandRenderer.of(context)
+                .inRootNamespace()
+                .line("recover", "sys/quotas/", "--overwrite", "--snapshot", "SNAPSHOT"));
   }
 
   private static String describe(PauseEnd.Step step) {

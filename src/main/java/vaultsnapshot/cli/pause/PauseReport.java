@@ -2,10 +2,10 @@ package vaultsnapshot.cli.pause;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.cluster.SafetyBackup;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.terminal.CommandContext;
-import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.pause.PauseCheck;
 import vaultsnapshot.recovery.pause.PauseListener;
 import vaultsnapshot.recovery.pause.PausePlan;
@@ -56,11 +56,10 @@ public final class PauseReport implements PauseRunner.Listener {
   @Override
   public void keptBackup(Path backup, PauseResult result) {
     context.print(
-        "The CLI backed up the cluster before the recovery. If something goes wrong, you can restore that backup, which discards all later writes: VAULT_ADDR=%s %s restore %s"
-            .formatted(
-                Printable.shellWord(plan.target().addressForCommands().toString()),
-                CommandContext.program(),
-                Printable.shellWord(backup.toString())));
+        "The CLI backed up the cluster before the recovery. If something goes wrong, you can restore that backup, which discards all later writes:"
+            + CommandRenderer.of(context)
+                .at(plan.target().addressForCommands())
+                .line("restore", backup.toString()));
     if (result.failure().isPresent()) {
       context.note(StageTexts.effect(result.effect()));
     }

@@ -6,10 +6,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.cluster.WarningTexts;
 import vaultsnapshot.cli.plan.AccessTexts;
-import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.PauseState;
@@ -26,26 +26,19 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
 /** Texts that {@code restore} prints after the user has confirmed. */
 final class NextSteps {
   private static final String NEW_SPARE_KEY =
-      "Create a new spare key after this cluster's first backup, so that you can decrypt its snapshots if its KMS key is lost. Your old spare key works only for the old cluster's snapshots:\n  "
-          + CommandContext.program()
-          + " spare-key";
+      "Create a new spare key after this cluster's first backup, so that you can decrypt its snapshots if its KMS key is lost. Your old spare key works only for the old cluster's snapshots:";
 
   private static final String POSSIBLE_PAUSE =
-      "If clients get HTTP 429, the snapshot may have been taken while 'recover' or 'undo' was blocking them with rate limit quotas. To unblock them, run:\n  "
-          + CommandContext.program()
-          + " end-pause";
+      "If clients get HTTP 429, the snapshot may have been taken while 'recover' or 'undo' was blocking them with rate limit quotas. To unblock them, run:";
 
   private NextSteps() {}
 
   /** Returns the message that says where the pre-restore backup is, and how to roll back to it. */
-  static String undo(ClusterComparison comparison, String backup, String awsOptions) {
+  static String backedUp(ClusterComparison comparison, String backup, CommandRenderer commands) {
     if (comparison.target().contents().isEmpty()) {
       return "Backed up this new cluster's current data (only the default mounts and policies) to %s"
           .formatted(backup);
     }
-    // The rollback command needs --move after restoring another cluster's snapshot, because the CLI
-    // then can't tell that the backup was taken from this cluster.
-    String move = comparison.source() == ClusterComparison.Source.OTHER_CLUSTER ? " --move" : "";
     // Warn that the snapshot's root tokens can survive a rollback. The rollback re-encrypts the
     // backup for this cluster, and such a restore keeps all root tokens that the cluster has at
     // that time.
@@ -53,17 +46,16 @@ final class NextSteps {
         comparison.source() == ClusterComparison.Source.TARGET
             ? ""
             : "\nIf the snapshot is from another cluster, its root tokens can still work here after a rollback. The rollback prints the commands that revoke them.";
-    return """
-    Backed up the current data. To roll back this restore, run:
-      VAULT_ADDR=%s %s restore %s%s%s%s\
-    """
-        .formatted(
-            word(comparison.target().addressForCommands()),
-            CommandContext.program(),
-            Printable.shellWord(backup),
-            move,
-            awsOptions,
-            rootTokens);
+    return "Backed up the current data. " + rollback(comparison, backup, commands) + rootTokens;
+  }
+
+  static String rollback(ClusterComparison comparison, String backup, CommandRenderer commands) {
+    // The rollback command needs --move after restoring another cluster's snapshot, because the CLI
+    // then can't tell that the backup was taken from this cluster.
+    return "To roll back this restore, run:"
+        + (comparison.source() == ClusterComparison.Source.OTHER_CLUSTER
+            ? commands.line("restore", backup, "--move")
+            : commands.line("restore", backup));
   }
 
   /**
@@ -93,6 +85,7 @@ final class NextSteps {
       RestoreResult result,
       List<String> repairs,
       boolean needsSpareKey,
+      CommandRenderer commands,
       Folding folding) {
     ClusterComparison comparison = plan.comparison();
     String report = WarningTexts.report(plan.replacement().report(), folding);
@@ -101,11 +94,14 @@ final class NextSteps {
         newCluster && result.sealed()
             ? "The node accepted the snapshot and sealed itself. This is expected with --new-cluster.\n"
                 + report
-            : headline(result, report) + report + checks(result, folding) + pause(plan, result);
+            : headline(result, report)
+                + report
+                + checks(result, folding)
+                + pause(plan, result, commands);
     outcome += RestoreTexts.reminders(plan);
     List<String> steps = new ArrayList<>();
     if (newCluster) {
-      steps.addAll(completeNewCluster(comparison, plan.nodes().getLast()));
+      steps.addAll(completeNewCluster(comparison, plan.nodes().getLast(), commands));
     } else {
       if (!result.nodesToRestart().isEmpty()) {
         steps.add(RestoreTexts.silentNodes(plan));
@@ -115,11 +111,13 @@ final class NextSteps {
         outcome += "No node needs a restart.\n";
       }
       steps.add(checkCluster(plan));
-      plan.impact().access().ifPresent(access -> steps.add(revokeRootTokens(plan, access)));
+      plan.impact()
+          .access()
+          .ifPresent(access -> steps.add(revokeRootTokens(plan, access, commands)));
       steps.add(RestoreTexts.sealable(plan));
     }
     if (result.sealed()) {
-      steps.add(POSSIBLE_PAUSE);
+      steps.add(POSSIBLE_PAUSE + commands.line("end-pause"));
     }
     steps.addAll(repairs);
     if (plan.oldCluster() != OldCluster.RUNS) {
@@ -132,7 +130,7 @@ final class NextSteps {
       steps.addAll(ClientTexts.steps(plan.impact().consequences(), folding));
     }
     if (needsSpareKey) {
-      steps.add(NEW_SPARE_KEY);
+      steps.add(NEW_SPARE_KEY + CommandRenderer.plain().line("spare-key"));
     }
     return outcome + numbered(steps);
   }
@@ -167,7 +165,8 @@ final class NextSteps {
    * previous data. They aren't revoked automatically, because only the user knows whether such a
    * token belongs to this cluster or came from an earlier restore of another cluster's snapshot.
    */
-  private static String revokeRootTokens(RestorePlan plan, Access access) {
+  private static String revokeRootTokens(
+      RestorePlan plan, Access access, CommandRenderer commands) {
     List<RootTokens.Token> tokens = access.carriedOver();
     boolean isOnlyInitialToken =
         plan.target().contents().isEmpty() && tokens.stream().allMatch(access::isOwn);
@@ -179,16 +178,27 @@ final class NextSteps {
     return "These root tokens aren't in the snapshot, but were carried over and can read the restored data. After an attack, revoke all but your own. If you restored another cluster's snapshot here earlier, some belong to that cluster. Identify those by their creation times, and revoke them. This also revokes their child tokens."
         + tokens.stream()
             .map(token ->
-                "\n  Created %s%s:\n    VAULT_ADDR=%s %s token revoke -accessor %s"
-                    .formatted(
-                        token.createdAt(),
-                        access.isOwn(token)
-                            ? " (your current token: keep it unless you have another way to log in)"
-                            : "",
-                        word(plan.target().addressForCommands()),
-                        plan.target().program(),
-                        Printable.shellWord(token.accessor())))
+                revokeRootToken(
+                    plan,
+                    token,
+                    access.isOwn(token)
+                        ? " (your current token: keep it unless you have another way to log in)"
+                        : "",
+                    commands))
             .collect(Collectors.joining());
+  }
+
+  private static String revokeRootToken(
+      RestorePlan plan, RootTokens.Token token, String remark, CommandRenderer commands) {
+    return "\n  Created %s%s:\n    %s"
+        .formatted(
+            token.createdAt(),
+            remark,
+            commands
+                .serverLine(
+                    plan.target().program(),
+                    List.of("token", "revoke", "-accessor", token.accessor()))
+                .strip());
   }
 
   private static String login(RestorePlan plan) {
@@ -225,14 +235,14 @@ final class NextSteps {
    * Returns the message for a snapshot that was taken during a pause, and so contains its rate
    * limit quotas.
    */
-  private static String pause(RestorePlan plan, RestoreResult result) {
+  private static String pause(RestorePlan plan, RestoreResult result, CommandRenderer commands) {
     if (result.pause().equals(PauseState.NONE)) {
       return "";
     }
     if (result.pause().equals(PauseState.UNKNOWN)) {
       return "The cluster is rejecting requests. The snapshot may have been taken while 'recover' or 'undo' was blocking clients with rate limit quotas. To unblock them, wait until a node is active, log in as an administrator and run: "
-          + CommandContext.program()
-          + " end-pause\n";
+          + commands.inline("end-pause")
+          + "\n";
     }
     if (result
         .pause()
@@ -267,7 +277,8 @@ final class NextSteps {
     return Printable.line("%s (Raft address %s)".formatted(node.id(), node.raftAddress()));
   }
 
-  private static List<String> completeNewCluster(ClusterComparison comparison, Node node) {
+  private static List<String> completeNewCluster(
+      ClusterComparison comparison, Node node, CommandRenderer commands) {
     Seal seal = comparison.origin().seal();
     return List.of(
         "%s Restart Vault on %s:\n  %s"
@@ -278,14 +289,12 @@ final class NextSteps {
                     ? "Unseal the node with the keys that were valid when the snapshot was taken"
                     : "Check that the node has unsealed itself",
                 unseal(comparison, node, seal)),
-        """
-        Start Vault on each remaining node with an empty data directory. Join it to the cluster%s:
-          VAULT_ADDR=https://OTHER_NODE:8200 %s raft join %s\
-        """
+        "Start Vault on each remaining node with an empty data directory. Join it to the cluster%s:%s"
             .formatted(
                 seal.isShamir() ? ", and unseal it with the same keys" : "",
-                CommandContext.program(),
-                word(node.address())));
+                commands
+                    .at(URI.create("https://OTHER_NODE:8200"))
+                    .line("raft", "join", node.address().toString())));
   }
 
   private static String restart(ClusterComparison comparison, Node node) {

@@ -1,14 +1,11 @@
 package vaultsnapshot.cli.restore;
 
-import static vaultsnapshot.core.text.Printable.shellWord;
-
-import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import vaultsnapshot.cli.terminal.CommandContext;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.recovery.restore.Rotations;
 import vaultsnapshot.recovery.restore.Rotations.LostKey;
 import vaultsnapshot.recovery.restore.Rotations.Repair;
@@ -18,17 +15,9 @@ import vaultsnapshot.recovery.restore.Rotations.Repair;
  * pre-restore backup.
  *
  * @param backup the S3 URI or file path of the pre-restore backup
- * @param inNamespace whether the user has set {@code VAULT_NAMESPACE}, which the commands must then
- *     clear
  */
-record RepairTexts(
-    Rotations rotations, URI cluster, String backup, boolean inNamespace, String awsOptions) {
-  private static final String REPLACE = " --overwrite --old-credentials";
-
-  /**
-   * Returns the repair steps in order, each ending with a line break. A step that doesn't apply is
-   * an empty string.
-   */
+record RepairTexts(Rotations rotations, String backup, CommandRenderer commands) {
+  /** Returns the repair steps in order. A step that doesn't apply is an empty string. */
   List<String> steps() {
     return List.of(safeRepair(), newNamespaces(), replacedVersions());
   }
@@ -37,9 +26,9 @@ record RepairTexts(
     if (rotations.pathsToRecover().isEmpty()) {
       return "";
     }
-    return "The restore reverted keys and passwords that your encrypted data and external systems still need. Once all nodes are running, recover the newer ones from the pre-restore backup:\n"
-        + recover(rotations.pathsToRecover(), REPLACE)
-        + "If you restored because of an attack, review the plan of the 'recover' command above before you confirm. It also brings back these items' newer settings, which the attacker may have changed.\n";
+    return "The restore reverted keys and passwords that your encrypted data and external systems still need. Once all nodes are running, recover the newer ones from the pre-restore backup:"
+        + recover(rotations.pathsToRecover(), "--overwrite", "--old-credentials")
+        + "\nIf you restored because of an attack, review the plan of the 'recover' command above before you confirm. It also brings back these items' newer settings, which the attacker may have changed.";
   }
 
   /**
@@ -53,18 +42,19 @@ record RepairTexts(
     }
     Set<String> namespaces = new TreeSet<>();
     keys.forEach(key -> namespaces.addAll(key.missingNamespaces()));
-    return "The restore removed namespaces that were created after the snapshot, along with their keys. To get those keys back, recreate the namespaces and recover their secrets engines from the pre-restore backup:\n"
+    return "The restore removed namespaces that were created after the snapshot, along with their keys. To get those keys back, recreate the namespaces and recover their secrets engines from the pre-restore backup:"
         + namespaces.stream().map(this::create).collect(Collectors.joining())
-        + recover(keys.stream().map(LostKey::pathToRecover).distinct().toList(), "");
+        + recover(keys.stream().map(LostKey::pathToRecover).distinct().toList());
   }
 
   private String create(String namespace) {
     int slash = namespace.lastIndexOf('/');
-    return line(
-        "bao namespace create %s%s"
-            .formatted(
-                slash < 0 ? "" : "-namespace=" + shellWord(namespace.substring(0, slash)) + " ",
-                shellWord(namespace.substring(slash + 1))));
+    List<String> words = new ArrayList<>(List.of("namespace", "create"));
+    if (slash >= 0) {
+      words.add("-namespace=" + namespace.substring(0, slash));
+    }
+    words.add(namespace.substring(slash + 1));
+    return commands.serverLine("bao", words);
   }
 
   /**
@@ -77,29 +67,18 @@ record RepairTexts(
     if (paths.isEmpty()) {
       return "";
     }
-    return "These transit keys were trimmed or recreated after the snapshot, so the restored keys can't decrypt recent data. To decrypt that data, recover each newer key under a second name:\n"
+    return "These transit keys were trimmed or recreated after the snapshot, so the restored keys can't decrypt recent data. To decrypt that data, recover each newer key under a second name:"
         + paths.stream()
-            .map(path -> recover(List.of(path), " --to " + shellWord(path + "-newer")))
+            .map(path -> recover(List.of(path), "--to", path + "-newer"))
             .collect(Collectors.joining())
-        + "To overwrite the restored key with the newer key instead, use --overwrite --old-credentials in place of --to. Data encrypted with the overwritten key may become unreadable.\n";
+        + "\nTo overwrite the restored key with the newer key instead, use --overwrite --old-credentials in place of --to. Data encrypted with the overwritten key may become unreadable.";
   }
 
-  private String recover(List<String> paths, String options) {
-    return line(
-        "%s recover %s --snapshot %s%s%s"
-            .formatted(
-                CommandContext.program(),
-                paths.stream().map(Printable::shellWord).collect(Collectors.joining(" ")),
-                shellWord(backup),
-                options,
-                awsOptions));
-  }
-
-  private String line(String command) {
-    return "  VAULT_ADDR=%s %s%s\n"
-        .formatted(
-            shellWord(cluster.toString()),
-            inNamespace ? "VAULT_NAMESPACE= BAO_NAMESPACE= " : "",
-            command);
+  private String recover(List<String> paths, String... options) {
+    List<String> words = new ArrayList<>(List.of("recover"));
+    words.addAll(paths);
+    words.addAll(List.of("--snapshot", backup));
+    words.addAll(List.of(options));
+    return commands.inRootNamespace().line(words);
   }
 }

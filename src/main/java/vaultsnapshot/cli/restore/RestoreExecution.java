@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.cluster.SafetyBackup;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.selection.DoubtfulTime;
@@ -35,6 +36,7 @@ final class RestoreExecution {
   private final PreparedRestore prepared;
   private final RestorePlan plan;
   private final DamageTexts damageTexts;
+  private final CommandRenderer commands;
 
   /** The S3 URI or file path of the pre-restore backup, once it is taken. */
   private Optional<String> stored = Optional.empty();
@@ -45,6 +47,7 @@ final class RestoreExecution {
     this.prepared = prepared;
     this.plan = prepared.plan();
     this.damageTexts = new DamageTexts(prepared.damage());
+    this.commands = CommandRenderer.of(context).at(plan.target().addressForCommands());
   }
 
   /** Returns the command's exit code. */
@@ -105,8 +108,7 @@ final class RestoreExecution {
               Polling.REAL_TIME);
       if (backup.isPresent()) {
         stored = Optional.of(backup.get().backUp(cluster));
-        context.print(
-            NextSteps.undo(plan.comparison(), stored.get(), context.aws().typedOptions()));
+        context.print(NextSteps.backedUp(plan.comparison(), stored.get(), commands));
       }
       return prepared.damage().acceptIn(plan.run(restore, guard));
     } catch (IOException | InterruptedException | RuntimeException failure) {
@@ -126,8 +128,8 @@ final class RestoreExecution {
     Folding folding =
         folding(
             Folding.RESULT_LINES,
-            each -> NextSteps.after(plan, result, List.of(), needsSpareKey, each));
-    context.print(NextSteps.after(plan, result, repairs(), needsSpareKey, folding));
+            each -> NextSteps.after(plan, result, List.of(), needsSpareKey, commands, each));
+    context.print(NextSteps.after(plan, result, repairs(), needsSpareKey, commands, folding));
     if (!damageTexts.inResult().isEmpty()) {
       context.print(damageTexts.inResult().stripTrailing());
     }
@@ -148,13 +150,6 @@ final class RestoreExecution {
     if (rotations.isEmpty() || stored.isEmpty()) {
       return List.of();
     }
-    boolean inNamespace = !context.namespace().isEmpty();
-    return new RepairTexts(
-            rotations.get(),
-            plan.target().addressForCommands(),
-            stored.get(),
-            inNamespace,
-            context.aws().typedOptions())
-        .steps();
+    return new RepairTexts(rotations.get(), stored.get(), commands).steps();
   }
 }
