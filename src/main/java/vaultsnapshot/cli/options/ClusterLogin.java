@@ -81,6 +81,6 @@ public final class ClusterLogin {
   /** Finds the active node, and returns a session with it that uses the user's Vault token. */
   public static VaultSession logIn(CommandContext context, VaultClient vault)
       throws InvalidInputException, VaultException, InterruptedException {
-    return vault.login(vault.findActiveNode(), new Login.Token(token(context)));
+    return vault.login(vault.findActiveNodeOrDiagnose(), new Login.Token(token(context)));
   }
 }

@@ -228,7 +228,8 @@ public final class Run {
    */
   public ActiveNode findActiveNode(VaultClient vault) throws IOException, InterruptedException {
     try {
-      return time("active-node", () -> retries(Retries.FOR_SEARCHES).run(vault::findActiveNode));
+      return time(
+          "active-node", () -> retries(Retries.FOR_SEARCHES).run(vault::findActiveNodeOrDiagnose));
     } catch (VaultException failure) {
       // Make the failure non-retryable: the search was already retried for longer than an election
       // takes.

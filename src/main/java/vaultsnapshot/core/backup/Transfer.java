@@ -23,6 +23,8 @@ import vaultsnapshot.core.vault.SnapshotDownload;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.login.VaultToken;
 
 /**
  * Transfers one snapshot: logs in to the active node, downloads and verifies the snapshot, and
@@ -141,17 +143,32 @@ final class Transfer {
   private Download startDownload() throws IOException, InterruptedException {
     ActiveNode found = run.findActiveNode(vault);
     VaultSession open =
-        run.time(
-            "login",
-            () ->
-                session.isPresent()
-                    ? session.get().at(found)
-                    : run.dependencies().logIn(vault, found, login));
+        run.time("login", () -> session.isPresent() ? session.get().at(found) : logIn(found));
     session = Optional.of(open);
     ActiveNode node = run.time("raft-index", () -> vault.refreshRaftIndex(found));
     Instant takenAt = run.now();
-    SnapshotDownload body = run.time("snapshot-request", open::download);
+    SnapshotDownload body = run.time("snapshot-request", () -> requestSnapshot(open));
     return new Download(body, node.withAddress(body.nodeAddress()), takenAt);
+  }
+
+  private VaultSession logIn(ActiveNode node) throws VaultException, InterruptedException {
+    try {
+      return run.dependencies().logIn(vault, node, login);
+    } catch (VaultException failure) {
+      throw ChangedCluster.explain(failure, node, previous).orElse(failure);
+    }
+  }
+
+  private SnapshotDownload requestSnapshot(VaultSession open)
+      throws VaultException, InterruptedException {
+    try {
+      return open.download();
+    } catch (VaultException.PermissionDenied denied) {
+      // A stored token needs no login, so this is the first request that can refuse it.
+      throw open.token().kind() == VaultToken.Kind.STORED
+          ? ChangedCluster.explain(denied, open.node(), previous).orElse(denied)
+          : denied;
+    }
   }
 
   private SnapshotUpload startUpload(Download download) throws IOException, InterruptedException {

@@ -25,13 +25,13 @@ public final class BoundedCall {
    *
    * @param abort the action that unblocks the call by closing its connection. It runs if the
    *     deadline passes or the waiting thread is interrupted
-   * @throws ExplainedException if the deadline passes before the call ends
+   * @throws TimedOut if the deadline passes before the call ends
    */
   public static <T> T run(Callable<T> call, Instant deadline, Runnable abort)
       throws IOException, InterruptedException {
     Duration left = Duration.between(Instant.now(), deadline);
     if (!left.isPositive()) {
-      throw tooLate();
+      throw new TimedOut();
     }
     FutureTask<T> task = new FutureTask<>(call);
     // Use a platform thread, because the call may spend a long time hashing a snapshot without
@@ -49,13 +49,16 @@ public final class BoundedCall {
       }
     }
     if (!ended) {
-      throw tooLate();
+      throw new TimedOut();
     }
     return Task.await(task);
   }
 
-  private static ExplainedException tooLate() {
-    return new ExplainedException(
-        "the run timed out. If the snapshot is large, give the function more memory, which also makes it faster");
+  /** The deadline passed before the call ended. */
+  public static final class TimedOut extends ExplainedException {
+    private TimedOut() {
+      super(
+          "the run timed out. If the snapshot is large, give the function more memory, which also makes it faster");
+    }
   }
 }

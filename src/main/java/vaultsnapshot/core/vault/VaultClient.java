@@ -146,6 +146,15 @@ public final class VaultClient implements AutoCloseable {
   }
 
   /**
+   * Finds the active node at the start of a run. A failure takes longer than with {@link
+   * #findActiveNode()}, but distinguishes a cluster without a leader from an unreachable leader.
+   */
+  public ActiveNode findActiveNodeOrDiagnose() throws VaultException, InterruptedException {
+    sender.transport().closeIdleConnections();
+    return new ClusterDiscovery(addresses(), sender).findOrDiagnose();
+  }
+
+  /**
    * Checks that the node is still active, and reads its applied Raft index again. Call this just
    * before a download, so that a snapshot with a lower index can be rejected as stale. Also call it
    * before a restore.

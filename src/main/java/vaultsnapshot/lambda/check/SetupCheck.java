@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import vaultsnapshot.core.backup.ChangedCluster;
 import vaultsnapshot.core.backup.Run;
 import vaultsnapshot.core.backup.RunDependencies;
 import vaultsnapshot.core.catalog.ListedSnapshot;
@@ -28,6 +29,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.BucketException;
+import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
@@ -110,7 +112,8 @@ public final class SetupCheck {
 
   private void checkVault(Run run, VaultClient vault, ClusterSecret secret)
       throws InterruptedException {
-    Optional<ActiveNode> node = check("active node", vault::findActiveNode, SetupCheck::describe);
+    Optional<ActiveNode> node =
+        check("active node", vault::findActiveNodeOrDiagnose, SetupCheck::describe);
     // Warn about an IPv6 node address even if the active node has an IPv4 address, because another
     // node can become active.
     if (vault.addresses().stream().anyMatch(SetupCheck::isIpv6)
@@ -123,7 +126,7 @@ public final class SetupCheck {
     Optional<VaultSession> session =
         check(
             "login",
-            () -> dependencies.logIn(vault, node.get(), secret.login()),
+            () -> logIn(run, vault, node.get(), secret),
             open -> describe(open.token().kind()));
     if (session.isEmpty() || isLimited(session.get())) {
       return;
@@ -137,10 +140,37 @@ public final class SetupCheck {
     } else {
       check(
           SetupReport.SNAPSHOT_CAPABILITY,
-          () -> requireSnapshotCapability(session.get()),
+          () -> requireSnapshotCapability(run, session.get()),
           found -> "The token has the capabilities " + found + " for " + SNAPSHOT_PATH + ".");
     }
     checkRevocation(session.get().until(run.revocationDeadline()).end());
+  }
+
+  private VaultSession logIn(Run run, VaultClient vault, ActiveNode node, ClusterSecret secret)
+      throws VaultException, InterruptedException {
+    try {
+      return dependencies.logIn(vault, node, secret.login());
+    } catch (VaultException failure) {
+      requireSameCluster(run, node, failure);
+      throw failure;
+    }
+  }
+
+  /** Throws if a change of the cluster since the newest snapshot explains Vault's refusal. */
+  private static void requireSameCluster(Run run, ActiveNode node, VaultException refusal)
+      throws VaultException, InterruptedException {
+    Optional<BucketObject> newest;
+    try {
+      List<ListedSnapshot> all = run.catalog().list();
+      newest = all.isEmpty() ? Optional.empty() : run.catalog().find(all.getFirst().name());
+    } catch (IOException unreadable) {
+      // The bucket checks report this.
+      return;
+    }
+    Optional<VaultException> changed = ChangedCluster.explain(refusal, node, newest);
+    if (changed.isPresent()) {
+      throw changed.get();
+    }
   }
 
   private static boolean isIpv6(URI address) {
@@ -266,7 +296,7 @@ public final class SetupCheck {
     return "No other cluster uses " + dependencies.catalog().keyPrefix() + ".";
   }
 
-  private static List<String> requireSnapshotCapability(VaultSession session)
+  private static List<String> requireSnapshotCapability(Run run, VaultSession session)
       throws IOException, InterruptedException {
     List<String> capabilities;
     try {
@@ -274,6 +304,9 @@ public final class SetupCheck {
     } catch (VaultException denied) {
       if (denied.canRetry()) {
         throw denied;
+      }
+      if (session.token().kind() == VaultToken.Kind.STORED) {
+        requireSameCluster(run, session.node(), denied);
       }
       throw new ExplainedException(
           "The token's permission to take snapshots couldn't be checked: %s For the backups themselves, the token's policy in the root namespace must also contain: %s"

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -15,13 +16,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.BackupRequest;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.lambda.PreparedCluster;
 import vaultsnapshot.lambda.check.SetupReport;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.LocalCluster;
 
-/** Tokens and a wrapped secret_id that people store in the secret. */
+/** Tokens and other credentials that people store in the secret. */
 final class GivenTokenIT {
   private static final BackupRequest EVENT = BackupFixture.scheduled("2026-11-22T02:00:00Z");
 
@@ -70,6 +72,58 @@ final class GivenTokenIT {
         .extracting(SetupReport.Check::finding)
         .anyMatch(finding ->
             finding.matches(".*(will stop backups|backups stop( when it expires)?)\\..*"));
+  }
+
+  @Test
+  void tokenOfATokenRoleMayBePeriodic() throws Exception {
+    cluster
+        .admin()
+        .post("auth/token/roles/periodic", json("{'token_period':'768h','orphan':true}"));
+    JsonObject auth =
+        cluster
+            .admin()
+            .post("auth/token/create/periodic", json("{'policies':['snapshot']}"))
+            .auth();
+    use(Map.of("token", auth.get("client_token").getAsString()));
+
+    assertThat(backup.check(EVENT).toJson())
+        .contains("unless its token role has a period", "vault read auth/token/roles/periodic")
+        .doesNotContain("will expire");
+  }
+
+  @Test
+  void credentialsOfAWipedClusterAreNotBlamed() throws Exception {
+    String token = use("{'policies':['snapshot']}");
+    backup.run(EVENT);
+    BackupRequest next = BackupFixture.scheduled("2026-11-22T03:00:00Z", "request-2");
+    use(Map.of("role_id", "unknown", "secret_id", "unknown"));
+    assertThat(backup.failure(next)).hasMessageNotContaining("cluster-lost.md");
+
+    try (LocalCluster wiped = LocalCluster.start(1)) {
+      backup
+          .with("VAULT_ADDR", wiped.vaultAddress())
+          .secret()
+          .addProperty("ca_cert", wiped.ca().pem());
+      for (Map<String, String> login :
+          List.of(
+              Map.of("role_id", "old-role", "secret_id", "old-secret"), Map.of("token", token))) {
+        use(login);
+        String ofCheck =
+            backup.check(next).checks().stream()
+                .filter(found -> found.result() == SetupReport.Result.FAILED)
+                .findFirst()
+                .orElseThrow()
+                .finding();
+        assertThat(List.of(backup.failure(next).getMessage(), ofCheck))
+            .allSatisfy(text ->
+                assertThat(text)
+                    .contains("returned 403", "differs from", "VaultAddr", "cluster-lost.md")
+                    .doesNotContain("locked-users", "Rotate", "store a new one as"));
+      }
+
+      use(Map.of("token", wiped.keys().rootToken()));
+      assertThat(backup.run(next).clusterChange()).isPresent();
+    }
   }
 
   @Test
@@ -126,6 +180,26 @@ final class GivenTokenIT {
         .hasMessageNotContaining(wrapped);
   }
 
+  /** This listener accepts any certificate, so only the login fails. */
+  @Test
+  void expiredCertificateOfACertLoginIsNamed() {
+    new BaoSetup(cluster.admin()).enableAuth("cert", "expired-cert");
+    cluster.admin().post("auth/expired-cert/certs/any", Json.of("certificate", cluster.ca().pem()));
+    HeldCertificate old =
+        cluster
+            .ca()
+            .issue(new HeldCertificate.Builder().commonName("old").validityInterval(0, 1000));
+    use(
+        Map.of(
+            "mount",
+            "expired-cert",
+            "client_cert",
+            old.certificatePem(),
+            "client_key",
+            old.privateKeyPkcs8Pem()));
+    assertThat(backup.failure(EVENT)).hasMessageContainingAll("(login)", "'CN=old' expired");
+  }
+
   /** Creates a token and stores it in the secret. */
   private String use(String settings) {
     String token =
@@ -140,6 +214,7 @@ final class GivenTokenIT {
   }
 
   private void use(Map<String, String> login) {
+    backup.secret().remove("token");
     backup.secret().remove("role_id");
     backup.secret().remove("secret_id");
     login.forEach(backup.secret()::addProperty);

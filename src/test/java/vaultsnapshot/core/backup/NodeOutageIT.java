@@ -55,6 +55,7 @@ final class NodeOutageIT {
 
   private static final List<Outcome> WITH_OUTAGE = new ArrayList<>();
   private static final List<Outcome> DURING_RESTART = new ArrayList<>();
+  private static final List<String> WITHOUT_QUORUM = new ArrayList<>();
   private static Result recovery;
   private static Optional<Integer> recoveredSecret;
   private static boolean probeNoticedSealedNode;
@@ -78,6 +79,8 @@ final class NodeOutageIT {
     backUpOnEachRoute("sealed");
     recoverOneSecret();
     probeBalancerOf(List.of(cluster.leader(), third));
+
+    loseQuorum();
 
     third.unseal(cluster.keys());
     third.awaitUnsealed();
@@ -126,6 +129,45 @@ final class NodeOutageIT {
   @Test
   void sealedNodeCountsAsAnotherNodeBeforeAPause() {
     assertThat(probeNoticedSealedNode).isTrue();
+  }
+
+  @Test
+  void lostQuorumIsNamedInsteadOfTheNetwork() {
+    assertThat(WITHOUT_QUORUM)
+        .isNotEmpty()
+        .allSatisfy(error ->
+            assertThat(error)
+                .contains("quorum may be lost", "docs/outage/quorum-lost.md")
+                .doesNotContain("firewalls", "standbyok"));
+  }
+
+  /** Kills the leader while another node is sealed, and then starts it again. */
+  private static void loseQuorum() throws Exception {
+    LocalNode leader = cluster.leader();
+    leader.kill();
+    try (BackupFixture function = function(cluster.vaultAddress())) {
+      WITHOUT_QUORUM.add(
+          function.failure(BackupFixture.scheduled(Instant.now().toString())).getMessage());
+    }
+    WITHOUT_QUORUM.add(cli(cluster.vaultAddress()).run("raft", "peers").err());
+    cluster.startNode(leader);
+    cluster.leader();
+  }
+
+  private static BackupFixture function(String address) {
+    BackupFixture function = new BackupFixture(1, folder);
+    function.secret().addProperty("role_id", role.roleId());
+    function.secret().addProperty("secret_id", role.secretId());
+    function.secret().addProperty("ca_cert", cluster.ca().pem());
+    return function.with("VAULT_ADDR", address);
+  }
+
+  private static CommandRunner cli(String address) {
+    return new CommandRunner(
+        Map.of(
+            "VAULT_ADDR", address,
+            "VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
+            "VAULT_TOKEN", cluster.keys().rootToken()));
   }
 
   private static void start() {
@@ -190,11 +232,7 @@ final class NodeOutageIT {
 
   private static Outcome backUp(String situation, String address)
       throws IOException, InterruptedException {
-    try (BackupFixture function = new BackupFixture(1, folder)) {
-      function.secret().addProperty("role_id", role.roleId());
-      function.secret().addProperty("secret_id", role.secretId());
-      function.secret().addProperty("ca_cert", cluster.ca().pem());
-      function.with("VAULT_ADDR", address);
+    try (BackupFixture function = function(address)) {
       // A real pause outlasts an election.
       function.onPause(() -> {
         cluster.leader();
@@ -223,13 +261,8 @@ final class NodeOutageIT {
                   .statusOf("secret/db")
                   .equals(Optional.of(200)));
     }
-    Map<String, String> variables =
-        Map.of(
-            "VAULT_ADDR", ROUTES.get(Mode.HTTP_ROUND_ROBIN.name()),
-            "VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
-            "VAULT_TOKEN", cluster.keys().rootToken());
     recovery =
-        new CommandRunner(variables)
+        cli(ROUTES.get(Mode.HTTP_ROUND_ROBIN.name()))
             .answer(
                 cluster.keys().unsealKeys(),
                 "recover",

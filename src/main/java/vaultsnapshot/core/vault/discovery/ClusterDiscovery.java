@@ -40,6 +40,11 @@ public final class ClusterDiscovery {
 
   private final List<NodeStatus> nodes = new ArrayList<>();
   private final Map<URI, VaultException> failures = new LinkedHashMap<>();
+  private final Set<URI> postponed = new LinkedHashSet<>();
+  private final Set<URI> cutOff = new LinkedHashSet<>();
+
+  /** The failed connections to other nodes behind an address at which one node has responded. */
+  private final List<VaultException> hiddenFailures = new ArrayList<>();
 
   /** Creates a search for the active node. Each instance can be used only once. */
   public ClusterDiscovery(List<URI> addresses, RequestSender sender) {
@@ -57,9 +62,27 @@ public final class ClusterDiscovery {
    * @throws VaultException if no active node was found, or the addresses belong to several clusters
    */
   public ActiveNode find() throws VaultException, InterruptedException {
-    Set<URI> postponed = new LinkedHashSet<>();
-    readStatuses(withinReach(addresses, postponed));
-    readStatuses(withinReach(otherLeaders(), postponed));
+    readStatuses(withinReach(addresses));
+    searchFurther();
+    return activeNode();
+  }
+
+  /**
+   * Finds the active node like {@link #find}. If that fails, also finds out whether the cluster has
+   * a leader at all, which can take another timeout.
+   *
+   * @throws VaultException.NoLeader if it seems to have none
+   */
+  public ActiveNode findOrDiagnose() throws VaultException, InterruptedException {
+    readStatuses(addresses);
+    searchFurther();
+    requireSignOfLeader();
+    return activeNode();
+  }
+
+  /** Asks the leaders that standbys report, and the other nodes behind each configured address. */
+  private void searchFurther() throws VaultException, InterruptedException {
+    readStatuses(withinReach(otherLeaders()));
     if (!hasLeader()) {
       searchBehindAddresses();
     }
@@ -67,11 +90,10 @@ public final class ClusterDiscovery {
       readStatuses(postponed);
     }
     requireSingleCluster();
-    NodeStatus active =
-        nodes.stream()
-            .filter(node -> node.leadership().isLeader())
-            .max(Comparator.comparingLong(node -> node.leadership().appliedIndex()))
-            .orElseThrow(this::noActiveNode);
+  }
+
+  private ActiveNode activeNode() throws VaultException {
+    NodeStatus active = leader().orElseThrow(this::noActiveNode);
     SealStatus seal = active.seal();
     return new ActiveNode(
         active.address(),
@@ -83,8 +105,54 @@ public final class ClusterDiscovery {
         seal.threshold());
   }
 
+  private Optional<NodeStatus> leader() {
+    return nodes.stream()
+        .filter(node -> node.leadership().isLeader())
+        .max(Comparator.comparingLong(node -> node.leadership().appliedIndex()));
+  }
+
   private boolean hasLeader() {
-    return nodes.stream().anyMatch(node -> node.leadership().isLeader());
+    return leader().isPresent();
+  }
+
+  /** Returns the first standby that seems to reach a leader. */
+  private Optional<URI> forwardingStandby() throws InterruptedException {
+    for (NodeStatus node : nodes) {
+      if (!cutOff.contains(node.address()) && !statusReader.isCutOff(node.address())) {
+        return Optional.of(node.address());
+      }
+      cutOff.add(node.address());
+    }
+    return Optional.empty();
+  }
+
+  /** Throws if unsealed nodes or a load balancer respond, but none of them reaches a leader. */
+  private void requireSignOfLeader() throws VaultException, InterruptedException {
+    boolean responds = !nodes.isEmpty() || hasFailure(VaultException.NoTarget.class);
+    if (hasLeader()
+        || !responds
+        || hasFailure(VaultException.RateLimited.class)
+        || forwardingStandby().isPresent()) {
+      return;
+    }
+    List<String> observations =
+        Stream.concat(
+                cutOff.stream().map(address -> address + " is unsealed, but reaches no leader"),
+                allFailures().map(failure -> failure.observation().orElse(failure.getMessage())))
+            .toList();
+    throw new VaultException.NoLeader(
+        "No active node was found. %s. %sIf this lasts for more than a minute, quorum may be lost: follow docs/outage/quorum-lost.md"
+            .formatted(
+                Problems.firstOf(observations, ". "),
+                nodes.isEmpty() ? "The load balancer seems to have no healthy node. " : ""));
+  }
+
+  private boolean hasFailure(Class<? extends VaultException> type) {
+    return failures.values().stream().anyMatch(type::isInstance);
+  }
+
+  private Stream<VaultException> allFailures() {
+    return Stream.concat(failures.values().stream(), hiddenFailures.stream());
   }
 
   /**
@@ -92,7 +160,7 @@ public final class ClusterDiscovery {
    * but never responded, are added to {@code postponed} instead. Waiting for their timeouts would
    * prolong the downtime of a pause.
    */
-  private List<URI> withinReach(Collection<URI> targets, Set<URI> postponed) {
+  private List<URI> withinReach(Collection<URI> targets) {
     targets.stream().filter(transport::isOutOfReach).forEach(postponed::add);
     return targets.stream().filter(address -> !postponed.contains(address)).toList();
   }
@@ -145,8 +213,10 @@ public final class ClusterDiscovery {
           nodes.add(found);
         }
       } catch (VaultException unusable) {
-        // Ignore this failure, because the result of the first attempt at this address is already
-        // recorded.
+        boolean firstConnected = failure == null || failure.getCause() == null;
+        if (firstConnected && unusable.getCause() != null) {
+          hiddenFailures.add(unusable);
+        }
       }
     }
   }
@@ -188,7 +258,7 @@ public final class ClusterDiscovery {
     List<String> reasons =
         Stream.concat(
                 nodes.stream().map(NodeStatus::describe),
-                failures.values().stream().map(VaultException::getMessage))
+                allFailures().map(VaultException::getMessage))
             .toList();
     Optional<String> hint =
         nodes.stream()
@@ -198,8 +268,7 @@ public final class ClusterDiscovery {
                 node.isStandbyBehindTunnel() ? VaultErrorHints.TUNNEL : VaultErrorHints.BALANCER);
     // After a 429, don't claim that there is no active node: the node that rejected the request may
     // be the active node of a healthy cluster.
-    boolean isLimited =
-        failures.values().stream().anyMatch(VaultException.RateLimited.class::isInstance);
+    boolean isLimited = hasFailure(VaultException.RateLimited.class);
     String message =
         (isLimited
                 ? "A rate limit blocked the search for the active node. "

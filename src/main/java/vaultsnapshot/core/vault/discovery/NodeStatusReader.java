@@ -54,6 +54,23 @@ public record NodeStatusReader(RequestSender sender) {
     return askServingNode(() -> leadership(address)).leaderAddress();
   }
 
+  /**
+   * Returns whether a standby is known to be unable to forward requests to a leader.
+   *
+   * <p>Its status doesn't show that: {@code sys/leader} keeps naming a dead leader until another is
+   * elected. So this sends a request that only a leader handles. It has no token, so a leader
+   * returns 403. A standby that can't forward it redirects, fails, or doesn't respond.
+   */
+  boolean isCutOff(URI standby) throws InterruptedException {
+    VaultRequest request = VaultRequest.of(VaultOperation.FORWARDING);
+    try {
+      int status = askServingNode(() -> sender.sendForStatus(standby, request));
+      return status == 307 || status >= 500;
+    } catch (VaultException failure) {
+      return failure.canRetry();
+    }
+  }
+
   @FunctionalInterface
   private interface Question<T> {
     T ask() throws VaultException, InterruptedException;
@@ -165,6 +182,9 @@ public record NodeStatusReader(RequestSender sender) {
     // Trust the status code only if the body is Vault's health JSON. Load balancers and rate limit
     // quotas send the same codes, such as 429 and 503, but without "initialized".
     if (response.json().flatMap(json -> Json.flag(json, "initialized")).isEmpty()) {
+      if (response.status() >= 502 && response.status() <= 504 && !response.hasErrors()) {
+        throw new VaultException.NoTarget(response.failure());
+      }
       response.requireSuccess();
       throw VaultOperation.HEALTH.missing(address, "health status");
     }

@@ -13,6 +13,8 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.apache.hc.client5.http.ClientProtocolException;
@@ -22,6 +24,7 @@ import org.apache.hc.core5.http.NoHttpResponseException;
 import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.tasks.BoundedCall;
 
 /**
  * Turns errors of connections to Vault into exceptions whose messages say how to fix the problem.
@@ -54,8 +57,9 @@ public final class ConnectionErrorMapper {
           proxy.isPresent()
               ? "Check HTTPS_PROXY, or add Vault's host to NO_PROXY"
               : "Check that Vault listens on this port, and that routes, firewalls and security groups allow the connection";
-      String reason = "no connection (%s). %s".formatted(failure.getMessage(), hint);
-      return VaultException.broken(prefix + reason, false, failure);
+      String observed = "%sno connection (%s)".formatted(prefix, failure.getMessage());
+      return VaultException.broken(observed + ". " + hint, false, failure)
+          .withObservation(observed);
     }
     IOException safe = withoutContent(failure);
     String reason = unanswered(settings, address, request.operation(), safe);
@@ -71,6 +75,8 @@ public final class ConnectionErrorMapper {
           late
               + ". A busy node or a large database can delay the start of a snapshot download. Check the load on the node";
       case SocketTimeoutException _ -> late;
+      case BoundedCall.TimedOut _ when !operation.transfersSnapshot() ->
+          "no response before the run timed out";
       case NoHttpResponseException _ ->
           "the server closed the connection without a response. Check the logs of the node and of any load balancer in front of it";
       // Suggest https, because a TLS server closes the connection when it receives a long plaintext
@@ -79,7 +85,7 @@ public final class ConnectionErrorMapper {
           closed + "If the server uses TLS, set VAULT_ADDR to its https:// address";
       // Suggest a client certificate, because a server can reject a missing or untrusted
       // certificate by closing the connection after the TLS handshake.
-      case SocketException _ when !operation.transfersSnapshot() -> closed + CLIENT_CERTIFICATE;
+      case SocketException _ when !operation.transfersSnapshot() -> closed + clientHint(settings);
       default -> "the request failed: " + failure.getMessage();
     };
   }
@@ -92,10 +98,9 @@ public final class ConnectionErrorMapper {
         switch (rootCause) {
           case EOFException _, SocketTimeoutException _ ->
               "Check the node's log, and any load balancer or firewall in front of the node";
-          case SocketException _ -> CLIENT_CERTIFICATE;
-          case CertificateExpiredException _ -> "The server's certificate has expired. Renew it";
-          case CertificateNotYetValidException _ ->
-              "The server's certificate isn't valid yet. Check the clocks of this machine and of the CA. If the certificate's start date is wrong, reissue it";
+          case SocketException _ -> clientHint(settings);
+          // The description of the server's chain, below, says it all.
+          case CertificateExpiredException _, CertificateNotYetValidException _ -> "";
           // The JDK has no separate exception for a certificate that doesn't match the host name,
           // but those messages begin with "No ".
           case CertificateException _ when message.startsWith("No ") ->
@@ -107,13 +112,22 @@ public final class ConnectionErrorMapper {
               "The server's certificate wasn't signed by any CA that you configured. Add the missing intermediate or root certificate to ca_cert in the Secrets Manager secret (command line: VAULT_CACERT)";
           case GeneralSecurityException _ ->
               "If a private CA signed the server's certificate, store the CA's root certificate as ca_cert in the Secrets Manager secret (command line: VAULT_CACERT). If a public CA signed it, add the CA's intermediate certificate to Vault's tls_cert_file";
+          // An alert shows that the server speaks TLS.
+          case SSLException _ when message.contains("Received fatal alert") -> clientHint(settings);
           default -> "Check that the port uses TLS. " + CLIENT_CERTIFICATE;
         };
-    String text = message + ". " + hint;
+    String text =
+        Stream.of(message, CertificateProblems.ofServer(failure).orElse(""), hint)
+            .filter(part -> !part.isEmpty())
+            .collect(Collectors.joining(". "));
     return rootCause instanceof IOException && !(rootCause instanceof SSLException)
         ? VaultException.broken(
             prefix + "the TLS connection was interrupted: " + text, true, failure)
         : new VaultException(prefix + "TLS failed: " + text, failure);
+  }
+
+  private static String clientHint(VaultSettings settings) {
+    return CertificateProblems.ofClient(settings).orElse(CLIENT_CERTIFICATE);
   }
 
   private static String wrongName(VaultSettings settings, URI address) {

@@ -77,6 +77,21 @@ public record RequestSender(
     return send(address, request, OpenResponse::read);
   }
 
+  /**
+   * Sends a request once, without following a redirect, and returns the status. Throws if the node
+   * is sealed, uninitialized or removed.
+   */
+  public int sendForStatus(URI address, VaultRequest request)
+      throws VaultException, InterruptedException {
+    Result<VaultResponse> result =
+        exchange(
+            address,
+            request,
+            transport.prepare(address, request),
+            open -> open.requireServingNode().read());
+    return result.response().status();
+  }
+
   /** Sends a request and throws if the response is an error or isn't JSON. */
   public JsonObject sendForJson(URI address, VaultRequest request)
       throws VaultException, InterruptedException {

@@ -14,6 +14,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
 import org.apache.hc.client5.http.ssl.DefaultHostnameVerifier;
 import org.apache.hc.client5.http.ssl.HostnameVerificationPolicy;
@@ -58,9 +59,11 @@ public final class TlsSockets {
       List<X509Certificate> cas, Optional<ClientCertificate> clientCertificate) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
+      TrustManager verifier =
+          (cas.isEmpty() ? trustManagers((KeyStore) null) : trustManagers(cas))[0];
       context.init(
           clientCertificate.isPresent() ? keyManagers(clientCertificate.get()) : null,
-          cas.isEmpty() ? null : trustManagers(cas),
+          new TrustManager[] {new ServerTrust((X509ExtendedTrustManager) verifier)},
           null);
       return context;
     } catch (GeneralSecurityException | IOException impossible) {
@@ -98,7 +101,9 @@ public final class TlsSockets {
   }
 
   private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
-    KeyStore store = KeyStore.getInstance("PKCS12");
+    // A PKCS12 store rejects a chain with a cross-signed or repeated intermediate, which Vault
+    // accepts.
+    KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, NO_PASSWORD);
     return store;
   }

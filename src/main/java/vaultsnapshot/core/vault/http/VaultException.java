@@ -1,6 +1,7 @@
 package vaultsnapshot.core.vault.http;
 
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.errors.ExplainedException;
 
@@ -11,6 +12,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 public sealed class VaultException extends ExplainedException {
   private final boolean unanswered;
   private final Duration retryAfter;
+  private @Nullable String observation;
 
   /** Creates a failure that another attempt can't fix. */
   public VaultException(String message) {
@@ -59,6 +61,35 @@ public sealed class VaultException extends ExplainedException {
   /** Returns the delay that the node requested (Retry-After), or zero. */
   public Duration retryAfter() {
     return retryAfter;
+  }
+
+  /** Records the part of the message that says what happened, and returns this exception. */
+  public VaultException withObservation(String text) {
+    observation = text;
+    return this;
+  }
+
+  /**
+   * Returns the message without its advice, for a caller that knows more about the cause. Returns
+   * empty if the advice must be kept.
+   */
+  public Optional<String> observation() {
+    return Optional.ofNullable(observation);
+  }
+
+  /** No node reaches a leader, or a load balancer has no node. An election may still fix that. */
+  public static final class NoLeader extends VaultException {
+    public NoLeader(String message) {
+      super(message, true, false, Duration.ZERO, null);
+    }
+  }
+
+  /** A load balancer has no node to which it could send the request. */
+  public static final class NoTarget extends VaultException {
+    public NoTarget(VaultException failure) {
+      super(failure.getMessage(), true, failure.unanswered, failure.retryAfter, failure.getCause());
+      failure.observation().ifPresent(this::withObservation);
+    }
   }
 
   /** A standby has redirected the request, and no node has processed it. */

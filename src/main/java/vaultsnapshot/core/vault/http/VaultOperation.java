@@ -11,6 +11,7 @@ public enum VaultOperation {
   SEAL_STATUS("seal status", "sys/seal-status", "read"),
   INITIALIZE("initialization", "sys/init", "update"),
   LEADER("leader status", "sys/leader", "read"),
+  FORWARDING("forwarding to the leader", "sys/storage/raft/configuration", "read"),
   LOGIN("login", "auth", "update"),
   CAPABILITIES("capabilities", "sys/capabilities-self", "update"),
   SNAPSHOT("snapshot", "sys/storage/raft/snapshot", "read"),
@@ -90,7 +91,7 @@ public enum VaultOperation {
   Duration timeout(VaultSettings settings) {
     return switch (this) {
       // Use a short timeout, because the search for the active node waits for every node.
-      case HEALTH, SEAL_STATUS, LEADER -> Duration.ofSeconds(10);
+      case HEALTH, SEAL_STATUS, LEADER, FORWARDING -> Duration.ofSeconds(10);
       // Allow more time, because a joining node waits for the leader's challenge before it
       // responds.
       case JOIN, BOOTSTRAP -> Duration.ofMinutes(2);

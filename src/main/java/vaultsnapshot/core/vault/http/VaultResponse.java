@@ -98,7 +98,10 @@ public record VaultResponse(
   public VaultException failure(String hint) {
     String answer =
         "%sreturned %s: %s".formatted(request.operation().at(address), status, errors());
-    String message = hint.isEmpty() ? answer : answer + ". " + hint;
+    return exception(hint.isEmpty() ? answer : answer + ". " + hint).withObservation(answer);
+  }
+
+  private VaultException exception(String message) {
     if (status == 403) {
       return new VaultException.PermissionDenied(message);
     }

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import vaultsnapshot.core.config.Login;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.http.CertificateProblems;
 import vaultsnapshot.core.vault.http.RequestSender;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
@@ -42,7 +43,12 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
       return VaultToken.given(given.token());
     }
     Attempt attempt = attempt(login);
-    VaultResponse response = sender.send(address, attempt.request());
+    VaultResponse response;
+    try {
+      response = sender.send(address, attempt.request());
+    } catch (VaultException failure) {
+      throw login instanceof Login.Aws ? StsFailure.explainTimeout(failure) : failure;
+    }
     if (response.status() != 200) {
       Optional<VaultException> ofSts =
           login instanceof Login.Aws aws
@@ -50,6 +56,13 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
               : Optional.empty();
       if (ofSts.isPresent()) {
         throw ofSts.get();
+      }
+      Optional<String> ofCertificate =
+          login instanceof Login.Cert && response.body().contains("certificate")
+              ? CertificateProblems.ofClient(sender.settings())
+              : Optional.empty();
+      if (ofCertificate.isPresent()) {
+        throw response.failure(ofCertificate.get());
       }
       boolean refused = response.status() < 500 && response.status() != 429;
       throw refused ? response.failure(advice(login, attempt, response)) : response.failure();
@@ -162,7 +175,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
                 .formatted(
                     encodePath(aws.mount()), region, AwsIamLoginRequest.regionalEndpoint(region)))
         .orElse(
-            "In the China and GovCloud Regions, sts_region is required in the Secrets Manager secret");
+            "If Vault uses a regional STS endpoint, set sts_region in the Secrets Manager secret to that endpoint's Region");
   }
 
   private Attempt password(String mount, String user, Secret password) throws VaultException {

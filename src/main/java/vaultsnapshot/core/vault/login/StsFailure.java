@@ -1,9 +1,11 @@
 package vaultsnapshot.core.vault.login;
 
+import java.net.SocketTimeoutException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import vaultsnapshot.core.tasks.BoundedCall;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultResponse;
@@ -21,7 +23,22 @@ final class StsFailure {
   private static final Set<String> THROTTLED =
       Set.of("Throttling", "ThrottlingException", "RequestLimitExceeded");
 
+  private static final String NO_ROUTE =
+      "Vault probably can't reach AWS STS to verify the login. Allow outbound HTTPS from every Vault node to STS. See docs/setup/login.md";
+
   private StsFailure() {}
+
+  /**
+   * Adds the likely cause to a login's timeout, and returns other failures unchanged. If a firewall
+   * drops Vault's packets to STS, Vault can keep trying for longer than the client waits.
+   */
+  static VaultException explainTimeout(VaultException failure) {
+    Throwable cause = failure.getCause();
+    return failure.unanswered()
+            && (cause instanceof SocketTimeoutException || cause instanceof BoundedCall.TimedOut)
+        ? VaultException.broken(failure.getMessage() + ". " + NO_ROUTE, true, failure)
+        : failure;
+  }
 
   /**
    * Returns an explanation if the login failed at STS, or empty if Vault itself rejected it.
@@ -29,6 +46,9 @@ final class StsFailure {
    * @param regionAdvice the advice on how to make the function and Vault use the same STS Region
    */
   static Optional<VaultException> explain(VaultResponse response, String regionAdvice) {
+    if (response.status() == 504) {
+      return Optional.of(response.failure(NO_ROUTE));
+    }
     String errors = String.join("; ", Json.texts(response.json().orElse(Json.of()), "errors"));
     // Vault retries STS's 429 and 5xx responses, and then reports them like a failed connection.
     if (errors.contains("error making request")) {
@@ -52,9 +72,7 @@ final class StsFailure {
           case "ExpiredToken", "RequestExpired" ->
               temporary(response, "The signed login expired before AWS STS received it. Try again");
           case "SignatureDoesNotMatch", "InvalidClientTokenId" ->
-              response.failure(
-                  "AWS STS rejected the function's signature. Check that the function and the auth mount's sts_endpoint use the same Region. "
-                      + regionAdvice);
+              response.failure("AWS STS rejected the function's signature. " + regionAdvice);
           default ->
               response.failure(
                   "AWS STS rejected the request by which Vault verifies the login. Check the auth mount's sts_endpoint, and any proxy or VPC endpoint between Vault and STS");

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.http.VaultErrorHints;
 
 /**
@@ -17,6 +18,8 @@ import vaultsnapshot.core.vault.http.VaultErrorHints;
  * @param ttl the token's remaining lifetime; zero if it never expires, which is only possible for
  *     root tokens
  * @param periodic whether renewals can keep the token valid forever
+ * @param renewingRole the token role whose period, if it has one, keeps the token valid. The lookup
+ *     omits a role's period
  * @param namespace the path of the token's namespace, without a trailing slash
  * @param path the endpoint that issued the token, relative to its namespace
  * @param entityId the ID of the token's entity; empty if it has none
@@ -26,6 +29,7 @@ public record TokenStatus(
     long uses,
     Duration ttl,
     boolean periodic,
+    Optional<String> renewingRole,
     boolean isBatch,
     boolean isOrphan,
     Instant createdAt,
@@ -48,6 +52,11 @@ public record TokenStatus(
         number(data, "num_uses"),
         Duration.ofSeconds(number(data, "ttl")),
         number(data, "period") > 0 && number(data, "explicit_max_ttl") == 0,
+        Json.line(data, "role")
+            .filter(role ->
+                !role.isEmpty()
+                    && Json.flag(data, "renewable").orElse(false)
+                    && number(data, "explicit_max_ttl") == 0),
         Json.text(data, "type").orElse("").equals("batch"),
         Json.flag(data, "orphan").orElse(false),
         Instant.ofEpochSecond(number(data, "creation_time")),
@@ -93,10 +102,16 @@ public record TokenStatus(
           "The Vault token in the Secrets Manager secret has a limited number of uses left. Backups will stop when it reaches that limit. "
               + ADVICE);
     }
-    if (expires() && !periodic) {
+    boolean mayExpire = expires() && !periodic;
+    if (mayExpire && renewingRole.isEmpty()) {
       return Optional.of(
           "The Vault token in the Secrets Manager secret will expire, which will stop backups. "
               + ADVICE);
+    }
+    if (mayExpire && isOrphan) {
+      return renewingRole.map(role ->
+          "The Vault token in the Secrets Manager secret expires, which stops backups, unless its token role has a period. Check token_period with: vault read "
+              + Printable.shellWord("auth/token/roles/" + role));
     }
     return isOrphan
         ? Optional.empty()

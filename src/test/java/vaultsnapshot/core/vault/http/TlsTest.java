@@ -22,6 +22,8 @@ import okhttp3.tls.HandshakeCertificates;
 import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.config.Login;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.vault.Closeables;
@@ -35,11 +37,51 @@ final class TlsTest {
   @Test
   void expiredCertificateIsReportedWithDate() throws IOException {
     FakeVault node =
-        leaderWith(certificateFor("127.0.0.1").validityInterval(0, TimeUnit.DAYS.toMillis(365)));
+        leaderWith(
+            certificateFor("127.0.0.1")
+                .commonName("vault")
+                .validityInterval(0, TimeUnit.DAYS.toMillis(365)));
     assertFails(
         TestVaultClient.settings(node.address()),
         "NotAfter",
-        "The server's certificate has expired. Renew it");
+        "In the server's certificate chain, 'CN=vault' expired at 1971-01-01T00:00:00Z");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, expired at 1970", "4102444800000, isn't valid until 2100"})
+  void intermediateOutsideItsValidityIsNamed(long start, String problem) throws IOException {
+    HeldCertificate root = new HeldCertificate.Builder().certificateAuthority(1).build();
+    HeldCertificate issuer =
+        new HeldCertificate.Builder()
+            .commonName("issuer\033[2J")
+            .certificateAuthority(0)
+            .validityInterval(start, start + 1000)
+            .signedBy(root)
+            .build();
+    HandshakeCertificates tls =
+        new HandshakeCertificates.Builder()
+            .heldCertificate(
+                certificateFor("127.0.0.1").signedBy(issuer).build(), issuer.certificate())
+            .build();
+    URI address = closeables.add(FakeVault.start(tls.sslContext())).address();
+    VaultSettings settings =
+        TestVaultClient.settings(List.of(root.certificate()), List.of(address));
+
+    assertThatThrownBy(closeables.add(new TestVaultClient(settings))::findActiveNode)
+        .is(PERMANENT)
+        .hasMessageContainingAll("server's certificate chain, 'CN=issuer", problem)
+        .hasMessageNotContaining("\033");
+  }
+
+  @Test
+  void expiredClientCertificateIsNotBlamedForTheServersFault() throws IOException {
+    HeldCertificate expired = CA.issue(new HeldCertificate.Builder().validityInterval(0, 1000));
+    URI plain = rawServer("HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n");
+    URI misnamed = leaderWith(certificateFor("vault.example")).address();
+    assertFails(
+        TestVaultClient.withClientCertificate(expired, TestVaultClient.settings(plain, misnamed)),
+        "Check that the port uses TLS",
+        "VAULT_TLS_SERVER_NAME");
   }
 
   @Test

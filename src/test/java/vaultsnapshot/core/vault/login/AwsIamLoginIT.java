@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
@@ -28,6 +30,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.TestVaultClient;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.docs.Page;
 import vaultsnapshot.docs.Shell;
 import vaultsnapshot.support.fakes.LoopbackServer;
@@ -174,6 +177,34 @@ final class AwsIamLoginIT {
       assertThatThrownBy(() -> capabilities(newLogin, SECRET_KEY))
           .hasMessageContaining("Vault couldn't reach AWS STS")
           .hasMessageNotContaining("bound_iam_principal_arn");
+    }
+  }
+
+  @Test
+  void regionalEndpointAsksForItsRegion() throws Exception {
+    configure(startSts("eu-west-1"), "eu-west-1", "");
+    assertThatThrownBy(() -> capabilities(newLogin, SECRET_KEY))
+        .hasMessageContaining(
+            "set sts_region in the Secrets Manager secret to that endpoint's Region")
+        .hasMessageNotContaining("GovCloud");
+  }
+
+  @Test
+  void loginThatTimesOutNamesTheRouteToSts() throws Exception {
+    AwsSessionCredentials credentials = AwsSessionCredentials.create("test", SECRET_KEY, "session");
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        VaultClient vault =
+            new VaultClient(
+                TestVaultClient.settings(List.of(cluster.ca().certificate()), cluster.addresses()),
+                aws -> AwsIamLoginRequest.body(aws, credentials, Instant.now()),
+                deadline())) {
+      configure("http://127.0.0.1:" + silent.getLocalPort(), "us-east-1", "");
+      ActiveNode node = vault.findActiveNode();
+
+      assertThatThrownBy(() -> vault.until(Instant.now().plusSeconds(1)).login(node, newLogin))
+          .is(Explained.TEMPORARY)
+          .hasMessageContaining("Vault probably can't reach AWS STS")
+          .hasMessageNotContaining("memory");
     }
   }
 

@@ -1,0 +1,84 @@
+package vaultsnapshot.core.vault.http;
+
+import java.net.Socket;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+import vaultsnapshot.core.errors.Failures;
+
+/**
+ * Leaves all verification to the JVM, and attaches the server's chain to a socket's failure. The
+ * JVM's own errors don't say which certificate they mean.
+ */
+final class ServerTrust extends X509ExtendedTrustManager {
+  private final X509ExtendedTrustManager verifier;
+
+  ServerTrust(X509ExtendedTrustManager verifier) {
+    this.verifier = verifier;
+  }
+
+  /** Returns the certificates that the server sent, if their rejection caused the failure. */
+  static Optional<List<X509Certificate>> rejectedChain(Throwable failure) {
+    return Failures.chain(failure).stream()
+        .filter(Rejected.class::isInstance)
+        .map(cause -> ((Rejected) cause).chain)
+        .findFirst();
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String authType)
+      throws CertificateException {
+    verifier.checkServerTrusted(chain, authType);
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
+      throws CertificateException {
+    try {
+      verifier.checkServerTrusted(chain, authType, socket);
+    } catch (CertificateException failure) {
+      throw new Rejected(List.of(chain), failure);
+    }
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+      throws CertificateException {
+    verifier.checkServerTrusted(chain, authType, engine);
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String authType)
+      throws CertificateException {
+    verifier.checkClientTrusted(chain, authType);
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
+      throws CertificateException {
+    verifier.checkClientTrusted(chain, authType, socket);
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+      throws CertificateException {
+    verifier.checkClientTrusted(chain, authType, engine);
+  }
+
+  @Override
+  public X509Certificate[] getAcceptedIssuers() {
+    return verifier.getAcceptedIssuers();
+  }
+
+  private static final class Rejected extends CertificateException {
+    private final transient List<X509Certificate> chain;
+
+    Rejected(List<X509Certificate> chain, CertificateException cause) {
+      super(cause.getMessage(), cause);
+      this.chain = chain;
+    }
+  }
+}
