@@ -111,7 +111,7 @@ record RecoverySteps(
     RoleWrites roles =
         request.may(Permission.EXACT)
             ? RoleWrites.NONE
-            : RoleWrites.insteadOf(findings.pauseParts(), cluster, older, this::differenceToWrite);
+            : RoleWrites.insteadOf(findings.pauseParts(), cluster, older, differencesToWrite());
     if (roles.isEmpty() && cluster.takesAccessInPause(older.snapshot())) {
       // Items that move into the pause keep the differences found through the API. A saved plan's
       // MACs are computed from those, so comparing storage records instead would invalidate the
@@ -126,11 +126,9 @@ record RecoverySteps(
     return roles;
   }
 
-  private Optional<Difference> differenceToWrite(FullPath path) {
-    if (!findings.writes(path.text())) {
-      return Optional.empty();
-    }
-    return Optional.of(findings.differenceOf(path.text()));
+  private Map<FullPath, Difference> differencesToWrite() {
+    return writtenPaths().stream()
+        .collect(Collectors.toMap(path -> path, path -> findings.differenceOf(path.text())));
   }
 
   private List<Skip> findSkipped(List<Skip> absent, PauseContent pause, RoleWrites roles)

@@ -156,8 +156,7 @@ public final class UndoPlanner {
     writes.stream()
         .filter(write -> write.inPause().isEmpty() && !(write.wanted() instanceof Revert.KvSecret))
         .forEach(write -> others.put(write.path(), write.difference()));
-    return RoleWrites.insteadOf(
-        pauseParts(writes), cluster, older, path -> Optional.ofNullable(others.get(path)));
+    return RoleWrites.insteadOf(pauseParts(writes), cluster, older, others);
   }
 
   private static Map<FullPath, PauseContent> pauseParts(List<PlannedWrite> writes) {

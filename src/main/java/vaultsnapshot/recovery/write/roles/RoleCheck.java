@@ -5,16 +5,21 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.UrlPaths;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
 /**
  * Checks whether the server would store a role unchanged if it were written through the API. When
  * in doubt, the checks return false.
+ *
+ * @param keepsCase whether the server stores the names of roles and groups as given, instead of in
+ *     lower case
  */
-record RoleCheck(RoleKind kind, String name, boolean openBao) {
+record RoleCheck(RoleKind kind, String name, boolean openBao, boolean keepsCase) {
   private static final List<String> CONSTRAINTS =
       List.of(
           "token_bound_cidrs",
@@ -30,10 +35,39 @@ record RoleCheck(RoleKind kind, String name, boolean openBao) {
         && kind.defaulted(openBao).stream()
             .allMatch(field ->
                 role.get(field) instanceof JsonPrimitive value && !value.getAsString().isEmpty())
+        // The API joins an LDAP user's groups with commas, so these names can't be read back.
+        && Json.texts(role, "groups").stream()
+            .noneMatch(group -> group.isEmpty() || group.contains(","))
         // Reject malformed CIDRs, because the server stores them in quotes and adds more quotes
         // with each write.
         && Json.texts(role, "token_bound_cidrs").stream()
             .allMatch(cidr -> cidr.matches("[0-9a-f.:/]+"));
+  }
+
+  /**
+   * Returns whether a write would keep the role's name, and a mapping's lists of names. The server
+   * normalizes them, but may have stored them under another configuration or version.
+   */
+  boolean keepsNames(JsonObject role) {
+    if (!UrlPaths.worksInRequest("/" + name) || !isNormalized(List.of(name), keepsCase)) {
+      return false;
+    }
+    List<String> policies = Json.texts(role, "policies");
+    return !kind.isMapping()
+        || (isNormalized(Json.texts(role, "groups"), keepsCase)
+            && isNormalized(policies, /* allowsCapitals= */ kind == RoleKind.OKTA_USER)
+            // The server drops all other policies from a list that has root.
+            && !policies.contains("root"));
+  }
+
+  private boolean isNormalized(List<String> names, boolean allowsCapitals) {
+    Stream<String> stored =
+        names.stream()
+            .map(each -> allowsCapitals ? each : each.toLowerCase(Locale.ROOT))
+            .map(String::strip)
+            .filter(each -> !each.isEmpty());
+    return names.equals(
+        (kind == RoleKind.OKTA_USER ? stored : stored.distinct().sorted()).toList());
   }
 
   private boolean isKnown(JsonObject role, String field) {

@@ -65,6 +65,10 @@ enum RoleKind {
       """,
       /* credentials= */ "",
       /* defaulted= */ "name display_name vault:ocsp_max_retries"),
+  LDAP_GROUP("auth/ldap", "group/", "groups/", "policies"),
+  LDAP_USER("auth/ldap", "user/", "users/", "policies groups"),
+  OKTA_GROUP("auth/okta", "group/", "groups/", "policies"),
+  OKTA_USER("auth/okta", "user/", "users/", "policies groups"),
   TOKEN(
       "system",
       "token/roles/",
@@ -120,6 +124,18 @@ enum RoleKind {
   private final List<String> writable;
   private final String credentials;
   private final String defaulted;
+  private final boolean isMapping;
+
+  /** Creates a kind of {@linkplain #isMapping mapping}, which has no token fields. */
+  RoleKind(String mountType, String storagePrefix, String apiPrefix, String writable) {
+    this.mountType = mountType;
+    this.storagePrefix = storagePrefix;
+    this.apiPrefix = apiPrefix;
+    this.writable = words(writable);
+    this.credentials = "";
+    this.defaulted = "";
+    this.isMapping = true;
+  }
 
   RoleKind(
       String mountType,
@@ -134,6 +150,7 @@ enum RoleKind {
     this.writable = words(mountType.startsWith("auth/") ? writable + " " + TOKEN_FIELDS : writable);
     this.credentials = credentials;
     this.defaulted = defaulted;
+    this.isMapping = false;
   }
 
   /**
@@ -153,6 +170,20 @@ enum RoleKind {
    */
   String apiPath(Mount mount, String role) {
     return (this == TOKEN ? "" : mount.path()) + apiPrefix + role;
+  }
+
+  /** Returns whether this kind only assigns policies or groups to a directory's user or group. */
+  boolean isMapping() {
+    return isMapping;
+  }
+
+  String policiesField() {
+    return isMapping ? "policies" : "token_policies";
+  }
+
+  /** Returns whether a new role needs the {@code create} capability instead of {@code update}. */
+  boolean hasExistenceCheck() {
+    return !isMapping && this != SSH && this != CERT;
   }
 
   List<String> writable() {

@@ -2,13 +2,14 @@ package vaultsnapshot.recovery.write.roles;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.text.Json;
@@ -35,8 +36,6 @@ final class RoleWrite {
   private static final String USE_PAUSE =
       "To get the role exactly as in the snapshot, run the command again with --exact, which writes directly to storage and causes brief downtime.";
 
-  private static final String POLICIES = "token_policies";
-
   private final RoleKind kind;
   private final MergedItem item;
   private final String name;
@@ -60,8 +59,10 @@ final class RoleWrite {
   /**
    * Returns the API write for a role, or empty unless that write would reproduce the wanted storage
    * record exactly. This examines only the stored records, and sends no request.
+   *
+   * @param caseSensitiveNames whether the mount is an LDAP auth method with that setting
    */
-  static Optional<RoleWrite> of(MergedItem item, boolean openBao) {
+  static Optional<RoleWrite> of(MergedItem item, boolean openBao, boolean caseSensitiveNames) {
     Mount mount = item.mount().entry();
     RoleKind kind = RoleKind.of(mount, item.name()).orElse(null);
     if (kind == null || item.records().size() != 1) {
@@ -76,14 +77,11 @@ final class RoleWrite {
       return Optional.empty();
     }
     String name = item.name().substring(item.name().lastIndexOf('/') + 1);
-    // Give up on names with upper-case letters. Auth methods convert role names to lower case, so
-    // the request would write a different record.
-    if (mount.isAuthMethod() && !name.equals(name.toLowerCase(Locale.ROOT))) {
-      return Optional.empty();
-    }
-    RoleCheck check = new RoleCheck(kind, name, openBao);
+    boolean keepsCase = !mount.isAuthMethod() || caseSensitiveNames || kind == RoleKind.OKTA_USER;
+    RoleCheck check = new RoleCheck(kind, name, openBao, keepsCase);
     boolean isExact =
-        check.isUnderstood(wanted.get())
+        check.keepsNames(wanted.get())
+            && check.isUnderstood(wanted.get())
             && check.passesValidation(wanted.get())
             && current.stream().allMatch(check::isUnderstood)
             && kind.credentials().stream()
@@ -114,7 +112,7 @@ final class RoleWrite {
    * @param isWritten tests whether the run writes the ACL policy at a Vault path
    */
   Phase phase(Predicate<FullPath> isWritten) {
-    return changesOnly(POLICIES)
+    return changesOnly(kind.policiesField())
             && gainedPolicies().stream()
                 .map(policy -> Policies.pathOf(mount().namespace(), policy))
                 .noneMatch(isWritten)
@@ -122,8 +120,20 @@ final class RoleWrite {
         : Phase.ROLES;
   }
 
+  boolean isMapping() {
+    return kind.isMapping();
+  }
+
+  boolean isGroup() {
+    return kind == RoleKind.LDAP_GROUP || kind == RoleKind.OKTA_GROUP;
+  }
+
+  boolean changesGroupsOfUser() {
+    return !isSame("groups", current.orElseGet(JsonObject::new), wanted);
+  }
+
   AccessGain grants() {
-    return changesOnly(POLICIES + "|.*ttl")
+    return changesOnly(kind.policiesField() + "|.*ttl")
         ? AccessGain.attaching(gainedPolicies())
         : AccessGain.ANY_POLICY;
   }
@@ -135,7 +145,8 @@ final class RoleWrite {
 
   private Set<String> gainedPolicies() {
     return Policies.onlyIn(
-        Json.texts(wanted, POLICIES), Json.texts(current.orElse(Json.of()), POLICIES));
+        Json.texts(wanted, kind.policiesField()),
+        Json.texts(current.orElse(Json.of()), kind.policiesField()));
   }
 
   /**
@@ -145,8 +156,7 @@ final class RoleWrite {
   boolean isAllowed(VaultSession session, NamespacedMount mount)
       throws IOException, InterruptedException {
     String fullPath = mount.namespacePrefix() + kind.apiPath(mount.entry(), name);
-    // SSH and cert roles have no existence check, so every write is an update.
-    boolean isUpdate = current.isPresent() || kind == RoleKind.SSH || kind == RoleKind.CERT;
+    boolean isUpdate = current.isPresent() || !kind.hasExistenceCheck();
     return session.may(isUpdate ? "update" : "create", fullPath)
         && session.may("read", fullPath)
         && (kind != RoleKind.APPROLE || session.may("read", fullPath + "/role-id"));
@@ -176,7 +186,7 @@ final class RoleWrite {
     }
     DataApi api = liveMount.api();
     String path = kind.apiPath(mount.entry(), name);
-    Optional<JsonObject> live = api.read(path);
+    Optional<JsonObject> live = api.read(path).map(this::withGroupList);
     Probe.Reading pending = new Probe.Pending(() -> write(api, path));
     if (live.isEmpty()) {
       return current.isEmpty() ? pending : Probe.CHANGED;
@@ -197,6 +207,16 @@ final class RoleWrite {
     return left.isEmpty()
         ? Probe.DONE
         : new Probe.Changed("It differs in %s. %s".formatted(String.join(", ", left), USE_PAUSE));
+  }
+
+  /** Converts an LDAP user's groups, which the API returns as one string, to the stored list. */
+  private JsonObject withGroupList(JsonObject response) {
+    if (kind == RoleKind.LDAP_USER && StoredRole.isSet(response, "groups")) {
+      JsonArray groups = new JsonArray();
+      Stream.of(Json.text(response, "groups").orElse("").split(",", -1)).forEach(groups::add);
+      response.add("groups", groups);
+    }
+    return response;
   }
 
   private void write(DataApi api, String path) throws IOException, InterruptedException {

@@ -1,12 +1,14 @@
 package vaultsnapshot.recovery.write.roles;
 
 import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
@@ -26,6 +28,8 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.TestedVersions;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
 import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.ItemTable;
+import vaultsnapshot.recovery.write.api.Policies;
 
 /**
  * Avoids a pause by reverting roles through the API, if roles are the only items that would need
@@ -53,20 +57,23 @@ public final class RoleWrites {
    * be written exactly through the API.
    *
    * @param parts the content that the pause would write, by the Vault path of each item
-   * @param planned returns the change that the run makes at a Vault path, if any
+   * @param planned the changes that the run makes, by Vault path
    */
   public static RoleWrites insteadOf(
       Map<FullPath, PauseContent> parts,
       CurrentCluster cluster,
       SnapshotMounts older,
-      Function<FullPath, Optional<Difference>> planned)
+      Map<FullPath, Difference> planned)
       throws IOException, InterruptedException {
     Map<FullPath, RoleWrite> writes = new TreeMap<>();
     for (Map.Entry<FullPath, PauseContent> part : parts.entrySet()) {
+      MergedItem item = onlyItem(part.getValue()).orElse(null);
+      if (item == null || isExternalPlugin(item.mount().entry())) {
+        return NONE;
+      }
       Optional<RoleWrite> write =
-          onlyItem(part.getValue())
-              .filter(item -> !isExternalPlugin(item.mount().entry()))
-              .flatMap(item -> RoleWrite.of(item, cluster.target().openBao()));
+          RoleWrite.of(
+              item, cluster.target().openBao(), hasCaseSensitiveNames(item.mount(), cluster));
       if (write.isEmpty()) {
         return NONE;
       }
@@ -77,27 +84,26 @@ public final class RoleWrites {
     if (writes.isEmpty() || TestedVersions.areOlderThan(cluster.target().version())) {
       return NONE;
     }
+    if (mustBeAtomic(writes.values(), planned, older)) {
+      return NONE;
+    }
     SnapshotMerge.requireSameCluster(cluster.snapshot(), older.snapshot(), List.of());
     Task<DataApi> activeNode = cluster.activeNode();
     Map<FullPath, Scheduled> scheduled = new TreeMap<>();
     for (Map.Entry<FullPath, RoleWrite> write : writes.entrySet()) {
       RoleWrite role = write.getValue();
-      Phase phase = role.phase(path -> planned.apply(path).isPresent());
+      Phase phase = role.phase(planned::containsKey);
       // By the ROLES phase, the run has already moved and tuned the role's mount, so use the path
       // and TTL from the snapshot if the run reverts them.
       Optional<NamespacedMount> old =
           phase == Phase.ROLES ? older.byUuid(role.mount().uuid()) : Optional.empty();
       NamespacedMount mount =
           old.filter(each ->
-                  planned
-                      .apply(each.path())
-                      .filter(change -> change.has(SideEffect.MOVES_MOUNT))
-                      .isPresent())
+                  planned.getOrDefault(each.path(), Difference.SAME).has(SideEffect.MOVES_MOUNT))
               .orElse(role.mount());
       Optional<NamespacedMount> tuned =
           old.filter(each ->
-              planned.apply(each.tuningPath()).stream()
-                  .flatMap(change -> change.fields().stream())
+              planned.getOrDefault(each.tuningPath(), Difference.SAME).fields().stream()
                   .anyMatch(field -> field.name().endsWith("max_lease_ttl")));
       VaultSession session = cluster.session();
       if (!Task.unlessRefused(
@@ -108,6 +114,40 @@ public final class RoleWrites {
       scheduled.put(write.getKey(), new Scheduled(role, phase, mount, activeNode));
     }
     return new RoleWrites(scheduled);
+  }
+
+  private static boolean hasCaseSensitiveNames(NamespacedMount mount, CurrentCluster cluster)
+      throws IOException {
+    return ItemTable.kindOf(mount.entry()).equals("auth/ldap")
+        && cluster
+            .mounts()
+            .home(mount)
+            .entries(mount.entry(), Pattern.compile("config"))
+            .values()
+            .stream()
+            .anyMatch(config -> Json.flag(config, "CaseSensitiveNames").orElse(false));
+  }
+
+  /**
+   * Returns whether the run changes both who has an LDAP or Okta policy or group, and what that
+   * grants. A login between two such requests could get access that neither the snapshot nor the
+   * cluster gives it. A user's groups also select external identity groups.
+   */
+  private static boolean mustBeAtomic(
+      Collection<RoleWrite> writes, Map<FullPath, Difference> planned, SnapshotMounts older) {
+    Predicate<String> writesUnder =
+        prefix ->
+            planned.keySet().stream()
+                .anyMatch(
+                    path -> FullPath.of(older.namespaceOf(path.text()), prefix).contains(path));
+    if (writes.stream().anyMatch(RoleWrite::isMapping)
+        && writesUnder.test("sys/" + Policies.FOLDER)) {
+      return true;
+    }
+    return writes.stream().anyMatch(RoleWrite::changesGroupsOfUser)
+        && (writes.stream().anyMatch(RoleWrite::isGroup)
+            || writesUnder.test("identity/group/")
+            || planned.values().stream().anyMatch(change -> change.has(SideEffect.MOVES_MOUNT)));
   }
 
   /**

@@ -3,22 +3,27 @@ package vaultsnapshot.cli.recover.items;
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
+import com.google.gson.JsonObject;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.cli.recover.OperatorSteps;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.LdapServer;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Product;
 
-/** Recovered libraries and static roles have passwords that a real LDAP server accepts. */
+/** Recovered libraries, static roles, users and groups work with a real LDAP server. */
 @Tag("vault")
 final class LdapRecoveryIT {
   @AutoClose private static LdapServer ldap;
@@ -145,5 +150,122 @@ final class LdapRecoveryIT {
     assertThat(plan.notes("taken/library/team/pool"))
         .contains(Problem.LIBRARY_ACCOUNT_TAKEN.about(new FullPath("taken/library/other")));
     assertThat(vault.has("taken/library/team/pool")).isFalse();
+  }
+
+  /** Enables an auth method whose one user has its name, and gets the policy web from a group. */
+  private static void enableLogin(String name) {
+    vault.enable("auth/" + name, "ldap");
+    vault.admin().post("auth/" + name + "/config", ldap.configFor(name));
+    vault.write("auth/" + name + "/groups/dev", "{'policies':'web'}");
+    vault.write("auth/" + name + "/users/" + name, "{'groups':'dev,ops'}");
+  }
+
+  private static List<String> policiesAtLogin(String name) {
+    return Json.texts(
+        vault.logIn("auth/" + name + "/login/" + name, "{'password':'%s'}", LdapServer.PASSWORD),
+        "policies");
+  }
+
+  private static TestCommandLine operator(String capabilitiesInAuth) {
+    new BaoSetup(vault.admin())
+        .policy(
+            "operator",
+            """
+            path "sys/*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }
+            path "auth/*" { capabilities = [%s] }
+            """
+                .formatted(capabilitiesInAuth));
+    return vault.withToken(vault.logInWithPolicy("operator"));
+  }
+
+  @Test
+  void groupGetsItsPoliciesBackWithoutAPause() {
+    enableLogin("ida");
+    String before = vault.snapshot();
+    vault.write("auth/ida/groups/dev", "{'policies':'admin'}");
+
+    assertThat(
+            output(
+                vault.run(
+                    TestCommandLine.onTerminal(vault.variables()),
+                    List.of("127.0.0.1"),
+                    "recover",
+                    "auth/ida/groups/dev",
+                    "--snapshot",
+                    before),
+                0))
+        .contains("No downtime");
+    assertThat(policiesAtLogin("ida")).containsExactly("default", "web");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"jan, groups/dev", "joe, users/joe"})
+  void updateIsEnoughToRecreateAUserOrGroup(String name, String item) {
+    enableLogin(name);
+    vault.enable("auth/okta-" + name, "okta");
+    String okta = "auth/okta-" + name + "/" + item;
+    vault.write(okta, "{'policies':'web,Db', 'groups':'ops,Dev'}");
+    JsonObject original = vault.read(okta);
+    TestCommandLine cli = operator("\"read\", \"update\"");
+    String before = vault.snapshot();
+    vault.delete("auth/" + name + "/" + item, okta);
+
+    assertThat(JsonPlan.of(vault.undo(cli, before, "--json"), 0).flagged("pause")).isEmpty();
+    assertThat(policiesAtLogin(name)).containsExactly("default", "web");
+    assertThat(vault.read(okta)).isEqualTo(original);
+  }
+
+  @Test
+  void capitalsNeedAPauseUnlessNamesAreCaseSensitive() {
+    enableLogin("kim");
+    String user = "auth/kim/users/kim";
+    vault.write("auth/kim/config", "{'case_sensitive_names':true}");
+    vault.write(user, "{'groups':'Domain Admins,dev'}");
+    String before = vault.snapshot();
+    vault.delete(user);
+
+    vault.write("auth/kim/config", "{'case_sensitive_names':false}");
+    assertThat(JsonPlan.of(vault.recover(before, user, "--json", "--dry-run"), 0).flagged("pause"))
+        .containsExactly(user);
+
+    vault.write("auth/kim/config", "{'case_sensitive_names':true}");
+    assertThat(JsonPlan.of(vault.recover(before, user, "--json"), 0).flagged("pause")).isEmpty();
+    assertThat(vault.read(user, "groups")).isEqualTo("Domain Admins,dev");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "lea, groups/dev, sys/policies/acl/web",
+    "lee, users/lee, sys/policies/acl/web",
+    "lin, users/lin, auth/lin/groups/admins",
+    "lou, users/lou, identity/group/name/admins"
+  })
+  void changesWhoseOrderCouldOpenAccessShareAPause(String name, String item, String other) {
+    enableLogin(name);
+    String path = "auth/" + name + "/" + item;
+    vault.write(other, "{'policy':'# wide', 'policies':'admin'}");
+    String before = vault.snapshot();
+    vault.write(other, "{'policy':'# narrow', 'policies':'guest'}");
+    vault.write(path, "{'groups':'admins'}");
+
+    assertThat(
+            List.of(
+                vault.undo(before, "--json", "--dry-run"),
+                vault.recover(before, path, other, "--overwrite", "--json", "--dry-run")))
+        .allSatisfy(
+            result -> assertThat(JsonPlan.of(result, 0).flagged("pause")).contains(path, other));
+  }
+
+  @Test
+  void planThatWasSavedWithAPauseApplies() {
+    enableLogin("max");
+    TestCommandLine cannotWrite = operator("\"read\"");
+    String before = vault.snapshot();
+    vault.write("auth/max/groups/dev", "{'policies':'admin'}");
+    String file = vault.file("group.json").toString();
+    assertThat(output(vault.undo(cannotWrite, before, "--out", file), 0)).contains("[pause]");
+
+    assertThat(output(vault.undo("--plan", file), 0)).contains("No downtime");
+    assertThat(policiesAtLogin("max")).containsExactly("default", "web");
   }
 }

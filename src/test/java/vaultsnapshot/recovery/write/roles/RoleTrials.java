@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
@@ -30,7 +31,7 @@ import vaultsnapshot.support.servers.Product;
 /** Reverts roles through the API, and compares their stored records through {@code sys/raw}. */
 public final class RoleTrials {
   private static final Pattern ROLE_PATH =
-      Pattern.compile("((?:auth/)?[^/]+/)(role|user|cert)s?/([^/]+)");
+      Pattern.compile("((?:auth/)?[^/]+/)(role|user|group|cert)s?/([^/]+)");
 
   /** The trials that change credentials, or that have a role of an unsupported type. */
   private static final String NEEDS_PAUSE =
@@ -85,7 +86,13 @@ public final class RoleTrials {
   }
 
   public void assertEveryKindWasReverted() {
-    softly.assertThat(revertedKinds).containsExactly(RoleKind.values());
+    // OpenBao has neither LDAP nor Okta built in.
+    softly
+        .assertThat(revertedKinds)
+        .containsAll(
+            Stream.of(RoleKind.values())
+                .filter(kind -> !kind.isMapping() || Product.chosen() == Product.VAULT)
+                .toList());
   }
 
   /** Removes each field once while it is set, and once while it isn't, as older servers lack it. */
@@ -123,7 +130,7 @@ public final class RoleTrials {
             false,
             List.of(change),
             List.of());
-    Optional<RoleWrite> write = RoleWrite.of(item, Product.chosen() == Product.OPENBAO);
+    Optional<RoleWrite> write = RoleWrite.of(item, Product.chosen() == Product.OPENBAO, false);
     if (write.isEmpty()) {
       return false;
     }

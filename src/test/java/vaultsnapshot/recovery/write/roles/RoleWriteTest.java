@@ -10,6 +10,7 @@ import java.util.Optional;
 import mockwebserver3.MockResponse;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.text.Json;
@@ -62,6 +63,39 @@ final class RoleWriteTest {
     assertThat(plan("{}", fields)).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          ldap | user/ann  | {Groups: [a, b], Policies: [a]} | true
+          ldap | user/ann  | {Groups: null, Policies: []}    | true
+          okta | user/Ann  | {Groups: [b, A], Policies: [B]} | true
+          ldap | user/Ann  | {Groups: [a]}                   | false
+          ldap | user/ann  | {Groups: [A]}                   | false
+          ldap | user/ann  | {Groups: [b, a]}                | false
+          ldap | user/ann  | {Groups: ['cn=a,o=b']}          | false
+          okta | user/ann  | {Groups: ['']}                  | false
+          okta | group/Dev | {Policies: [a]}                 | false
+          okta | group/dev | {Policies: [A]}                 | false
+          ldap | group/dev | {Policies: [a, root]}           | false
+          ldap | group/dev | {token_policies: [a]}           | false
+          ldap | group/..  | {Policies: [a]}                 | false
+          """)
+  void mappingIsExactUnlessTheServerWouldNormalizeIt(
+      String type, String key, String stored, boolean isExact) {
+    NamespacedMount mount =
+        new NamespacedMount("", new Mount("auth", Json.of("type", type, "path", "sso/")));
+    byte[] record = JsonParser.parseString(stored).toString().getBytes(UTF_8);
+    RecordChange change =
+        new RecordChange(key, "1", "auth/1/" + key, Optional.empty(), Optional.of(record));
+    MergedItem item =
+        new MergedItem(key, mount, key, Optional.empty(), false, List.of(change), List.of());
+
+    assertThat(RoleWrite.of(item, false, false).isPresent()).isEqualTo(isExact);
+  }
+
   /** On a real server, no test can place another client's write between these two requests. */
   @Test
   void editBetweenWriteAndReadBackIsReported() throws Exception {
@@ -97,7 +131,8 @@ final class RoleWriteTest {
     return RoleWrite.of(
         new MergedItem(
             "web", engine, "role/web", Optional.empty(), false, List.of(change), List.of()),
-        true);
+        true,
+        false);
   }
 
   private static Optional<byte[]> record(String fields) {
