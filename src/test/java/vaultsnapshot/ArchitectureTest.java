@@ -89,6 +89,7 @@ final class ArchitectureTest {
           "recovery.snapshot.edit",
           "recovery.snapshot.products",
           "recovery.snapshot.damage",
+          "recovery.snapshot.paths",
           "recovery.snapshot.items",
           "recovery.snapshot.kv",
           "recovery.snapshot.unseal",

@@ -25,10 +25,7 @@ public record Interaction(
     HOST_NAME,
     /** Which paths to exclude. */
     EXCLUDE,
-    /**
-     * Whether to remove the API's {@code data/} or {@code metadata/} segment from a KV v2 path that
-     * the user typed.
-     */
+    /** Whether to replace a typed URL, API endpoint or glob with the path that it means. */
     FIX_PATH,
     /**
      * Whether to roll back to a KV version that the running cluster still has, which needs no

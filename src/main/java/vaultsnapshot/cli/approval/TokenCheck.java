@@ -24,6 +24,7 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.Folders;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.paths.VaultUrl;
 import vaultsnapshot.recovery.write.api.LiveMount;
 
 /**
@@ -68,7 +69,7 @@ public record TokenCheck(ClusterAccess access) {
       String target = request.show(path.target());
       // This lookup also detects an expired token, for which it throws.
       Optional<LiveMount> live = LiveMount.find(request.api(), target);
-      if (path.onlyPlace()) {
+      if (path.onlyPlace() || VaultUrl.parse(target).isPresent()) {
         continue;
       }
       if (!path.isCopy() && needsClusterSnapshot(request, target, live)) {

@@ -3,10 +3,12 @@ package vaultsnapshot.cli.inspect;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -50,6 +52,8 @@ import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.paths.Translation;
+import vaultsnapshot.recovery.snapshot.paths.TypedPaths;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 import vaultsnapshot.recovery.undo.SecretFields;
 
@@ -67,6 +71,7 @@ import vaultsnapshot.recovery.undo.SecretFields;
 public final class DiffCommand implements Callable<Integer> {
 
   private final CommandContext context;
+  private final Set<Translation> translations = new LinkedHashSet<>();
 
   @Parameters(
       index = "0",
@@ -138,7 +143,7 @@ public final class DiffCommand implements Callable<Integer> {
           to.isPresent()
               ? betweenSnapshots(from.orElseThrow(), to.get(), unsealer)
               : withCluster(from.orElseThrow(), unsealer);
-      new DiffTexts(context, scope(), json, patch, spareKey.file())
+      new DiffTexts(context, scope(), json, patch, spareKey.file(), translations)
           .printChanges(interval, from.orElseThrow());
       return interval.diff().unreadable().isEmpty() ? ExitCode.SUCCESS : ExitCode.DAMAGED;
     }
@@ -224,6 +229,12 @@ public final class DiffCommand implements Callable<Integer> {
     if (!namespace.isEmpty() && !before.namespaces().contains(namespace)) {
       after.namespace(context.namespace()); // Throws if the later snapshot lacks the namespace too.
     }
+    return diff(before, after);
+  }
+
+  private SnapshotDiff diff(OpenSnapshot before, OpenSnapshot after)
+      throws IOException, InterruptedException {
+    translations.addAll(TypedPaths.translate(before, context.namespace(), paths));
     return SnapshotDiff.withExpiries(before, after, scope());
   }
 
@@ -278,7 +289,8 @@ public final class DiffCommand implements Callable<Integer> {
         newer.get().close();
       }
     }
-    new DiffTexts(context, scope(), json, patch, spareKey.file()).printHistory(intervals, leftOut);
+    new DiffTexts(context, scope(), json, patch, spareKey.file(), translations)
+        .printHistory(intervals, leftOut);
     return exitCode;
   }
 
@@ -340,7 +352,7 @@ public final class DiffCommand implements Callable<Integer> {
 
   private Interval between(OpenedSnapshot start, OpenedSnapshot end)
       throws IOException, InterruptedException {
-    SnapshotDiff diff = SnapshotDiff.withExpiries(start.snapshot(), end.snapshot(), scope());
+    SnapshotDiff diff = diff(start.snapshot(), end.snapshot());
     return new Interval(
         start.file().location(),
         end.file().location(),

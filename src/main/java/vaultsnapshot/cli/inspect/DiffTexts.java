@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.advice.SafeText;
@@ -45,13 +46,19 @@ import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
+import vaultsnapshot.recovery.snapshot.paths.Translation;
 
 /**
  * Prints the results of {@code diff}: the changes to standard output, and everything else to
  * standard error.
  */
 record DiffTexts(
-    CommandContext context, Scope scope, boolean json, boolean patch, Optional<Path> spareKey) {
+    CommandContext context,
+    Scope scope,
+    boolean json,
+    boolean patch,
+    Optional<Path> spareKey,
+    Set<Translation> translations) {
   /**
    * The maximum width of the path column. Longer paths overflow it, so that one long path doesn't
    * push the details of all lines to the right.
@@ -327,9 +334,13 @@ record DiffTexts(
     List<String> unchanged = new ArrayList<>(scope.paths());
     unchanged.removeAll(scope.pathsTouching(changed));
     for (String path : unchanged) {
-      context.note(
-          "No changes found under %s. If you expected some, check the path. KV paths omit data/, as in 'vault kv get'."
-              .formatted(Printable.shellWord(path)));
+      String advice =
+          translations.stream()
+              .filter(each -> each.typed().equals(path))
+              .findFirst()
+              .map(each -> each.advice(context.namespace()))
+              .orElse("If you expected some, check the path.");
+      context.note("No changes found under %s. %s".formatted(Printable.shellWord(path), advice));
     }
   }
 

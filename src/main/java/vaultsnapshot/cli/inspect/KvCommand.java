@@ -27,6 +27,7 @@ import vaultsnapshot.recovery.snapshot.MissingFromSnapshotException;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.snapshot.paths.TypedPaths;
 
 /** Prints the KV secrets of a snapshot. */
 @Command(
@@ -165,7 +166,16 @@ public record KvCommand(CommandContext context) {
             "%s is a namespace. To list its secrets, use 'kv list' instead of 'kv get'."
                 .formatted(Printable.line(path)));
       }
-      KvSecret secret = read(secrets(opened, prefix), path.substring(prefix.length()), version);
+      KvSecret secret;
+      try {
+        secret = read(secrets(opened, prefix), path.substring(prefix.length()), version);
+      } catch (MissingFromSnapshotException missing) {
+        throw TypedPaths.advice(opened, context.namespace(), path)
+            .map(advice ->
+                new MissingFromSnapshotException(
+                    "%s isn't in this snapshot. %s".formatted(Printable.line(path), advice)))
+            .orElse(missing);
+      }
       if (secret.isDeleted()) {
         context.note(
             "This version was deleted before the snapshot was taken. The snapshot still contains its data, because the version wasn't destroyed.");

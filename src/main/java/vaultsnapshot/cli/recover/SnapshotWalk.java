@@ -107,9 +107,7 @@ final class SnapshotWalk implements AutoCloseable {
       }
       try (OpenSnapshot snapshot = unsealOrAdvise(sealed, held)) {
         hasNamespaces = !snapshot.namespaces().isEmpty();
-        if (mode.allows(Question.FIX_PATH)) {
-          request = ApiPathOffer.ask(context, request, snapshot).orElse(request);
-        }
+        request = new TranslationOffer(recovery.access(), mode, request).ask(snapshot);
         // Accept a saved plan's exclusions even if they match nothing in this snapshot. If the plan
         // was saved during a search of older snapshots, they may match only in a newer one.
         Origin origin = new Origin(true, mode.saved() ? request.selection().excluded() : Set.of());

@@ -119,8 +119,8 @@ final class IncidentPicker {
                   IntervalSummary.ofHidden(all.size() - rows.size(), !rows.isEmpty())));
     }
     if (rows.isEmpty() && !scope.paths().isEmpty()) {
-      context.note(
-          "If you expected changes, check --path. KV paths omit data/, as in 'vault kv get'.");
+      context.note("If you expected changes, check --path.");
+      changes.translations().forEach(each -> context.note(each.advice(context.namespace())));
     }
     if (changes.countUnreadableAtEnd() > 0) {
       context.warn(

@@ -133,7 +133,7 @@ public final class RecoverPlanner {
     // item, and the search through older snapshots doesn't show suggestions.
     return checkReferences(
         readIdentities(pauses),
-        origin.isChosen() ? new SimilarPaths(older).suggest(absent) : absent);
+        origin.isChosen() ? new SimilarPaths(older).suggest(absent, request) : absent);
   }
 
   /**

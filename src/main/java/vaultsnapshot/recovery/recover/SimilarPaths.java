@@ -1,7 +1,6 @@
 package vaultsnapshot.recovery.recover;
 
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -18,14 +17,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
-import vaultsnapshot.recovery.snapshot.items.RecordNames;
-import vaultsnapshot.recovery.snapshot.items.RecordReader;
-import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.paths.ItemPaths;
+import vaultsnapshot.recovery.snapshot.paths.VaultUrl;
 
 /**
  * Finds the items that a user probably means by paths that aren't spelled as the {@code diff}
@@ -39,12 +37,6 @@ record SimilarPaths(SnapshotMounts older) {
    * every name in its mount is slow.
    */
   private static final int MAX_LISTS = 3;
-
-  /** Receives the path and the ID of each item. */
-  @FunctionalInterface
-  private interface Items {
-    void accept(String path, String id);
-  }
 
   /**
    * Maps the user's paths to their spelling in the snapshot, where they use another form that
@@ -104,9 +96,15 @@ record SimilarPaths(SnapshotMounts older) {
    * Returns the reasons why paths are absent from the snapshot, with suggestions of what the user
    * may have meant.
    */
-  Map<WantedPath, List<Note>> suggest(Map<WantedPath, List<Note>> absent) throws IOException {
+  Map<WantedPath, List<Note>> suggest(Map<WantedPath, List<Note>> absent, RecoveryRequest request)
+      throws IOException {
+    // An item that is named like a URL's last segment, such as "details", is unrelated.
     List<String> paths =
-        absent.keySet().stream().filter(path -> !path.isFolder()).map(WantedPath::path).toList();
+        absent.keySet().stream()
+            .filter(path -> !path.isFolder())
+            .map(WantedPath::path)
+            .filter(path -> VaultUrl.parse(request.show(path)).isEmpty())
+            .toList();
     Map<String, Set<String>> byName = new HashMap<>();
     paths.forEach(path -> byName.put(nameOf(path), new TreeSet<>()));
     Set<String> parents = paths.stream().map(SimilarPaths::parentOf).collect(Collectors.toSet());
@@ -168,29 +166,15 @@ record SimilarPaths(SnapshotMounts older) {
         .map(item -> Problem.PART_OF_ITEM.about(new FullPath(item)));
   }
 
-  private void search(Collection<NamespacedMount> mounts, Items receiver) throws IOException {
+  private void search(Collection<NamespacedMount> mounts, ItemPaths.Visitor receiver)
+      throws IOException {
     if (mounts.isEmpty()) {
       return;
     }
-    RecordNames names = new RecordNames(older.snapshot());
-    Instant takenAt = older.snapshot().takenAt();
     List<String> folders =
         Stream.concat(mounts.stream().map(older::folderOf), older.workflowFolders().stream())
             .toList();
-    older
-        .snapshot()
-        .scan(
-            folders,
-            (key, content) -> {
-              RecordName name = names.of(key);
-              RecordType.Form form = name.type().form();
-              if (form.isStoredById() || form == RecordType.Form.KV_METADATA) {
-                RecordReader.read(name, content.read(), takenAt)
-                    .forEach(part -> receiver.accept(part.path(), part.id()));
-              } else if (form.isEntry()) {
-                receiver.accept(name.path(), name.path());
-              }
-            });
+    ItemPaths.scan(older.snapshot(), folders, receiver);
   }
 
   private static String nameOf(String path) {

@@ -14,6 +14,7 @@ import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
+import vaultsnapshot.recovery.snapshot.paths.TypedPaths;
 import vaultsnapshot.recovery.write.MountItem;
 
 /**
@@ -59,14 +60,14 @@ public final class SelectionCheck {
           .forEach(changed::add);
     }
     Set<FullPath> typeable = waysToType(changed.stream());
-    require("--path", selection.paths(), typeable, selection);
-    require("--paths", selection.lines(), changed, selection);
-    require("--old-credentials", selection.oldCredentials(), typeable, selection);
+    require("--path", selection.paths(), typeable, selection, incident);
+    require("--paths", selection.lines(), changed, selection, incident);
+    require("--old-credentials", selection.oldCredentials(), typeable, selection, incident);
     // --exclude also accepts entities and groups that didn't change themselves. For example,
     // excluding an entity keeps the undo from adding it back to a group that it was removed from on
     // purpose.
     typeable.addAll(waysToType(incident.identityPaths()));
-    require("--exclude", selection.excluded(), typeable, selection);
+    require("--exclude", selection.excluded(), typeable, selection, incident);
   }
 
   private static Set<FullPath> waysToType(Stream<FullPath> paths) {
@@ -76,8 +77,12 @@ public final class SelectionCheck {
   }
 
   private static void require(
-      String option, Set<FullPath> typed, Set<FullPath> known, UndoSelection selection)
-      throws InvalidInputException {
+      String option,
+      Set<FullPath> typed,
+      Set<FullPath> known,
+      UndoSelection selection,
+      Incident incident)
+      throws IOException {
     Optional<FullPath> unknown =
         typed.stream().filter(path -> !known.contains(path)).sorted().findFirst();
     if (unknown.isPresent()) {
@@ -88,10 +93,14 @@ public final class SelectionCheck {
               .findFirst()
               .map(path -> ": " + Printable.shellWord(path.typedIn(selection.namespace())))
               .orElse("");
+      String shown = unknown.get().typedIn(selection.namespace());
+      String advice =
+          TypedPaths.advice(incident.older().snapshot(), selection.namespace(), shown)
+              .orElse("The path may have a typo. Type the path as 'diff' prints it" + meant);
       throw new InvalidInputException(
           option,
-          "nothing has changed at %s between these snapshots. The path may have a typo. Type the path as 'diff' prints it%s"
-              .formatted(Printable.line(unknown.get().typedIn(selection.namespace())), meant));
+          "nothing has changed at %s between these snapshots. %s"
+              .formatted(Printable.line(shown), advice));
     }
   }
 }

@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -45,13 +44,6 @@ public record KvSecrets(Namespace namespace) {
     for (KvMount mount : listReadable(path, found)) {
       requireComplete(mount);
     }
-  }
-
-  /** Returns whether there is a secret at or below a path. */
-  public boolean hasAnyAt(String path) throws IOException {
-    AtomicBoolean found = new AtomicBoolean();
-    listReadable(path.replaceFirst("/$", ""), _ -> found.set(true));
-    return found.get();
   }
 
   /**

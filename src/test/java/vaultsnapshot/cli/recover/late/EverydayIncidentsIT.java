@@ -11,6 +11,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
 
@@ -20,6 +23,10 @@ import vaultsnapshot.core.text.Json;
 final class EverydayIncidentsIT {
   private static final String HOST = "127.0.0.1";
   private static final String POLICY = "sys/policies/acl/web";
+
+  private static final List<String> PASTED =
+      List.of("billing/db", "billing/api", "orders/a", "lost/a", "data/old");
+  private static final String UI = "https://vault.invalid/ui/vault/secrets/secret/kv/";
 
   @AutoClose private static BackedUpCluster cluster;
   private static OperatedCluster vault;
@@ -31,7 +38,11 @@ final class EverydayIncidentsIT {
     cluster = new BackedUpCluster(4);
     vault = cluster.vault;
     createData();
+    createItemsForPastedPaths();
     cluster.backUpUntil(3);
+
+    PASTED.forEach(name -> vault.delete("secret/metadata/" + name));
+    vault.delete("transit/keys/pii", "database/roles/orders", "ssh/config/ca");
 
     vault.write("auth/approle/role/web", "{'token_policies':'wrong'}");
     vault.delete(
@@ -55,6 +66,16 @@ final class EverydayIncidentsIT {
     cluster.backUpUntil(0);
     vault.write(POLICY, "{'policy':'# worst'}");
     cluster.put("unrelated", "later");
+  }
+
+  private static void createItemsForPastedPaths() {
+    PASTED.forEach(name -> cluster.put(name, "right"));
+    List.of("other/details", "data/real", "real").forEach(name -> cluster.put(name, name));
+    vault.write("transit/keys/pii", "{}");
+    vault.write("transit/keys/pii/config", "{'deletion_allowed':true}");
+    List.of("database", "ssh").forEach(type -> vault.enable(type, type));
+    vault.write("database/roles/orders", "{'db_name':'main'}");
+    vault.write("ssh/config/ca", "{'key_type':'ed25519'}");
   }
 
   private static void createData() {
@@ -177,5 +198,88 @@ final class EverydayIncidentsIT {
         .contains("- sys/policies/acl/one, - sys/policies/acl/two\n", "Undone. Reverted 2 items")
         .doesNotContain("Recovered");
     assertThat(cluster.get("unrelated")).isEqualTo("later");
+  }
+
+  @Test
+  void urlFromTheBrowserRecoversItsSecret() throws Exception {
+    String screen =
+        cluster.type(
+            "vault-snapshot recover '" + UI + "billing%2Fdb/details?version=1'", "y", "y", "y");
+
+    assertThat(screen)
+        .contains("host is vault.invalid", "Continue with secret/billing/db?", "exit 0");
+    assertThat(cluster.get("billing/db")).isEqualTo("right");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "https://127.0.0.1/v1/secret/data/billing/api, y, secret/data/billing/api",
+    "secret/data/orders/*, y, secret/data/orders/a",
+    "transit/decrypt/pii, y, transit/keys/pii",
+    "database/creds/orders, 127.0.0.1, database/roles/orders"
+  })
+  void pathFromAPolicyOrAnErrorRecoversItsItem(String typed, String approval, String item) {
+    assertThat(run("recover " + typed, "y", "y", approval)).doesNotContain("URL's host");
+    assertThat(vault.has(item)).isTrue();
+  }
+
+  @Test
+  void itemWithTheTypedNameWins() {
+    vault.delete("secret/metadata/data/real");
+
+    assertThat(run("recover secret/data/real", "y")).doesNotContain("Continue with");
+    assertThat(cluster.get("data/real")).isEqualTo("data/real");
+  }
+
+  @Test
+  void decliningTheTranslationSearchesForTheTypedPath() {
+    assertThat(run("recover secret/data/old --yes", "n", "y"))
+        .contains("Continue with secret/old?");
+    assertThat(cluster.get("data/old")).isEqualTo("right");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--yes",
+        "--confirm " + HOST,
+        "--to secret/copy/",
+        "secret/other/ --exclude secret/other/details"
+      })
+  void translationIsOnlyNamedWith(String options) {
+    assertThat(
+            output(
+                cluster.atPrompt(
+                    "recover secret/data/lost/* --snapshot %s %s"
+                        .formatted(cluster.key(3), options)),
+                3))
+        .contains("use secret/lost/ instead")
+        .doesNotContain("Continue with");
+    assertThat(vault.has("secret/data/lost/a")).isFalse();
+  }
+
+  @Test
+  void scriptWithAUrlGetsItsPathAndNoUnrelatedAdvice() {
+    assertThat(
+            output(
+                vault.recover(
+                    vault.withToken(vault.logInWithPolicy("default")),
+                    vault.snapshot(),
+                    UI + "lost%2Fa/details"),
+                3))
+        .contains("use secret/lost/a as the path")
+        .doesNotContain("https:/*", "other/details");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "kv get " + UI + "real/details, 3, secret/real",
+    "diff 3h --path transit/decrypt/pii, 0, transit/keys/pii",
+    "diff --since 3h --path ssh/config/ca, 0, ssh/",
+    "undo 3h --path ssh/config/ca, 2, ssh/",
+    "undo --path secret/data/lost/*, 3, secret/lost/"
+  })
+  void commandThatFindsNothingNamesTheTranslation(String command, int exitCode, String meant) {
+    assertThat(output(cluster.atPrompt(command), exitCode)).contains("use " + meant + " ");
   }
 }
