@@ -1,5 +1,6 @@
 package vaultsnapshot.core.s3;
 
+import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import vaultsnapshot.core.text.Printable;
  * @param replicationStatus S3's replication status: PENDING, COMPLETED or FAILED for a source
  *     object, and REPLICA for a copy. It is empty if the object isn't replicated, or was just
  *     uploaded
+ * @param storedAt the last-modified time in S3. It is empty if the object was just uploaded
  */
 public record BucketObject(
     String bucket,
@@ -32,7 +34,8 @@ public record BucketObject(
     Map<String, String> metadata,
     String storageClass,
     Availability availability,
-    Optional<String> replicationStatus) {
+    Optional<String> replicationStatus,
+    Optional<Instant> storedAt) {
   /**
    * The archive storage classes, whose objects can be read only after an S3 RestoreObject request.
    */
@@ -83,7 +86,8 @@ public record BucketObject(
         head.metadata(),
         storageClass,
         availability(head, storageClass),
-        Optional.ofNullable(head.replicationStatusAsString()));
+        Optional.ofNullable(head.replicationStatusAsString()),
+        Optional.ofNullable(head.lastModified()));
   }
 
   private static Availability availability(HeadObjectResponse head, String storageClass) {

@@ -137,6 +137,7 @@ public final class SnapshotUpload extends OutputStream {
           metadata,
           BucketObject.STANDARD,
           BucketObject.Availability.READABLE,
+          Optional.empty(),
           Optional.empty());
     } catch (BucketException failure) {
       return lookUpAfter(failure, sizeBytes, crc32c, deadline);

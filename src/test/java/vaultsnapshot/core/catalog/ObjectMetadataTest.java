@@ -34,6 +34,7 @@ final class ObjectMetadataTest {
         Map.of(ObjectMetadata.KEY_SHARES, keyShares),
         "STANDARD",
         BucketObject.Availability.READABLE,
+        Optional.empty(),
         Optional.empty());
   }
 }

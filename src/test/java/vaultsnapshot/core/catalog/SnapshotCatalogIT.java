@@ -91,7 +91,7 @@ final class SnapshotCatalogIT {
     assertThat(head.metadata()).isEqualTo(METADATA);
 
     BucketObject found = catalog.find(NAME).orElseThrow();
-    assertThat(found).usingRecursiveComparison().ignoringFields("lastModified").isEqualTo(stored);
+    assertThat(found).usingRecursiveComparison().ignoringFields("storedAt").isEqualTo(stored);
     assertThat(readBack(NAME)).isEqualTo(snapshot);
     assertThat(unfinishedUploads()).isZero();
   }

@@ -59,7 +59,8 @@ final class SnapshotCatalogTest {
                 Map.of("run-id", "run-1"),
                 "STANDARD",
                 BucketObject.Availability.READABLE,
-                Optional.empty()));
+                Optional.empty(),
+                Optional.of(Instant.parse("2026-11-22T02:00:07Z"))));
     assertThat(header(bucket.received(HEAD).getFirst(), "x-amz-checksum-mode"))
         .isEqualTo("ENABLED");
   }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import mockwebserver3.MockResponse;
+import mockwebserver3.RecordedRequest;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,18 @@ final class ResumingObjectReaderTest {
       assertThat(object.readAllBytes()).isEqualTo(content);
     }
     assertThat(bucket.requests(READING)).hasSize(1);
+  }
+
+  @Test
+  void connectionIsReusedUnlessTheDownloadStoppedEarly() throws Exception {
+    for (int bytes : new int[] {content.length, 1, content.length}) {
+      try (ResumingObjectReader object = open()) {
+        assertThat(object.readNBytes(bytes)).hasSize(bytes);
+      }
+    }
+    assertThat(bucket.received(READING))
+        .extracting(RecordedRequest::getConnectionIndex)
+        .containsExactly(0, 0, 1);
   }
 
   @Test

@@ -60,6 +60,7 @@ final class SnapshotUploadTest {
                   METADATA,
                   "STANDARD",
                   BucketObject.Availability.READABLE,
+                  Optional.empty(),
                   Optional.empty()));
     }
     assertThat(bucket.content(KEY)).isEqualTo(LARGE);

@@ -99,6 +99,7 @@ final class SweepBucket implements AutoCloseable {
             metadata,
             BucketObject.STANDARD,
             BucketObject.Availability.READABLE,
+            Optional.empty(),
             Optional.empty());
     SnapshotName named = SnapshotName.parse("prod", key).orElseThrow();
     Receipt receipt = Receipt.of(named, stored, content, 1, Optional.empty(), Map.of());

@@ -1,0 +1,54 @@
+package vaultsnapshot.cli.selection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import java.util.UUID;
+import mockwebserver3.RecordedRequest;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.core.sync.RequestBody;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.support.fakes.FaultProxy;
+import vaultsnapshot.support.servers.LocalAws;
+
+final class SnapshotDownloadsIT {
+  private static final String ENDPOINT = "aws.endpointUrlS3";
+  private static final int SNAPSHOTS = 10;
+
+  @Test
+  void seriesNeedsOneHeadPerSnapshotAndReusesItsConnections() {
+    LocalAws aws = LocalAws.shared();
+    String bucket = "series-" + UUID.randomUUID();
+    aws.createBucket(bucket);
+    for (int hour = 0; hour < SNAPSHOTS; hour++) {
+      String key = "prod/20251224T%02d0000Z.snap".formatted(hour);
+      aws.s3()
+          .putObject(
+              put -> put.bucket(bucket).key(key),
+              RequestBody.fromFile(OpenableSnapshots.file("snapshot.snap")));
+    }
+    CommandRunner cli =
+        new CommandRunner(Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "prod"));
+    try (FaultProxy proxy =
+        new FaultProxy(
+            aws.endpoint(),
+            aws.ca().sslContext(),
+            aws.ca().sslContext(aws.ca().serverCertificate()))) {
+      System.setProperty(ENDPOINT, proxy.address().toString());
+
+      Result result = cli.answer(OpenableSnapshots.shares(), "diff", "--since", "2025-12-24");
+
+      assertThat(result.exitCode()).as(result.err()).isZero();
+      assertThat(proxy.requests())
+          .filteredOn(request -> request.getMethod().equals("HEAD"))
+          .hasSize(SNAPSHOTS);
+      // One connection for the current download, and one for the prefetch.
+      assertThat(proxy.requests().stream().map(RecordedRequest::getConnectionIndex).distinct())
+          .hasSizeLessThanOrEqualTo(2);
+    } finally {
+      System.setProperty(ENDPOINT, aws.endpoint().toString());
+    }
+  }
+}
