@@ -14,9 +14,10 @@ import vaultsnapshot.stack.DeployedFunction.Answer;
 /**
  * Takes a backup by invoking a stack's backup function.
  *
+ * @param listCommand the command with which the user can list the snapshots
  * @param notes receives a message for the user if Lambda must first reactivate an idle function
  */
-public record StackBackup(BackupStack stack, Consumer<String> notes) {
+public record StackBackup(BackupStack stack, String listCommand, Consumer<String> notes) {
   /** Takes one backup, and returns its receipt. */
   public Receipt take(String label) throws ExplainedException, InterruptedException {
     Answer answer;
@@ -36,9 +37,8 @@ public record StackBackup(BackupStack stack, Consumer<String> notes) {
           failure.getMessage()
               + " The backup may still be running, for up to "
               + stack.timeout().toMinutes()
-              + " minutes. Before you start another, look for it with: vault-snapshot list --cluster "
-              + stack.cluster()
-              + stack.account().aws().typedOptions(),
+              + " minutes. Before you start another, look for it with: "
+              + listCommand,
           failure);
     }
     if (answer.failed()) {

@@ -153,7 +153,7 @@ final class DeployedStack implements AutoCloseable {
   Map<String, String> deploySecondCluster(String parameters)
       throws IOException, InterruptedException {
     String screen = type("./vault-snapshot setup --cluster-name staging --email you@example.com");
-    assertThat(screen).contains("./vault-snapshot backup --config-env staging");
+    assertThat(screen).contains("vault-snapshot backup --config-env staging");
     editSamConfig("\"ClusterName=staging\",", "\"ClusterName=staging\", " + parameters);
     type(screen.lines().filter(line -> line.contains("sam deploy")).findFirst().orElseThrow());
     Map<String, String> ids = physicalIds(SECOND_NAME);

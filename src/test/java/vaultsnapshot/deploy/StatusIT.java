@@ -77,7 +77,8 @@ final class StatusIT {
       String check = "check --cluster " + stack.name;
       stack.fire("TooOldAlarm");
       stack.fire("FailedEventsAlarm");
-      assertThat(output(cli.run("status"), 1)).contains("There is no backup yet");
+      assertThat(output(cli.run("status"), 1))
+          .contains("There is no backup yet. Run: vault-snapshot backup --cluster " + stack.name);
       assertThat(output(cli.run(check), 0))
           .contains("note: There is no backup yet")
           .doesNotContain("No problems found");

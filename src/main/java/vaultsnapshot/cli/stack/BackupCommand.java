@@ -42,7 +42,7 @@ public final class BackupCommand implements Callable<Integer> {
     context.note(
         "Backing up %s with the stack %s in %s."
             .formatted(stack.cluster(), stack.name(), stack.account().region()));
-    StackBackup backup = new StackBackup(stack, context::note);
+    StackBackup backup = new StackBackup(stack, StackOptions.suggest("list", stack), context::note);
     Receipt receipt = backup.take(label);
     options.print(context, receipt);
     if (backup.needsFirstAudit(receipt, context.clock().instant())) {

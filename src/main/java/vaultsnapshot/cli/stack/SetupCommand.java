@@ -11,6 +11,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.YesOption;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -133,8 +134,12 @@ public final class SetupCommand implements Callable<Integer> {
       // The release archive includes the built function, so it needs no 'sam build'.
       String build = Files.exists(sam.file.resolveSibling("function.zip")) ? "" : "  sam build\n";
       context.print(
-          "\nNext:\n%s  sam deploy%s\n  ./vault-snapshot check%s\n  ./vault-snapshot backup%s"
-              .formatted(build, options, options, backupOptions(plan.config())));
+          "\nNext:\n%s  sam deploy%s%s%s"
+              .formatted(
+                  build,
+                  options,
+                  CommandRenderer.plain().line("check") + options,
+                  CommandRenderer.plain().line("backup") + backupOptions(plan.config())));
       return ExitCode.SUCCESS;
     }
   }

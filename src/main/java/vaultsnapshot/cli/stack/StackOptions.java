@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
@@ -101,5 +102,13 @@ final class StackOptions {
       throws IOException {
     StackFinder finder = finder(context);
     return new ChosenStack(finder.find(cluster), finder.environmentOf(cluster));
+  }
+
+  /**
+   * Returns a command to suggest for this stack, which may be one of several that the run covers.
+   */
+  static String suggest(String command, BackupStack stack) {
+    return CommandRenderer.plain().inline(command, "--cluster", stack.cluster())
+        + stack.account().aws().typedOptions();
   }
 }

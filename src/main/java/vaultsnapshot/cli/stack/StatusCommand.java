@@ -58,7 +58,12 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   static ClusterStatus read(CommandContext context, BackupStack stack) throws InterruptedException {
-    return new StatusReader(stack, pathStyle(context), context.clock().instant()).read();
+    return new StatusReader(
+            stack,
+            pathStyle(context),
+            StackOptions.suggest("backup", stack),
+            context.clock().instant())
+        .read();
   }
 
   static boolean pathStyle(CommandContext context) {

@@ -128,8 +128,7 @@ record AlarmStatus(
     List<LoggedError> errors =
         logsBehind(title).stream().flatMap(log -> log.findError().stream()).toList();
     if (!errors.isEmpty()) {
-      return "Fix the logged error. To clear the alarm, see \"%s\" in docs/operate/alarms.md."
-          .formatted(title);
+      return "Fix the logged error. To clear the alarm, see its section in docs/operate/alarms.md.";
     }
     if (stack.isNew(now)
         && Set.of("TooOldAlarm", "AuditMissingAlarm").contains(title)

@@ -41,6 +41,7 @@ final class BucketStatus {
 
   private final BackupStack stack;
   private final SnapshotCatalog catalog;
+  private final String backupCommand;
   private final FunctionLog backupLog;
   private final FunctionLog auditLog;
   private final Instant now;
@@ -50,11 +51,13 @@ final class BucketStatus {
   BucketStatus(
       BackupStack stack,
       SnapshotCatalog catalog,
+      String backupCommand,
       FunctionLog backupLog,
       FunctionLog auditLog,
       Instant now) {
     this.stack = stack;
     this.catalog = catalog;
+    this.backupCommand = backupCommand;
     this.backupLog = backupLog;
     this.auditLog = auditLog;
     this.now = now;
@@ -118,19 +121,13 @@ final class BucketStatus {
     return (backupLog.findError().isPresent()
             ? "Fix the logged error, and then run: "
             : withoutError)
-        + backupCommand();
+        + backupCommand;
   }
 
   private String auditAdvice(String withoutError) {
     return auditLog.findError().isPresent()
         ? "Fix the logged error, and then follow \"Start an audit now\" in docs/operate/alarms.md."
         : withoutError;
-  }
-
-  private String backupCommand() {
-    return "vault-snapshot backup --cluster "
-        + stack.cluster()
-        + stack.account().aws().typedOptions();
   }
 
   /**
@@ -170,7 +167,7 @@ final class BucketStatus {
               + auditAdvice(
                   stack.isInFirstDay(now)
                       ? "Wait for it, or take a backup now, which also runs the first audit: "
-                          + backupCommand()
+                          + backupCommand
                       : "It should have run by now. Follow \"Start an audit now\" in docs/operate/alarms.md."));
     }
     long count = Math.round(last.get().value());

@@ -16,8 +16,10 @@ import vaultsnapshot.stack.status.Problem.Severity;
  * Reads the backup status of the cluster that a stack backs up. It changes nothing.
  *
  * @param pathStyle whether to use path-style S3 URLs
+ * @param backupCommand the command with which the user can take a backup
  */
-public record StatusReader(BackupStack stack, boolean pathStyle, Instant now) {
+public record StatusReader(
+    BackupStack stack, boolean pathStyle, String backupCommand, Instant now) {
   private static final Duration S3_LIMIT = Duration.ofMinutes(3);
 
   public ClusterStatus read() throws InterruptedException {
@@ -37,7 +39,8 @@ public record StatusReader(BackupStack stack, boolean pathStyle, Instant now) {
       FunctionLog backupLog = new FunctionLog(stack, FunctionLog.Kind.BACKUP);
       FunctionLog auditLog = new FunctionLog(stack, FunctionLog.Kind.AUDIT);
       BucketStatus stored =
-          new BucketStatus(stack, new SnapshotCatalog(bucket), backupLog, auditLog, now);
+          new BucketStatus(
+              stack, new SnapshotCatalog(bucket), backupCommand, backupLog, auditLog, now);
       Health lastBackup = Health.read(stored::lastBackup);
       Health lastAudit = Health.read(stored::lastAudit);
       // Read the alarms after the bucket, which tells both logs when their function last succeeded.
