@@ -122,7 +122,7 @@ final class AuditIT {
   }
 
   @Test
-  void commandsOfThePageKeepASnapshotWithItsReceipt() throws Exception {
+  void commandsOfThePageKeepAndReleaseASnapshotWithItsReceipt() throws Exception {
     String snapshot = function.answer("{}").get("key").getAsString();
     List<String> keys = deployment.keys();
     keys.forEach(key -> tag(key, "retention", "manual"));
@@ -132,6 +132,10 @@ final class AuditIT {
     assertThat(keys)
         .hasSize(2)
         .allSatisfy(key -> assertThat(deployment.tags(key)).containsEntry("retention", "kept"));
+
+    follow("Stop keeping", "production/20261122T020000Z", snapshot.replace(".snap", ""));
+
+    assertThat(keys).allSatisfy(key -> assertThat(deployment.tags(key)).isEmpty());
   }
 
   /** Returns their keys. The new one's event was two hours late. */

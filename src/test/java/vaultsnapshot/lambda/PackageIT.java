@@ -77,6 +77,11 @@ final class PackageIT {
   }
 
   @Test
+  void packageHasNoCloudWatchClient() {
+    assertThat(names()).noneMatch(name -> name.startsWith("lib/cloudwatch"));
+  }
+
+  @Test
   void packageHasNoTests() {
     assertThat(names())
         .noneMatch(name -> name.matches("vaultsnapshot/.*(Test|IT)\\.class"))

@@ -1,0 +1,34 @@
+package vaultsnapshot.cli.backups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.sync.RequestBody;
+import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.Terminal;
+
+final class ListIT {
+  @Test
+  void terminalSaysHowLongTheNewestSnapshotIsKept(@TempDir Path folder) throws Exception {
+    LocalAws aws = LocalAws.shared();
+    String bucket = "list-" + UUID.randomUUID();
+    aws.createBucket(bucket);
+    aws.s3()
+        .putObject(
+            put -> put.bucket(bucket).key("prod/20251224T120000Z.snap"),
+            RequestBody.fromString("snapshot"));
+    Map<String, String> variables = new HashMap<>(aws.environment());
+    variables.putAll(
+        Map.of("PATH", System.getenv("PATH"), "SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "prod"));
+
+    assertThat(
+            new Terminal(folder, variables).run(CommandLineProcess.inShell(aws) + " list", _ -> ""))
+        .contains("KEPT UNTIL", "newer ones exist");
+  }
+}
