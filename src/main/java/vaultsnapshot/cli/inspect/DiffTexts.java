@@ -212,6 +212,10 @@ record DiffTexts(
               this::detailsOfOnlyChange));
     } else {
       context.printData(counts(intervals));
+      if (scope.paths().isEmpty()) {
+        context.note(
+            "This table has only counts. To see which items changed, add --path PATH or --json.");
+      }
     }
     Map<String, List<String>> endsByNote = new LinkedHashMap<>();
     for (Interval interval : intervals) {
