@@ -214,6 +214,18 @@ final class GatewayIT {
   }
 
   @Test
+  @Tag("openbao-only")
+  void bodyLimitIsNamed() {
+    variables.put("VAULT_ADDR", GATEWAY.address("/small").toString());
+
+    Result result =
+        new CommandRunner(variables)
+            .run("restore", snapshot(), "--no-backup", "--confirm", "127.0.0.1");
+
+    assertThat(result.err()).contains("request body limit", "The cluster was not changed");
+  }
+
+  @Test
   void restorePrintsCommandsForTheGateway() {
     String snapshot = snapshot();
     admin.post("secret/later", Json.of("a", "b"));

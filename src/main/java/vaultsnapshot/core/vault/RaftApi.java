@@ -110,10 +110,10 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
     if (sentBytes > sizeBytes - END_BYTES) {
       throw new UnclearChangeException(
           failure,
-          "The snapshot may have been restored despite the error. Repeat the restore only if the cluster doesn't have the snapshot's data");
+          "The snapshot may have been restored despite the error. Repeat the restore only if the cluster doesn't have the snapshot's data. In that case, first check the request body limit and the timeout of any gateway in front of Vault");
     }
     return new VaultException.CutOff(
-        "%s. Vault stopped reading after %s of %s bytes, so it restored nothing. Increase http_read_timeout in the listener's configuration, for example to 30m. If the upload failed within seconds, check for a rate limit quota instead"
+        "%s. The upload was cut off after %s of %s bytes, so nothing was restored. If it failed within seconds, check the request body limit of any gateway in front of Vault, and Vault's rate limit quotas. Otherwise, increase http_read_timeout in the listener's configuration, for example to 30m"
             .formatted(failure.getMessage(), sentBytes, sizeBytes),
         failure);
   }

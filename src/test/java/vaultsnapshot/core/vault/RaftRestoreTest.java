@@ -9,6 +9,7 @@ import static vaultsnapshot.support.fakes.LoopbackServer.noAnswer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import mockwebserver3.RecordedRequest;
@@ -59,7 +60,7 @@ final class RaftRestoreTest {
     VaultSettings settings = TestVaultClient.settings(List.of(), List.of(node.address()));
     assertThatThrownBy(() -> restore(settings, SIZE_BYTES, false))
         .is(PERMANENT)
-        .hasMessageNotContaining("stopped reading");
+        .hasMessageNotContaining("was cut off");
   }
 
   @Test
@@ -68,7 +69,26 @@ final class RaftRestoreTest {
       VaultSettings settings = TestVaultClient.settings(relay.address());
       assertThatThrownBy(() -> restore(settings, SIZE_BYTES, false))
           .is(PERMANENT)
-          .hasMessageMatching("(?s).*stopped reading after [1-9]\\d* of 20000000 bytes.*");
+          .hasMessageMatching("(?s).*was cut off after [1-9]\\d* of 20000000 bytes.*");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void gatewayThatCutsOffTheUploadIsNamed(boolean usesTls) throws Exception {
+    try (FakeVault leader = (usesTls ? FakeVault.start() : FakeVault.startWithoutTls()).asLeader();
+        Relay gateway = Relay.to(leader.address()).cutRequestAfter(SIZE_BYTES / 20);
+        TestVaultClient client =
+            TestVaultClient.of(
+                URI.create(
+                    leader.address().getScheme() + "://" + gateway.address().getAuthority()))) {
+      RaftApi raft =
+          client.session(client.findActiveNode(), VaultToken.given(new Secret("t"))).raft();
+
+      assertThatThrownBy(
+              () -> raft.restore(new ByteArrayInputStream(new byte[SIZE_BYTES]), SIZE_BYTES, false))
+          .hasMessageContaining("request body limit")
+          .hasMessageNotContainingAny("https:// address", "client certificate");
     }
   }
 

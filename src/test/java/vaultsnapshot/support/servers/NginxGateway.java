@@ -14,7 +14,8 @@ import okhttp3.tls.HeldCertificate;
 
 /**
  * A real nginx before a cluster. It demands a header, and has the active node at {@code /vault} and
- * all nodes in turn at {@code /any}. Another program has the rest of the host.
+ * all nodes in turn at {@code /any}. At {@code /small}, it limits request bodies. Another program
+ * has the rest of the host.
  */
 public final class NginxGateway implements AutoCloseable {
   public static final String HEADER = "CF-Access-Client-Secret";
@@ -58,9 +59,9 @@ public final class NginxGateway implements AutoCloseable {
       fastcgi_temp_path temp;
       scgi_temp_path temp;
       uwsgi_temp_path temp;
-      upstream nodes { %s }
+      upstream nodes { %1$s }
       server {
-        listen 127.0.0.1:%d ssl;
+        listen 127.0.0.1:%2$d ssl;
         ssl_certificate server.pem;
         ssl_certificate_key server.pem;
         client_max_body_size 0;
@@ -68,8 +69,9 @@ public final class NginxGateway implements AutoCloseable {
         proxy_buffering off;
         proxy_request_buffering off;
         if ($http_cf_access_client_secret = "") { return 302 /login?next=$uri; }
-        if ($http_cf_access_client_secret != "%s") { return 403; }
-        location /vault/ { proxy_pass %s/; }
+        if ($http_cf_access_client_secret != "%3$s") { return 403; }
+        location /vault/ { proxy_pass %4$s/; }
+        location /small/ { client_max_body_size 4k; proxy_pass %4$s/; }
         location /any/ { proxy_pass https://nodes/; }
         location / {
           access_log other-program.log;

@@ -33,10 +33,17 @@ public final class ConnectionErrorMapper {
   private static final String CLIENT_CERTIFICATE =
       "If the listener requires a client certificate, store a trusted one as client_cert and client_key in the Secrets Manager secret (command line: VAULT_CLIENT_CERT, VAULT_CLIENT_KEY)";
 
+  private static final String CHECK_LOGS =
+      "Check the logs of the node and of any load balancer in front of it";
+
   private ConnectionErrorMapper() {}
 
   static VaultException explain(
-      VaultSettings settings, URI address, VaultRequest request, IOException failure) {
+      VaultSettings settings,
+      URI address,
+      VaultRequest request,
+      IOException failure,
+      boolean hasResponded) {
     Optional<URI> proxy = settings.proxy().proxyFor(address);
     String prefix =
         request.operation().at(address)
@@ -62,12 +69,16 @@ public final class ConnectionErrorMapper {
           .withObservation(observed);
     }
     IOException safe = withoutContent(failure);
-    String reason = unanswered(settings, address, request.operation(), safe);
+    String reason = unanswered(settings, address, request.operation(), safe, hasResponded);
     return VaultException.broken(prefix + reason, true, safe);
   }
 
   private static String unanswered(
-      VaultSettings settings, URI address, VaultOperation operation, IOException failure) {
+      VaultSettings settings,
+      URI address,
+      VaultOperation operation,
+      IOException failure,
+      boolean hasResponded) {
     String closed = "the server closed the connection (%s). ".formatted(failure.getMessage());
     String late = "no response within %s s".formatted(operation.timeout(settings).toSeconds());
     return switch (failure) {
@@ -78,7 +89,9 @@ public final class ConnectionErrorMapper {
       case BoundedCall.TimedOut _ when !operation.transfersSnapshot() ->
           "no response before the run timed out";
       case NoHttpResponseException _ ->
-          "the server closed the connection without a response. Check the logs of the node and of any load balancer in front of it";
+          "the server closed the connection without a response. " + CHECK_LOGS;
+      // An earlier response shows that the scheme and the client certificate are right.
+      case SocketException _ when hasResponded -> closed + CHECK_LOGS;
       // Suggest https, because a TLS server closes the connection when it receives a long plaintext
       // request.
       case SocketException _ when address.getScheme().equals("http") ->

@@ -199,6 +199,10 @@ public final class HttpTransport implements Closeable {
     return !settings.addresses().contains(address) && !responded.getOrDefault(address, true);
   }
 
+  boolean hasResponded(URI address) {
+    return responded.getOrDefault(address, false);
+  }
+
   public int parallelism() {
     return parallelism;
   }

@@ -268,7 +268,8 @@ public record RequestSender(
     } catch (VaultException explained) {
       throw explained;
     } catch (IOException failure) {
-      throw ConnectionErrorMapper.explain(settings(), address, request, failure);
+      throw ConnectionErrorMapper.explain(
+          settings(), address, request, failure, transport.hasResponded(address));
     }
   }
 

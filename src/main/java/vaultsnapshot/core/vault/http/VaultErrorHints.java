@@ -126,7 +126,7 @@ public final class VaultErrorHints {
                   ? ". This endpoint requires Raft storage on OpenBao or Vault 1.4.2 or later (Vault Enterprise isn't required)"
                   : "");
       case 413 ->
-          "Increase the maximum size of a request in Vault's listener (max_request_size) or in the load balancer";
+          "Increase the request body limit of any gateway or load balancer in front of Vault (client_max_body_size in nginx), or max_request_size in Vault's listener";
       case 429 ->
           errors.equals(NO_MESSAGE)
               ? "A gateway in front of Vault rejected the request. Raise the gateway's rate limit. With 'recover' and 'undo', a lower --parallelism may be enough"

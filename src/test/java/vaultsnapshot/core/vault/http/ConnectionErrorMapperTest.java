@@ -22,7 +22,8 @@ final class ConnectionErrorMapperTest {
                 TestVaultClient.settings(address),
                 address,
                 VaultRequest.of(VaultOperation.JOIN),
-                new SocketException("Connection reset")))
+                new SocketException("Connection reset"),
+                /* hasResponded= */ false))
         .hasMessageContaining("set VAULT_ADDR to its https:// address");
   }
 
@@ -37,7 +38,12 @@ final class ConnectionErrorMapperTest {
     for (IOException failure : failures) {
       StringWriter trace = new StringWriter();
       URI address = URI.create("https://vault:8200");
-      ConnectionErrorMapper.explain(TestVaultClient.settings(address), address, request, failure)
+      ConnectionErrorMapper.explain(
+              TestVaultClient.settings(address),
+              address,
+              request,
+              failure,
+              /* hasResponded= */ false)
           .printStackTrace(new PrintWriter(trace));
 
       assertThat(trace.toString())
