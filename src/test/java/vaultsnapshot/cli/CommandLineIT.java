@@ -259,6 +259,21 @@ final class CommandLineIT {
   }
 
   @Test
+  void messagesIncludeTheOldPrefix() {
+    Map<String, String> environment = new HashMap<>(cli("prefixed").variables());
+    environment.put("SNAPSHOT_PREFIX", "company/vault");
+
+    Result taken = new CommandRunner(environment).run("snapshot");
+
+    String url = taken.out().replaceFirst("(?s).*(s3://[^,]+),.*", "$1");
+    assertThat(url).as(taken.err()).startsWith("s3://" + bucket + "/company/vault/prefixed/");
+    assertThat(new CommandRunner(environment).run("verify", url).exitCode()).isZero();
+    environment.put("SNAPSHOT_BUCKET", "no-such-bucket");
+    assertThat(new CommandRunner(environment).run("list").err())
+        .contains("s3://no-such-bucket/company/vault/prefixed/");
+  }
+
+  @Test
   void emptyListNamesBucketAndSettings() {
     Result empty = new CommandRunner(environment("empty")).run("list");
     assertThat(empty.exitCode()).isEqualTo(ExitCode.SUCCESS);

@@ -32,7 +32,12 @@ public final class BackupOptions {
             new InvalidInputException("--label", "got '%s'. %s".formatted(label, Labels.ADVICE)));
   }
 
-  public void print(CommandContext context, Receipt receipt) {
+  /**
+   * Prints the result of a backup.
+   *
+   * @param prefix the {@code SNAPSHOT_PREFIX} of the backup, which the receipt's key omits
+   */
+  public void print(CommandContext context, Receipt receipt, String prefix) {
     Receipt.StoredObject object = receipt.object();
     context.printData(
         json
@@ -41,7 +46,7 @@ public final class BackupOptions {
                 .formatted(
                     receipt.status().label(),
                     object.bucket(),
-                    object.key(),
+                    prefix + object.key(),
                     Amounts.size(object.sizeBytes())));
   }
 

@@ -7,6 +7,8 @@ import vaultsnapshot.cli.options.FormerOptions;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.backup.BackupException;
+import vaultsnapshot.core.catalog.Receipt;
+import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.InvalidInputException;
 
 /** Takes a snapshot and stores it in S3. */
@@ -40,7 +42,8 @@ public final class SnapshotCommand implements Callable<Integer> {
         options.json() && !context.terminal()
             ? ManualBackup.Output.JSON_LOG
             : ManualBackup.Output.WARNINGS;
-    options.print(context, ManualBackup.take(context, options.label(), output));
+    Receipt receipt = ManualBackup.take(context, options.label(), output);
+    options.print(context, receipt, StorageSettings.read(context.environment()).fullKey(""));
     return ExitCode.SUCCESS;
   }
 }

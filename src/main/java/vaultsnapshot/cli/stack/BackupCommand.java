@@ -44,7 +44,7 @@ public final class BackupCommand implements Callable<Integer> {
             .formatted(stack.cluster(), stack.name(), stack.account().region()));
     StackBackup backup = new StackBackup(stack, StackOptions.suggest("list", stack), context::note);
     Receipt receipt = backup.take(label);
-    options.print(context, receipt);
+    options.print(context, receipt, /* prefix= */ "");
     if (backup.needsFirstAudit(receipt, context.clock().instant())) {
       audit(backup);
     }

@@ -125,7 +125,7 @@ public final class Backup {
       throw new ExplainedException(
           "This cluster wasn't backed up, because another cluster's snapshot already has the same S3 key. Give each cluster in the bucket its own CLUSTER_NAME (the stack parameter ClusterName). %s comes from %s, not from this cluster at %s (ID %s)"
               .formatted(
-                  existing.location(),
+                  run.catalog().bucket().settings().location(existing.key()),
                   ObjectMetadata.describeCluster(existing),
                   node.address(),
                   node.clusterId()));

@@ -1,5 +1,7 @@
 package vaultsnapshot.core.s3;
 
+import vaultsnapshot.core.config.StorageSettings;
+
 /**
  * Thrown if another run, or an earlier attempt of this run, has already stored a snapshot under the
  * same S3 key.
@@ -7,11 +9,13 @@ package vaultsnapshot.core.s3;
 public final class AlreadyCommittedException extends BucketException {
   private final BucketObject existing;
 
-  AlreadyCommittedException(BucketObject existing, Throwable cause) {
+  AlreadyCommittedException(StorageSettings settings, BucketObject existing, Throwable cause) {
     super(
         "%s: this upload was discarded, because run '%s' has already stored the snapshot (%s bytes). This is expected when a backup is retried or triggered twice"
             .formatted(
-                existing.location(), existing.runId().orElse("unknown"), existing.sizeBytes()),
+                settings.location(existing.key()),
+                existing.runId().orElse("unknown"),
+                existing.sizeBytes()),
         false,
         cause);
     this.existing = existing;

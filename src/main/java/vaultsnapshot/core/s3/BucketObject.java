@@ -153,9 +153,4 @@ public record BucketObject(
   public Optional<String> clusterId() {
     return Optional.ofNullable(metadata.get(CLUSTER_ID));
   }
-
-  /** Returns {@code s3://bucket/key}. */
-  public String location() {
-    return "s3://" + bucket + "/" + key;
-  }
 }

@@ -151,12 +151,15 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
       return bucketArn();
     }
     if (!action.startsWith("s3:ListBucket")) {
-      return bucketArn() + (isAccessPoint() ? "/object/" : "/") + settings.keyPrefix() + "*";
+      return bucketArn()
+          + (isAccessPoint() ? "/object/" : "/")
+          + settings.fullKey(settings.keyPrefix())
+          + "*";
     }
     // Suggest an s3:prefix condition only for ListObjectsV2. s3:ListBucketMultipartUploads doesn't
     // support that condition key.
     return operation == S3Operation.LIST
-        ? bucketArn() + " (s3:prefix " + settings.keyPrefix() + "*)"
+        ? bucketArn() + " (s3:prefix " + settings.fullKey(settings.keyPrefix()) + "*)"
         : bucketArn();
   }
 

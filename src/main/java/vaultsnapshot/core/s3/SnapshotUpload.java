@@ -188,7 +188,9 @@ public final class SnapshotUpload extends OutputStream {
     }
     // The lookup shows that this upload stored nothing, so it is safe to abort the upload.
     canAbort = true;
-    throw found.isPresent() ? new AlreadyCommittedException(found.get(), failure) : failure;
+    throw found.isPresent()
+        ? new AlreadyCommittedException(bucket.settings(), found.get(), failure)
+        : failure;
   }
 
   /**
