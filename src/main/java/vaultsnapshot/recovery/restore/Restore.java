@@ -326,16 +326,20 @@ public final class Restore {
     if (other.isPresent()) {
       effect = Effect.UNCHANGED;
       throw new ExplainedException(
-          "%s couldn't apply the snapshot. %s The cluster still has its old data, and %s is active now. Make sure that the failed node is restarted and unsealed, and run the command again."
-              .formatted(target.address(), logAdvice(FULL_DISK), Printable.line(other.get())));
+          "%s failed before it replicated the snapshot. %s The cluster still has its old data, and %s is active now.%s"
+              .formatted(
+                  target.address(),
+                  logAdvice(FULL_DISK),
+                  Printable.line(other.get()),
+                  catchUpAdvice()));
     }
     // Once the node has had time to begin, old data means a failure even if the node was never seen
     // sealed. With auto-unseal, a node that fails can be active again before any check notices.
     if (late) {
       effect = sealedItself ? Effect.UNCHANGED : Effect.UNCLEAR;
       throw new ExplainedException(
-          "%s accepted the snapshot, but the cluster is still serving its old data. %s"
-              .formatted(target.address(), logAdvice(FULL_DISK)));
+          "%s accepted the snapshot, but the cluster is still serving its old data. %s%s"
+              .formatted(target.address(), logAdvice(FULL_DISK), catchUpAdvice()));
     }
     return false;
   }
@@ -349,6 +353,18 @@ public final class Restore {
         ? "Find the cause in the node's log, such as %s, and fix it.".formatted(otherCauses)
         : "If the node's log has 'stopping raft active node' with no 'applying snapshot' after it, Vault deadlocked: see docs/outage/restore-hangs.md. Otherwise, fix the error in that log, such as %s."
             .formatted(otherCauses);
+  }
+
+  /**
+   * Returns how to check a leader that failed in a restore. If it applied a snapshot that the
+   * others never got, it rejects the new leader's log, although {@code sys/health} reports a
+   * standby.
+   */
+  private String catchUpAdvice() {
+    return target.standbys().isEmpty()
+        ? ""
+        : "\nThe failed node may have applied the snapshot on its own. It then looks like a healthy standby, but doesn't catch up%s. Keep clients away from it, restart and unseal it, and run '%s status' against it and the active node. If its 'Raft Applied Index' doesn't follow the active node's within a minute, replace it: see docs/outage/node-lost.md. Then run this command again."
+            .formatted(target.openBao() ? ", and serves outdated secrets" : "", target.program());
   }
 
   /** Returns the active node's own API address, which identifies it even behind a load balancer. */

@@ -273,7 +273,10 @@ final class RestoreIT {
     assertThat(failed.exitCode()).as(failed.err()).isEqualTo(ExitCode.FAILED);
     assertThat(failed.out()).doesNotContain("Restored");
     assertThat(failed.err())
-        .contains(leader.address() + " couldn't apply the snapshot", "still has its old data");
+        .contains(
+            leader.address() + " failed before it replicated",
+            "still has its old data",
+            "Raft Applied Index");
     leader.kill();
     production.startNode(leader);
     checkEveryNode(production.keys().rootToken(), "app/db", 200);

@@ -139,6 +139,7 @@ final class PauseFailuresIT {
       boolean isBack = admin.get("sys/auth").data().has("userpass/");
       assertThat(cli.out().contains("The data is written")).as(cli::err).isEqualTo(isBack);
       assertThat(cli.err().contains("still has its old data")).as(cli::err).isEqualTo(!isBack);
+      assertThat(cli.err().contains("Raft Applied Index")).as(cli::err).isEqualTo(!isBack);
       assertThat(exitCode == 0 && !isBack).isFalse();
       assertThat(admin.list("sys/quotas/rate-limit")).isEmpty();
     }
