@@ -11,6 +11,9 @@ import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.YesOption;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.VaultVariables;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultClient;
@@ -39,6 +42,9 @@ public final class EndPauseCommand implements Callable<Integer> {
       """
           .formatted(ClientPause.ADDED_LIMIT);
 
+  private static final String LOGIN =
+      "A pause rejects logins too (HTTP 429), except for the first request from each IP address. If you have no such token, log in with a password from a machine that hasn't contacted Vault since the downtime began, and not through a proxy or load balancer. Each machine has one attempt";
+
   private final CommandContext context;
 
   @Mixin private final YesOption yes = new YesOption();
@@ -49,9 +55,19 @@ public final class EndPauseCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    Environment environment = context.environmentWithToken();
+    environment.required("VAULT_TOKEN", "an administrator's existing token. " + LOGIN);
+    VaultVariables.settings(environment);
+    environment.problems().throwIfAny("Configuration error");
     try (VaultClient vault = ClusterLogin.connect(context)) {
       try {
         return end(ClusterLogin.logIn(context, vault).data(""));
+      } catch (VaultException.PermissionDenied denied) {
+        throw new ExplainedException(
+            "Vault denied the request (HTTP 403), because your token has expired or can't manage sys/quotas/. Set VAULT_TOKEN to an administrator's existing token. "
+                + LOGIN
+                + ".",
+            denied);
       } catch (VaultException failure) {
         if (!isLimited(vault)) {
           throw failure;

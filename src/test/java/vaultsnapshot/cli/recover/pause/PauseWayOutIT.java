@@ -6,7 +6,9 @@ import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
@@ -34,7 +36,9 @@ import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.restore.Stage;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.Machine;
+import vaultsnapshot.support.servers.BaoAnswer;
 import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.LocalNode;
 
 /** Colleagues write quotas during a pause, and after its command was killed. */
@@ -141,6 +145,38 @@ final class PauseWayOutIT {
             vault.admin().list(LIMITS).stream()
                 .map(name -> name + " " + vault.read(LIMITS + "/" + name, "rate")))
         .containsExactlyInAnyOrder("logins 500", "new 600", "probes 700");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'',2,78", "expired,3,79"})
+  void pauseEndsWithOneLoginFromAnotherMachine(String token, int exitCode, int machine)
+      throws Exception {
+    Machine.assumeLinux("several loopback addresses");
+    new BaoSetup(vault.admin())
+        .policy(
+            "quotas",
+            "path \"sys/quotas/*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }");
+    vault.write(USER, "{'password':'secret','token_policies':'quotas'}");
+    Map<String, String> variables = new HashMap<>(vault.variables());
+    variables.put("VAULT_TOKEN", token);
+    pause();
+    TestCommandLine refused = new TestCommandLine(variables);
+
+    int refusal = refused.run(List.of(), "end-pause", "--yes");
+    BaoAnswer login =
+        vault
+            .admin()
+            .fromAddress(machine)
+            .post("auth/userpass/login/ann", json("{'password':'secret'}"));
+    variables.put("VAULT_TOKEN", login.auth().get("client_token").getAsString());
+    TestCommandLine cli = new TestCommandLine(variables);
+
+    assertThat(cli.run(List.of(), "end-pause", "--yes")).as(cli::err).isZero();
+    assertThat(isPaused(vault.admin(), "sys/mounts")).isFalse();
+    assertThat(refusal).isEqualTo(exitCode);
+    assertThat(refused.err())
+        .contains("a machine that hasn't contacted Vault")
+        .doesNotContain("run 'vault login'");
   }
 
   /** Version 0.2.0 added no limits for the way out. */
