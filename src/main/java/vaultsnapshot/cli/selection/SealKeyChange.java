@@ -76,7 +76,7 @@ public final class SealKeyChange {
 
   private static KeyHistory compare(CommandContext context, String location, Seal seal)
       throws IOException, InterruptedException {
-    if (!EarlierKeys.matterFor(seal) || !CatalogConnection.isAddress(location)) {
+    if (!EarlierKeys.shouldBeCompared(seal) || !CatalogConnection.isAddress(location)) {
       return new SameKey();
     }
     KeyHistory history = new NoEarlierSnapshot();

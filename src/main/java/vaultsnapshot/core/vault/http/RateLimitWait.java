@@ -25,7 +25,7 @@ public final class RateLimitWait {
    * Whether a request has waited for the whole time limit without success. From then on, rejected
    * requests fail at once, so that thousands of them don't each wait as long.
    */
-  private volatile boolean wasInVain;
+  private volatile boolean hasTimedOut;
 
   /**
    * Creates a retry policy that all requests of a client share.
@@ -58,9 +58,9 @@ public final class RateLimitWait {
   boolean repeats(Instant firstTry, Instant deadline) {
     Instant now = Instant.now();
     if (!now.isBefore(firstTry.plus(limit))) {
-      wasInVain = true;
+      hasTimedOut = true;
     }
-    return !wasInVain
+    return !hasTimedOut
         && now.plus(nextPause(firstTry)).plus(LAST_TRY).isBefore(deadline)
         && (hasWaited.get() || !isBlocked.getAsBoolean());
   }

@@ -54,7 +54,7 @@ public record EarlierKeys(SnapshotCatalog catalog) {
    * Returns whether a snapshot with this seal must be compared with earlier snapshots, because the
    * snapshot itself names the key that decrypts it.
    */
-  public static boolean matterFor(Seal seal) {
+  public static boolean shouldBeCompared(Seal seal) {
     return seal.choosesItsKey();
   }
 
