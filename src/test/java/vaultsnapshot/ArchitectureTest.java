@@ -20,6 +20,8 @@ import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.cli.advice.CommandRenderer;
+import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.support.servers.InstalledTools;
 
 final class ArchitectureTest {
@@ -157,6 +159,17 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage(ROOT + "cli.restore")
+        .check(CLASSES);
+  }
+
+  /** A command that is assembled elsewhere loses its target, its options or its quotes. */
+  @Test
+  void onlyTheRendererNamesTheProgram() {
+    noClasses()
+        .that()
+        .doNotBelongToAnyOf(CommandRenderer.class)
+        .should()
+        .callMethod(CommandContext.class, "program")
         .check(CLASSES);
   }
 
