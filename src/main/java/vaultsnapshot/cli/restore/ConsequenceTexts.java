@@ -150,7 +150,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
     consequences
         .leases()
         .revivedRootTokens()
-        .forEach(created -> lines.add("the root token that was created at " + created));
+        .forEach(token -> lines.add("the root token that was created at " + token.createdAt()));
     lines.addAll(byRole(consequences.leases().revived()));
     return list(
         "These tokens were revoked or used up after the snapshot, and will be valid again:", lines);

@@ -20,7 +20,6 @@ import vaultsnapshot.recovery.restore.Node;
 import vaultsnapshot.recovery.restore.OldCluster;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.RestoreResult;
-import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /** Texts that {@code restore} prints after the user has confirmed. */
@@ -99,6 +98,7 @@ final class NextSteps {
                 + checks(result, folding)
                 + pause(plan, result, commands);
     outcome += RestoreTexts.reminders(plan);
+    RevocationTexts revocations = new RevocationTexts(plan.target(), commands);
     List<String> steps = new ArrayList<>();
     if (newCluster) {
       steps.addAll(completeNewCluster(comparison, plan.nodes().getLast(), commands));
@@ -111,9 +111,7 @@ final class NextSteps {
         outcome += "No node needs a restart.\n";
       }
       steps.add(checkCluster(plan));
-      plan.impact()
-          .access()
-          .ifPresent(access -> steps.add(revokeRootTokens(plan, access, commands)));
+      plan.impact().access().ifPresent(access -> steps.add(revocations.carriedOver(access)));
       steps.add(RestoreTexts.sealable(plan));
     }
     if (result.sealed()) {
@@ -121,6 +119,13 @@ final class NextSteps {
     }
     steps.addAll(repairs);
     if (plan.oldCluster() != OldCluster.RUNS) {
+      steps.addAll(
+          revocations.revived(
+              plan.impact()
+                  .consequences()
+                  .filter(Consequences::isCompared)
+                  .map(Consequences::leases),
+              folding));
       plan.impact()
           .consequences()
           .flatMap(found ->
@@ -158,47 +163,6 @@ final class NextSteps {
       %s operator raft list-peers\
     """
         .formatted(login(plan), word(plan.target().addressForCommands()), plan.target().program());
-  }
-
-  /**
-   * Returns the commands that revoke the root tokens that the restore kept from the cluster's
-   * previous data. They aren't revoked automatically, because only the user knows whether such a
-   * token belongs to this cluster or came from an earlier restore of another cluster's snapshot.
-   */
-  private static String revokeRootTokens(
-      RestorePlan plan, Access access, CommandRenderer commands) {
-    List<RootTokens.Token> tokens = access.carriedOver();
-    boolean isOnlyInitialToken =
-        plan.target().contents().isEmpty() && tokens.stream().allMatch(access::isOwn);
-    if (tokens.isEmpty() || isOnlyInitialToken) {
-      return "";
-    }
-    // Each command sets VAULT_ADDR. The accessor is also valid in the cluster that the token came
-    // from, so the command could otherwise revoke the token there.
-    return "These root tokens aren't in the snapshot, but were carried over and can read the restored data. After an attack, revoke all but your own. If you restored another cluster's snapshot here earlier, some belong to that cluster. Identify those by their creation times, and revoke them. This also revokes their child tokens."
-        + tokens.stream()
-            .map(token ->
-                revokeRootToken(
-                    plan,
-                    token,
-                    access.isOwn(token)
-                        ? " (your current token: keep it unless you have another way to log in)"
-                        : "",
-                    commands))
-            .collect(Collectors.joining());
-  }
-
-  private static String revokeRootToken(
-      RestorePlan plan, RootTokens.Token token, String remark, CommandRenderer commands) {
-    return "\n  Created %s%s:\n    %s"
-        .formatted(
-            token.createdAt(),
-            remark,
-            commands
-                .serverLine(
-                    plan.target().program(),
-                    List.of("token", "revoke", "-accessor", token.accessor()))
-                .strip());
   }
 
   private static String login(RestorePlan plan) {

@@ -116,6 +116,7 @@ final class RestoreExecution {
       if (restore.effect() != Effect.UNCHANGED) {
         DeclarationTexts.afterFailure(plan.impact()).ifPresent(context::fail);
         repairs().stream().flatMap(String::lines).forEach(context::print);
+        repeatRollback();
       }
       throw failure;
     }
@@ -138,6 +139,13 @@ final class RestoreExecution {
             || context.environment().text("SNAPSHOT_BUCKET").isPresent();
     if (plan.oldCluster() != OldCluster.RUNS && usesBucket) {
       context.print(NextSteps.otherSnapshot(plan.comparison(), begin));
+    }
+    repeatRollback();
+  }
+
+  private void repeatRollback() {
+    if (stored.isPresent() && !plan.target().contents().isEmpty()) {
+      context.print(NextSteps.rollback(plan.comparison(), stored.get(), commands));
     }
   }
 

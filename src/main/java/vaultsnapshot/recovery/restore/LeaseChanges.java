@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,14 +27,13 @@ import vaultsnapshot.recovery.snapshot.edit.RootTokens;
  *     their stored expiry time has passed or they belong to an expired token
  * @param forgotten the running cluster's tokens and leases that the snapshot doesn't have
  * @param revived the tokens that were revoked or used up since the snapshot, and become valid again
- * @param revivedRootTokens the creation times of the root tokens without a lease that become valid
- *     again
+ * @param revivedRootTokens the root tokens without a lease that become valid again
  */
 public record LeaseChanges(
     List<Lease> expiring,
     List<Lease> forgotten,
     List<Lease> revived,
-    List<Instant> revivedRootTokens) {
+    List<RootTokens.Token> revivedRootTokens) {
 
   /** Returns the changes that are known from the snapshot alone, without the current data. */
   static LeaseChanges in(OpenSnapshot snapshot, Instant now) throws IOException {
@@ -47,7 +47,7 @@ public record LeaseChanges(
       throws IOException {
     Map<String, Lease> unmatched = read(snapshot);
     Set<Lease> ending = endingAtOnce(snapshot, unmatched.values(), now);
-    List<Instant> rootTokens = revivedRootTokens(snapshot, current, unmatched.values());
+    List<RootTokens.Token> rootTokens = revivedRootTokens(snapshot, current, unmatched.values());
     List<Lease> expiring = new ArrayList<>();
     List<Lease> forgotten = new ArrayList<>();
     Leases.forEach(
@@ -131,15 +131,17 @@ public record LeaseChanges(
   }
 
   /**
-   * Returns the creation times of the root tokens that were revoked since the snapshot and have no
-   * lease. Root tokens from {@code operator init} and {@code generate-root} have none, so comparing
-   * leases doesn't find them.
+   * Returns the root tokens that were revoked since the snapshot and have no lease. Root tokens
+   * from {@code operator init} and {@code generate-root} have none, so comparing leases doesn't
+   * find them.
    */
-  private static List<Instant> revivedRootTokens(
+  private static List<RootTokens.Token> revivedRootTokens(
       OpenSnapshot snapshot, OpenSnapshot current, Collection<Lease> leases) throws IOException {
     Map<String, RootTokens.Token> tokens = new HashMap<>(RootTokens.in(snapshot));
     leases.forEach(lease -> tokens.remove("sys/token/id/" + storedName(lease.id())));
     tokens.keySet().removeAll(current.getAll(tokens.keySet()).keySet());
-    return tokens.values().stream().map(RootTokens.Token::createdAt).sorted().toList();
+    return tokens.values().stream()
+        .sorted(Comparator.comparing(RootTokens.Token::createdAt))
+        .toList();
   }
 }

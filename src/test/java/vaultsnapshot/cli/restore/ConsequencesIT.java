@@ -7,6 +7,8 @@ import com.google.gson.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,11 +19,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.fakes.RefusingPort;
 import vaultsnapshot.support.servers.BaoAnswer;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.PostgresServer;
+import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Waiting;
 
 /** Restores a cluster whose database, ciphertexts and clients have moved on. */
@@ -174,6 +178,57 @@ final class ConsequencesIT {
     }
 
     ciphertexts.forEach((path, text) -> assertThat(decrypts(path, text)).as(path).isTrue());
+  }
+
+  @Test
+  void printedCommandsRevokeRevivedTokensAndRollBackFromAnotherShell() throws Exception {
+    startCluster();
+    admin.post("sys/mounts/kv", Json.of("type", "kv"));
+    List<String> namespaces = new ArrayList<>(List.of(""));
+    if (Product.chosen() == Product.OPENBAO) {
+      admin.post("sys/namespaces/team");
+      namespaces.add("team/");
+    }
+    Map<String, String> tokens = new HashMap<>();
+    tokens.put(admin.post("auth/token/create").auth().get("client_token").getAsString(), "");
+    for (String namespace : namespaces) {
+      BaoAnswer created =
+          admin.post(namespace + "auth/token/create", Json.of("policies", List.of("default")));
+      tokens.put(created.auth().get("client_token").getAsString(), namespace);
+    }
+    String snapshot = operator.snapshot("old.snap");
+    tokens.forEach(
+        (token, namespace) -> admin.withToken(token).post(namespace + "auth/token/revoke-self"));
+    admin.post("kv/later", Json.of("a", "b"));
+
+    List<String> lines =
+        operator
+            .type("BAO_ADDR=$VAULT_ADDR vault-snapshot restore " + snapshot, true)
+            .strip()
+            .lines()
+            .toList();
+
+    assertLookups(tokens, 200);
+    assertThat(admin.statusOf("kv/later")).hasValue(404);
+    try (RefusingPort other = new RefusingPort()) {
+      String otherShell = "export VAULT_ADDR=%1$s BAO_ADDR=%1$s\n".formatted(other.address());
+      for (String line : lines) {
+        if (line.matches(".*VAULT_ADDR=.* revoke .*")) {
+          operator.type(otherShell + line, false);
+        }
+      }
+      assertLookups(tokens, 403);
+
+      assertThat(lines.getLast()).contains("vault-snapshot restore");
+      operator.type(otherShell + lines.getLast(), false);
+      assertThat(admin.statusOf("kv/later")).hasValue(200);
+    }
+  }
+
+  private void assertLookups(Map<String, String> namespacesByToken, int status) {
+    namespacesByToken.forEach((token, namespace) ->
+        assertThat(admin.withToken(token).statusOf(namespace + "auth/token/lookup-self"))
+            .hasValue(status));
   }
 
   @Test

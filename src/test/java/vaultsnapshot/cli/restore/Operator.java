@@ -16,6 +16,7 @@ import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Terminal;
 
 /** Runs commands for a cluster with its root token, in a script or on a terminal. */
@@ -79,8 +80,11 @@ record Operator(LocalCluster cluster, Path folder) {
     Map<String, String> variables = variables();
     variables.putAll(Map.of("PATH", System.getenv("PATH"), "TERM", "dumb"));
     String program =
-        "stty cols 1000\nvault-snapshot() { %s \"$@\"; }\nbao() { '%s' \"$@\"; }\n"
-            .formatted(CommandLineProcess.inShell(LocalAws.shared()), InstalledTools.openBao());
+        "stty cols 1000\nvault-snapshot() { %s \"$@\"; }\nbao() { '%s' \"$@\"; }\nvault() { '%s' \"$@\"; }\n"
+            .formatted(
+                CommandLineProcess.inShell(LocalAws.shared()),
+                InstalledTools.openBao(),
+                Product.chosen().program());
     return new Terminal(folder, variables)
         .run(program + command, screen -> answer(screen, hasKeys))
         .replace("\r", "");

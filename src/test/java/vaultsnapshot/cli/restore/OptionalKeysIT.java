@@ -47,7 +47,12 @@ final class OptionalKeysIT {
   @Test
   void confirmedRestoreAsksForNoKeys() throws Exception {
     assertThat(operator.type("vault-snapshot restore --confirm " + HOST + " " + snapshot, false))
-        .containsSubsequence("Unchecked", "Add --decrypt", "Restored.", "Restart Vault's clients")
+        .containsSubsequence(
+            "Unchecked",
+            "Add --decrypt",
+            "Restored.",
+            ". Revoke any tokens",
+            "Restart Vault's clients")
         .doesNotContain("hidden", "Warning");
   }
 

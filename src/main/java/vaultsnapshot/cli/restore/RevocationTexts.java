@@ -1,0 +1,106 @@
+package vaultsnapshot.cli.restore;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import vaultsnapshot.cli.advice.CommandRenderer;
+import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.restore.Access;
+import vaultsnapshot.recovery.restore.LeaseChanges;
+import vaultsnapshot.recovery.snapshot.Lease;
+import vaultsnapshot.recovery.snapshot.edit.RootTokens;
+
+/** The next steps that revoke tokens that shouldn't be valid after a restore. */
+record RevocationTexts(TargetCluster target, CommandRenderer commands) {
+  /** Not reduced to fit the screen, because no later run can list the tokens again. */
+  private static final int MAX_COMMANDS = 10;
+
+  /**
+   * Returns the steps for revoked tokens that are valid again. A step that doesn't apply is an
+   * empty string.
+   *
+   * @param changes empty if the snapshot wasn't compared with the cluster's previous data
+   */
+  List<String> revived(Optional<LeaseChanges> changes, Folding folding) {
+    return changes
+        .map(known ->
+            List.of(
+                revivedRootTokens(known.revivedRootTokens()),
+                revivedTokens(known.revived(), folding)))
+        .orElse(
+            List.of(
+                "Revoke any tokens and secret IDs that you revoked after the snapshot was taken, because they are valid again."));
+  }
+
+  private String revivedRootTokens(List<RootTokens.Token> tokens) {
+    return tokens.isEmpty()
+        ? ""
+        : "These revoked root tokens are valid again. Once you have another way to log in, revoke them. This also revokes their child tokens."
+            + tokens.stream()
+                .map(token -> revokeRootToken(token, ""))
+                .collect(Collectors.joining());
+  }
+
+  private String revivedTokens(List<Lease> tokens, Folding folding) {
+    if (tokens.isEmpty()) {
+      return "";
+    }
+    if (folding.showsAll() || tokens.size() <= MAX_COMMANDS) {
+      return "These revoked or used-up tokens are valid again. Revoke them, which also revokes their child tokens and leases:"
+          + tokens.stream().map(this::revokeLease).collect(Collectors.joining());
+    }
+    return "%d revoked or used-up tokens are valid again. If you saved their lease IDs with --list-all, run '%s lease revoke ID' for each. Otherwise, 'lease revoke -prefix PATH' revokes all tokens from a login path, including those in use. The paths are: %s"
+        .formatted(
+            tokens.size(),
+            target.program(),
+            SafeText.words(tokens.stream().map(Lease::path).distinct().sorted().toList()));
+  }
+
+  private String revokeLease(Lease lease) {
+    List<String> words = new ArrayList<>(List.of("lease", "revoke", "-sync"));
+    if (!lease.namespace().isEmpty()) {
+      words.add("-namespace=" + lease.namespace());
+    }
+    words.add(lease.id());
+    return commands.serverLine(target.program(), words);
+  }
+
+  /**
+   * Returns the commands that revoke the root tokens that the restore kept from the cluster's
+   * previous data. They aren't revoked automatically, because only the user knows whether such a
+   * token belongs to this cluster or came from an earlier restore of another cluster's snapshot.
+   */
+  String carriedOver(Access access) {
+    List<RootTokens.Token> tokens = access.carriedOver();
+    boolean isOnlyInitialToken =
+        target.contents().isEmpty() && tokens.stream().allMatch(access::isOwn);
+    if (tokens.isEmpty() || isOnlyInitialToken) {
+      return "";
+    }
+    // Each command sets VAULT_ADDR. The accessor is also valid in the cluster that the token came
+    // from, so the command could otherwise revoke the token there.
+    return "These root tokens aren't in the snapshot, but were carried over and can read the restored data. After an attack, revoke all but your own. If you restored another cluster's snapshot here earlier, some belong to that cluster. Identify those by their creation times, and revoke them. This also revokes their child tokens."
+        + tokens.stream()
+            .map(token ->
+                revokeRootToken(
+                    token,
+                    access.isOwn(token)
+                        ? " (your current token: keep it unless you have another way to log in)"
+                        : ""))
+            .collect(Collectors.joining());
+  }
+
+  private String revokeRootToken(RootTokens.Token token, String remark) {
+    return "\n  Created %s%s:\n    %s"
+        .formatted(
+            token.createdAt(),
+            remark,
+            commands
+                .serverLine(
+                    target.program(), List.of("token", "revoke", "-accessor", token.accessor()))
+                .strip());
+  }
+}
