@@ -15,12 +15,16 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.cli.terminal.ScriptInput;
 import vaultsnapshot.core.archive.UnpackedArchive;
-import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.config.Login;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.discovery.SealStatus;
+import vaultsnapshot.core.vault.discovery.ServingAddress;
 import vaultsnapshot.recovery.pause.ClusterConnection;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
@@ -33,25 +37,37 @@ public record ClusterAccess(
     ScriptInput input,
     VaultClient vault,
     SnapshotUnsealer unsealer,
-    Optional<Path> spareKey)
+    Optional<Path> spareKey,
+    Task<ServingAddress> chosen)
     implements ClusterConnection {
 
-  /** Returns a client for Vault's API in the user's namespace ({@code VAULT_NAMESPACE}). */
-  public DataApi api() throws InvalidInputException {
-    return vault.data(ClusterLogin.token(context), context.namespace());
+  /** Creates an access that chooses its address on first use, and keeps it for the whole run. */
+  public ClusterAccess(
+      CommandContext context,
+      ScriptInput input,
+      VaultClient vault,
+      SnapshotUnsealer unsealer,
+      Optional<Path> spareKey) {
+    this(
+        context,
+        input,
+        vault,
+        unsealer,
+        spareKey,
+        Task.once(() -> ClusterLogin.awaitLeader(context, vault::chooseAddress)));
   }
 
-  public URI address() {
-    return vault.addresses().getFirst();
+  /** Returns a client for Vault's API in the user's namespace ({@code VAULT_NAMESPACE}). */
+  public DataApi api() throws IOException, InterruptedException {
+    return vault.data(address(), ClusterLogin.token(context), context.namespace());
+  }
+
+  public URI address() throws IOException, InterruptedException {
+    return chosen.run().address();
   }
 
   PlanReport.Cluster describe() throws IOException, InterruptedException {
-    SealStatus status = vault.system().sealStatus(address());
-    if (status.sealed()) {
-      // A sealed node doesn't report its cluster's ID, so ask the active node. Behind a load
-      // balancer, other nodes may be unsealed.
-      status = vault.system().clusterSealStatus(vault.findActiveNode().address());
-    }
+    SealStatus status = chosen.run().seal();
     return new PlanReport.Cluster(
         address().toString(),
         status.clusterId().orElse(""),
@@ -65,7 +81,15 @@ public record ClusterAccess(
 
   @Override
   public VaultSession logIn() throws IOException, InterruptedException {
-    return ClusterLogin.logIn(context, vault.until(Deadlines.transfer()));
+    Optional<String> plannedId = chosen.run().seal().clusterId();
+    VaultClient client = vault.until(Deadlines.transfer());
+    ActiveNode node = ClusterLogin.awaitLeader(context, client::findActiveNodeOrDiagnose);
+    if (plannedId.isPresent() && !plannedId.get().equals(node.clusterId())) {
+      throw new ExplainedException(
+          "This run started with the cluster at %s (ID %s), but the active node %s belongs to another cluster (ID %s). Check VAULT_ADDR"
+              .formatted(address(), plannedId.get(), node.address(), node.clusterId()));
+    }
+    return client.login(node, new Login.Token(ClusterLogin.token(context)));
   }
 
   @Override

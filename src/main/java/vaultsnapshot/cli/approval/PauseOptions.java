@@ -53,8 +53,10 @@ public final class PauseOptions {
     // Compare with VAULT_ADDR first, which needs no request. A run without a pause must work even
     // if the active node can't be reached directly.
     boolean matchesAddress =
-        !VaultAddressParser.isLoopback(access.address())
-            && VaultAddressParser.host(access.address()).equalsIgnoreCase(confirmed.get());
+        access.vault().addresses().stream()
+            .filter(address -> !VaultAddressParser.isLoopback(address))
+            .map(VaultAddressParser::host)
+            .anyMatch(confirmed.get()::equalsIgnoreCase);
     if (!matchesAddress) {
       HostConfirmation.requireOneOf(TargetCluster.readHostNames(access.logIn()), confirmed.get());
     }

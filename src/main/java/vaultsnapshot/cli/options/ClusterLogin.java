@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.options;
 
+import java.io.IOException;
 import java.time.Duration;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
@@ -10,7 +11,9 @@ import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.config.VaultVariables;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.tasks.ParallelCalls;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.ElectionWait;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RateLimitWait;
@@ -36,13 +39,14 @@ public final class ClusterLogin {
   public static VaultClient connectWithRetries(CommandContext context, int parallelism)
       throws InvalidInputException {
     VaultClient vault = new VaultClient(settings(context), parallelism, Deadlines.transfer());
-    DataApi withoutRetries = vault.data(token(context), "");
+    Secret token = token(context);
     Runnable note =
         () ->
             context.note(
                 "A Vault rate limit quota is slowing this command down. Each rejected request is retried for up to %d s."
                     .formatted(QUOTA_WAIT.toSeconds()));
-    return vault.with(new RateLimitWait(QUOTA_WAIT, () -> isPaused(withoutRetries), note));
+    return vault.with(
+        new RateLimitWait(QUOTA_WAIT, node -> isPaused(vault.data(node, token, "")), note));
   }
 
   /**
@@ -80,7 +84,19 @@ public final class ClusterLogin {
 
   /** Finds the active node, and returns a session with it that uses the user's Vault token. */
   public static VaultSession logIn(CommandContext context, VaultClient vault)
-      throws InvalidInputException, VaultException, InterruptedException {
-    return vault.login(vault.findActiveNodeOrDiagnose(), new Login.Token(token(context)));
+      throws IOException, InterruptedException {
+    return vault.login(
+        awaitLeader(context, vault::findActiveNodeOrDiagnose), new Login.Token(token(context)));
+  }
+
+  /** Runs a search of the cluster, and waits for an election if necessary. */
+  public static <T> T awaitLeader(CommandContext context, Task<T> search)
+      throws IOException, InterruptedException {
+    return ElectionWait.REAL_TIME.forCommand(
+        search,
+        () ->
+            context.note(
+                "The cluster seems to have no leader. Waiting up to %d s for an election."
+                    .formatted(ElectionWait.COMMAND_LIMIT.toSeconds())));
   }
 }

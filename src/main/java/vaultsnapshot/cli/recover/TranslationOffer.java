@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
+import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,18 +61,18 @@ record TranslationOffer(ClusterAccess access, Interaction mode, RecoveryRequest 
   }
 
   private void warnAboutOtherHosts(List<String> typed) {
-    String own = access.address().getHost();
+    List<URI> own = access.vault().addresses();
     typed.stream()
         .flatMap(path -> VaultUrl.parse(path).stream())
         .map(VaultUrl::host)
         .distinct()
-        .filter(host -> !host.equalsIgnoreCase(own))
+        .filter(host -> own.stream().map(URI::getHost).noneMatch(host::equalsIgnoreCase))
         .forEach(host ->
             access
                 .context()
                 .warn(
                     "Warning: The URL's host is %s, but this command writes to %s. If those are different clusters, change VAULT_ADDR."
-                        .formatted(Printable.line(host), access.address())));
+                        .formatted(Printable.line(host), request.api().node())));
   }
 
   private boolean canOffer(Translation translation) {

@@ -23,7 +23,6 @@ import vaultsnapshot.core.vault.RaftPeer;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.SealStatus;
-import vaultsnapshot.core.vault.http.VaultException;
 
 /** Shows and changes the members of a Raft cluster. */
 @Command(
@@ -41,7 +40,7 @@ public record RaftCommand(CommandContext context) {
       footer = {"  vault-snapshot raft peers", "  vault-snapshot raft peers --json"},
       description = "List the Raft peers.")
   int peers(@Option(names = "--json", description = "Print JSON.") boolean json)
-      throws InvalidInputException, VaultException, InterruptedException {
+      throws IOException, InterruptedException {
     try (VaultClient vault = ClusterLogin.connectWithRetries(context)) {
       List<RaftPeer> peers = ClusterLogin.logIn(context, vault).raft().peers();
       if (json) {

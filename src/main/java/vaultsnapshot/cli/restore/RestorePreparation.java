@@ -2,6 +2,7 @@ package vaultsnapshot.cli.restore;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.util.List;
 import vaultsnapshot.cli.cluster.LiveSnapshots;
 import vaultsnapshot.cli.options.ClusterLogin;
@@ -88,7 +89,8 @@ final class RestorePreparation implements AutoCloseable {
       VaultClient vault,
       SelectedSnapshot snapshot)
       throws IOException, InterruptedException {
-    ClientPause.requireNone(vault.data(ClusterLogin.token(context), ""));
+    URI address = ClusterLogin.awaitLeader(context, vault::chooseAddress).address();
+    ClientPause.requireNone(vault.data(address, ClusterLogin.token(context), ""));
     VaultSession cluster = ClusterLogin.logIn(context, vault);
     RestoreToken.require(cluster, arguments.newCluster());
     TargetCluster target =

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
@@ -15,6 +14,8 @@ import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.config.BackupRequest;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.core.vault.ElectionWait;
+import vaultsnapshot.core.vault.Retries;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
@@ -86,7 +87,9 @@ public final class Run {
     this.deadline = deadline;
     this.cleanUpDeadline = cleanUpDeadline;
     this.name = name(request.scheduledAt());
-    this.transferAttempts = retries(Retries.FOR_SNAPSHOTS);
+    this.transferAttempts =
+        new Retries(
+            Retries.FOR_SNAPSHOTS, dependencies.clock(), dependencies.sleeper(), log, deadline);
   }
 
   private SnapshotName name(Instant time) {
@@ -217,24 +220,14 @@ public final class Run {
     return value;
   }
 
-  private Retries retries(List<Duration> pauses) {
-    return new Retries(pauses, dependencies.clock(), dependencies.sleeper(), log, deadline);
-  }
-
   /**
    * Finds the active node.
    *
    * @throws VaultException if the cluster has none for longer than an election takes
    */
   public ActiveNode findActiveNode(VaultClient vault) throws IOException, InterruptedException {
-    try {
-      return time(
-          "active-node", () -> retries(Retries.FOR_SEARCHES).run(vault::findActiveNodeOrDiagnose));
-    } catch (VaultException failure) {
-      // Make the failure non-retryable: the search was already retried for longer than an election
-      // takes.
-      throw new VaultException(failure.getMessage(), failure);
-    }
+    ElectionWait wait = new ElectionWait(dependencies.clock(), dependencies.sleeper());
+    return time("active-node", () -> wait.forBackup(vault, log, deadline));
   }
 
   /** Returns the deadline for revoking the Vault token, which leaves time to write the receipt. */

@@ -16,6 +16,7 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.discovery.ClusterDiscovery;
 import vaultsnapshot.core.vault.discovery.LeaderStatus;
 import vaultsnapshot.core.vault.discovery.NodeStatusReader;
+import vaultsnapshot.core.vault.discovery.ServingAddress;
 import vaultsnapshot.core.vault.http.ActiveNodePin;
 import vaultsnapshot.core.vault.http.HttpTransport;
 import vaultsnapshot.core.vault.http.RateLimitWait;
@@ -154,6 +155,12 @@ public final class VaultClient implements AutoCloseable {
     return new ClusterDiscovery(addresses(), sender).findOrDiagnose();
   }
 
+  /** Chooses the configured address for {@link #data(URI, Secret, String)}. Sends no token. */
+  public ServingAddress chooseAddress() throws VaultException, InterruptedException {
+    sender.transport().closeIdleConnections();
+    return new ClusterDiscovery(addresses(), sender).chooseAddress();
+  }
+
   /**
    * Checks that the node is still active, and reads its applied Raft index again. Call this just
    * before a download, so that a snapshot with a lower index can be rejected as stale. Also call it
@@ -235,7 +242,12 @@ public final class VaultClient implements AutoCloseable {
    *     slash; empty for the root namespace
    */
   public DataApi data(Secret token, String namespace) {
-    return new DataApi(sender, addresses().getFirst(), VaultToken.given(token), namespace);
+    return data(addresses().getFirst(), token, namespace);
+  }
+
+  /** Returns the same API at another address, which must be trusted. */
+  public DataApi data(URI address, Secret token, String namespace) {
+    return new DataApi(sender, address, VaultToken.given(token), namespace);
   }
 
   /**

@@ -1,6 +1,9 @@
 package vaultsnapshot.core.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.core.backup.OutageCommands.ALL;
+import static vaultsnapshot.core.backup.OutageCommands.RECOVER;
+import static vaultsnapshot.core.backup.OutageCommands.through;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,9 +22,12 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.CommandRunner;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import vaultsnapshot.core.backup.OutageCommands.Outage;
+import vaultsnapshot.core.backup.OutageCommands.Route;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.Closeables;
@@ -33,13 +39,13 @@ import vaultsnapshot.support.servers.HaProxy.Mode;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.LocalNode;
-import vaultsnapshot.support.servers.Waiting;
 
 /**
- * Backs up three nodes behind HAProxy without health checks, while one of them can't serve. The
- * nodes' own addresses can't be reached.
+ * Backs up and recovers three nodes behind HAProxy without health checks, while one of them can't
+ * serve. The nodes' own addresses can't be reached.
  *
- * <p>{@code -Dbackups} sets the number of backups for each state of the node and each route.
+ * <p>{@code -Dbackups} sets the number of backups for each state of the node and each route. {@code
+ * -Doutages=all} runs each command on each route, instead of a sample.
  */
 @Tag("both-products")
 final class NodeOutageIT {
@@ -56,8 +62,8 @@ final class NodeOutageIT {
   private static final List<Outcome> WITH_OUTAGE = new ArrayList<>();
   private static final List<Outcome> DURING_RESTART = new ArrayList<>();
   private static final List<String> WITHOUT_QUORUM = new ArrayList<>();
-  private static Result recovery;
-  private static Optional<Integer> recoveredSecret;
+  private static final List<String> FAILED_COMMANDS = new ArrayList<>();
+  private static OutageCommands commands;
   private static boolean probeNoticedSealedNode;
 
   /** The result of one invocation. */
@@ -67,6 +73,7 @@ final class NodeOutageIT {
   @BeforeAll
   static void takeTheThirdNodeThroughEachState() throws Exception {
     start();
+    runSampleOfCommands();
     restartEachNodeDuringBackups();
     // Round-robin sends the download to this node, because the active node has the request before.
     LocalNode third = cluster.nodes().get((cluster.nodes().indexOf(cluster.leader()) + 1) % 3);
@@ -77,7 +84,6 @@ final class NodeOutageIT {
 
     third.start();
     backUpOnEachRoute("sealed");
-    recoverOneSecret();
     probeBalancerOf(List.of(cluster.leader(), third));
 
     loseQuorum();
@@ -120,9 +126,29 @@ final class NodeOutageIT {
   }
 
   @Test
-  void secretIsRecoveredDespiteASealedNode() {
-    assertThat(recovery.exitCode()).as(recovery.err()).isZero();
-    assertThat(recoveredSecret).contains(200);
+  void commandsWorkDespiteASealedNodeOrAnElection() {
+    assertThat(FAILED_COMMANDS).isEmpty();
+  }
+
+  /** These nodes advertise their real addresses, so a standby leads to the leader. */
+  @ParameterizedTest
+  @EnumSource
+  @EnabledIfSystemProperty(named = "outages", matches = "all")
+  void everyCommandWorksOnEveryRoute(Outage outage) throws Exception {
+    try (LocalCluster reachable = LocalCluster.start(3)) {
+      reachable.admin().post("sys/mounts/secret", Json.of("type", "kv"));
+      OutageCommands all = new OutageCommands(reachable, folder);
+      List<String> failures = new ArrayList<>(all.failures(outage, all.list(), all.standby(ALL)));
+      for (Mode mode : Mode.values()) {
+        try (HaProxy balancer =
+            mode == Mode.TCP_ACTIVE || mode == Mode.HTTP_ACTIVE
+                ? new HaProxy(reachable, mode)
+                : HaProxy.withoutHealthChecks(reachable, reachable.nodes(), mode)) {
+          failures.addAll(all.failures(outage, through(mode.name(), balancer, ALL)));
+        }
+      }
+      assertThat(failures).isEmpty();
+    }
   }
 
   /** A pause must be refused there, because the balancer routes each request anew. */
@@ -149,7 +175,9 @@ final class NodeOutageIT {
       WITHOUT_QUORUM.add(
           function.failure(BackupFixture.scheduled(Instant.now().toString())).getMessage());
     }
-    WITHOUT_QUORUM.add(cli(cluster.vaultAddress()).run("raft", "peers").err());
+    if ("all".equals(System.getProperty("outages"))) {
+      WITHOUT_QUORUM.add(commands.cli(cluster.vaultAddress()).run("raft", "peers").err());
+    }
     cluster.startNode(leader);
     cluster.leader();
   }
@@ -162,12 +190,20 @@ final class NodeOutageIT {
     return function.with("VAULT_ADDR", address);
   }
 
-  private static CommandRunner cli(String address) {
-    return new CommandRunner(
-        Map.of(
-            "VAULT_ADDR", address,
-            "VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
-            "VAULT_TOKEN", cluster.keys().rootToken()));
+  private static void runSampleOfCommands() throws Exception {
+    Route roundRobin =
+        new Route("round-robin", _ -> ROUTES.get(Mode.HTTP_ROUND_ROBIN.name()), RECOVER);
+    FAILED_COMMANDS.addAll(
+        commands.failures(
+            Outage.STANDBY_SEALED, commands.list(), commands.standby(RECOVER), roundRobin));
+    try (HaProxy tcp = new HaProxy(cluster, Mode.TCP_ACTIVE)) {
+      FAILED_COMMANDS.addAll(
+          commands.failures(
+              Outage.LEADER_KILLED,
+              commands.list(),
+              commands.standby(RECOVER),
+              through("TCP_ACTIVE", tcp, RECOVER)));
+    }
   }
 
   private static void start() {
@@ -180,7 +216,7 @@ final class NodeOutageIT {
     setup.enableAuth("approle", "approle");
     role = setup.appRole("approle", "backup", List.of(BaoSetup.SNAPSHOT_POLICY), Map.of());
     cluster.admin().post("sys/mounts/secret", Json.of("type", "kv"));
-    cluster.admin().post("secret/db", Json.of("password", "first"));
+    commands = new OutageCommands(cluster, folder);
     ROUTES.put("listed nodes", cluster.vaultAddress());
     for (Mode mode : List.of(Mode.TCP_ROUND_ROBIN, Mode.HTTP_ROUND_ROBIN, Mode.HTTP_RANDOM)) {
       HaProxy balancer = SERVERS.add(HaProxy.withoutHealthChecks(cluster, cluster.nodes(), mode));
@@ -245,32 +281,6 @@ final class NodeOutageIT {
     } catch (BackupException failure) {
       return new Outcome(situation, Optional.empty(), failure.toString());
     }
-  }
-
-  private static void recoverOneSecret() {
-    Path snapshot = cluster.admin().snapshot(folder.resolve("before.snap"));
-    cluster.admin().delete("secret/db");
-    // An OpenBao standby that lags behind would report that the secret matches the snapshot.
-    for (LocalNode node : cluster.standbys()) {
-      Waiting.until(
-          "the deletion",
-          Duration.ofMinutes(1),
-          () ->
-              !node.api()
-                  .withToken(cluster.keys().rootToken())
-                  .statusOf("secret/db")
-                  .equals(Optional.of(200)));
-    }
-    recovery =
-        cli(ROUTES.get(Mode.HTTP_ROUND_ROBIN.name()))
-            .answer(
-                cluster.keys().unsealKeys(),
-                "recover",
-                "secret/db",
-                "--snapshot",
-                snapshot.toString(),
-                "--yes");
-    recoveredSecret = cluster.admin().statusOf("secret/db");
   }
 
   private static void probeBalancerOf(List<LocalNode> nodes) throws Exception {

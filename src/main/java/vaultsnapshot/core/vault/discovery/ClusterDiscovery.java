@@ -77,7 +77,61 @@ public final class ClusterDiscovery {
     readStatuses(addresses);
     searchFurther();
     requireSignOfLeader();
-    return activeNode();
+    // A standby reaches a leader, which may have been elected during the search.
+    boolean mayBeNew =
+        !hasLeader() && !nodes.isEmpty() && !hasFailure(VaultException.RateLimited.class);
+    return mayBeNew ? new ClusterDiscovery(addresses, statusReader.sender()).find() : activeNode();
+  }
+
+  /**
+   * Chooses a configured address for data requests: the active node, or else a standby that reaches
+   * it. The leader's own address doesn't have to be reachable from here.
+   *
+   * @throws VaultException.NoLeader if the cluster seems to have no leader
+   */
+  public ServingAddress chooseAddress() throws VaultException, InterruptedException {
+    readStatuses(addresses);
+    requireSingleCluster();
+    for (URI address : nodes.isEmpty() ? addresses : addresses.subList(0, 1)) {
+      Optional<ServingAddress> unsealed = withoutRaftStatus(address);
+      if (unsealed.isPresent()) {
+        return unsealed.get();
+      }
+    }
+    Optional<NodeStatus> chosen = hasLeader() ? leader() : forwardingStandby();
+    if (chosen.isEmpty()) {
+      searchFurther();
+      requireSignOfLeader();
+      // A standby that can't forward a request still redirects it to the leader.
+      chosen =
+          Stream.concat(leader().stream(), nodes.stream())
+              .filter(node -> addresses.contains(node.address()))
+              .findFirst();
+    }
+    return chosen
+        .map(node -> new ServingAddress(node.address(), node.seal()))
+        .orElseThrow(this::noActiveNode);
+  }
+
+  /**
+   * Returns the address if its server is unsealed, but didn't reveal its role. Data requests still
+   * work if the storage isn't Raft, or a gateway or rate limit rejects the status requests.
+   */
+  private Optional<ServingAddress> withoutRaftStatus(URI address) throws InterruptedException {
+    VaultException failure = failures.get(address);
+    if (failure == null
+        || failure.getCause() != null
+        || failure instanceof VaultException.CannotServe
+        || failure instanceof VaultException.NoTarget) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(statusReader.seal(address))
+          .filter(seal -> !seal.sealed())
+          .map(seal -> new ServingAddress(address, seal));
+    } catch (VaultException unusable) {
+      return Optional.empty();
+    }
   }
 
   /** Asks the leaders that standbys report, and the other nodes behind each configured address. */
@@ -116,10 +170,10 @@ public final class ClusterDiscovery {
   }
 
   /** Returns the first standby that seems to reach a leader. */
-  private Optional<URI> forwardingStandby() throws InterruptedException {
+  private Optional<NodeStatus> forwardingStandby() throws InterruptedException {
     for (NodeStatus node : nodes) {
       if (!cutOff.contains(node.address()) && !statusReader.isCutOff(node.address())) {
-        return Optional.of(node.address());
+        return Optional.of(node);
       }
       cutOff.add(node.address());
     }
@@ -144,7 +198,9 @@ public final class ClusterDiscovery {
         "No active node was found. %s. %sIf this lasts for more than a minute, quorum may be lost: follow docs/outage/quorum-lost.md"
             .formatted(
                 Problems.firstOf(observations, ". "),
-                nodes.isEmpty() ? "The load balancer seems to have no healthy node. " : ""));
+                nodes.isEmpty()
+                    ? "A load balancer or tunnel seems to have no healthy node. Check its targets. "
+                    : ""));
   }
 
   private boolean hasFailure(Class<? extends VaultException> type) {

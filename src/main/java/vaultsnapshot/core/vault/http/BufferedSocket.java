@@ -1,9 +1,11 @@
 package vaultsnapshot.core.vault.http;
 
 import java.io.BufferedInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,12 +14,28 @@ import org.jspecify.annotations.Nullable;
  */
 final class BufferedSocket extends Socket {
   private @Nullable InputStream buffered;
+  private final AtomicLong received = new AtomicLong();
+
+  /** Returns the number of bytes that were read from the network. */
+  long received() {
+    return received.get();
+  }
 
   @Override
   public synchronized InputStream getInputStream() throws IOException {
     InputStream plain = super.getInputStream();
     if (buffered == null) {
-      buffered = new BufferedInputStream(plain, 128 << 10);
+      buffered =
+          new BufferedInputStream(
+              new FilterInputStream(plain) {
+                @Override
+                public int read(byte[] bytes, int offset, int length) throws IOException {
+                  int count = super.read(bytes, offset, length);
+                  received.addAndGet(Math.max(count, 0));
+                  return count;
+                }
+              },
+              128 << 10);
     }
     return buffered;
   }

@@ -36,6 +36,9 @@ public final class ConnectionErrorMapper {
   private static final String CHECK_LOGS =
       "Check the logs of the node and of any load balancer in front of it";
 
+  private static final String IN_FRONT =
+      "Check the node's log, and any load balancer or firewall in front of the node";
+
   private ConnectionErrorMapper() {}
 
   static VaultException explain(
@@ -48,6 +51,12 @@ public final class ConnectionErrorMapper {
     String prefix =
         request.operation().at(address)
             + proxy.map(uri -> "through the proxy " + uri + ": ").orElse("");
+    if (failure instanceof TlsSockets.ClosedSilently) {
+      String observed = prefix + "the connection was closed before the TLS handshake";
+      return new VaultException.NoTarget(
+          VaultException.broken(observed + ". " + IN_FRONT, true, failure)
+              .withObservation(observed));
+    }
     if (failure instanceof SSLException tls) {
       return explain(settings, address, prefix, tls);
     }
@@ -109,8 +118,7 @@ public final class ConnectionErrorMapper {
     String message = String.valueOf(rootCause.getMessage()).replaceFirst("\\.$", "");
     String hint =
         switch (rootCause) {
-          case EOFException _, SocketTimeoutException _ ->
-              "Check the node's log, and any load balancer or firewall in front of the node";
+          case EOFException _, SocketTimeoutException _ -> IN_FRONT;
           case SocketException _ -> clientHint(settings);
           // The description of the server's chain, below, says it all.
           case CertificateExpiredException _, CertificateNotYetValidException _ -> "";

@@ -1,9 +1,10 @@
 package vaultsnapshot.core.vault.http;
 
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Decides whether and when to retry a request that a rate limit quota has rejected. Vault doesn't
@@ -17,7 +18,7 @@ public final class RateLimitWait {
   private static final Duration LAST_TRY = Duration.ofSeconds(1);
 
   private final Duration limit;
-  private final BooleanSupplier isBlocked;
+  private final Predicate<URI> isBlocked;
   private final Runnable onFirstWait;
   private final AtomicBoolean hasWaited = new AtomicBoolean();
 
@@ -31,12 +32,12 @@ public final class RateLimitWait {
    * Creates a retry policy that all requests of a client share.
    *
    * @param limit how long one request may keep retrying
-   * @param isBlocked the check whether the quota lets no request through at all, as during a pause,
-   *     so that waiting is pointless. It is only called until a request has waited for the first
-   *     time
+   * @param isBlocked the check whether a node's quota lets no request through at all, as during a
+   *     pause, so that waiting is pointless. It is only called until a request has waited for the
+   *     first time
    * @param onFirstWait runs once, before the first wait of any request
    */
-  public RateLimitWait(Duration limit, BooleanSupplier isBlocked, Runnable onFirstWait) {
+  public RateLimitWait(Duration limit, Predicate<URI> isBlocked, Runnable onFirstWait) {
     this.isBlocked = isBlocked;
     this.limit = limit;
     this.onFirstWait = onFirstWait;
@@ -47,7 +48,7 @@ public final class RateLimitWait {
   }
 
   public static RateLimitWait upTo(Duration limit) {
-    return new RateLimitWait(limit, () -> false, () -> {});
+    return new RateLimitWait(limit, _ -> false, () -> {});
   }
 
   boolean hasWaited() {
@@ -55,14 +56,14 @@ public final class RateLimitWait {
   }
 
   /** Returns whether to retry a request that has just received a 429. */
-  boolean repeats(Instant firstTry, Instant deadline) {
+  boolean repeats(URI node, Instant firstTry, Instant deadline) {
     Instant now = Instant.now();
     if (!now.isBefore(firstTry.plus(limit))) {
       hasTimedOut = true;
     }
     return !hasTimedOut
         && now.plus(nextPause(firstTry)).plus(LAST_TRY).isBefore(deadline)
-        && (hasWaited.get() || !isBlocked.getAsBoolean());
+        && (hasWaited.get() || !isBlocked.test(node));
   }
 
   void pause(Instant firstTry) throws InterruptedException {

@@ -143,7 +143,7 @@ public record RequestSender(
         response ->
             response.isRateLimited()
                     && isRepeatable.getAsBoolean()
-                    && rateLimitWait.repeats(firstTry, deadline)
+                    && rateLimitWait.repeats(response.address(), firstTry, deadline)
                 ? Optional.empty()
                 : Optional.of(reader.read(response));
     while (true) {

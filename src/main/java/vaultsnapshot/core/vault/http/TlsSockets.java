@@ -1,6 +1,8 @@
 package vaultsnapshot.core.vault.http;
 
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
@@ -22,6 +24,7 @@ import org.apache.hc.client5.http.ssl.TlsSocketStrategy;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.config.ClientCertificate;
 import vaultsnapshot.core.config.VaultSettings;
+import vaultsnapshot.core.errors.Failures;
 
 /**
  * Creates TLS sockets with the configured CAs, server name and client certificate. Host name
@@ -31,6 +34,15 @@ public final class TlsSockets {
   private static final char[] NO_PASSWORD = {};
 
   private TlsSockets() {}
+
+  /**
+   * The peer closed a new connection without sending a byte, as a TCP balancer without nodes does.
+   */
+  static final class ClosedSilently extends SSLHandshakeException {
+    ClosedSilently(IOException cause) {
+      super(cause.getMessage(), cause);
+    }
+  }
 
   static TlsSocketStrategy of(VaultSettings settings) {
     SSLContext context = context(settings.caCertificates(), settings.clientCertificate());
@@ -44,10 +56,16 @@ public final class TlsSockets {
     return (socket, host, port, attachment, http) -> {
       // The JVM sends this name as SNI and compares it with the server's certificate.
       String name = settings.tlsServerName().orElse(host);
+      long fromProxy = ((BufferedSocket) socket).received();
       try {
         return (name.contains("_") ? checkedByClient : checkedByJvm)
             .upgrade(socket, name, port, attachment, http);
-      } catch (SSLException failure) {
+      } catch (SSLException | SocketException failure) {
+        Throwable root = Failures.chain(failure).getLast();
+        if ((root instanceof EOFException || root instanceof SocketException)
+            && ((BufferedSocket) socket).received() == fromProxy) {
+          throw new ClosedSilently(failure);
+        }
         // Rethrow as SSLHandshakeException, because only that type tells the caller that no request
         // was sent.
         throw new SSLHandshakeException(failure.getMessage(), failure);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -21,15 +22,17 @@ import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.support.fakes.FakeVault;
 
 final class RateLimitWaitTest {
+  private static final URI NODE = URI.create("https://127.0.0.1:8200");
+
   private final Instant now = Instant.now();
   private final Instant deadline = now.plus(Duration.ofDays(2));
   private final RateLimitWait wait = RateLimitWait.upTo(Duration.ofDays(1));
 
   @Test
   void noRequestWaitsAfterOneHasWaitedInVain() {
-    assertThat(wait.repeats(now, deadline)).isTrue();
-    assertThat(wait.repeats(now.minus(Duration.ofDays(1)), deadline)).isFalse();
-    assertThat(wait.repeats(now, deadline)).isFalse();
+    assertThat(wait.repeats(NODE, now, deadline)).isTrue();
+    assertThat(wait.repeats(NODE, now.minus(Duration.ofDays(1)), deadline)).isFalse();
+    assertThat(wait.repeats(NODE, now, deadline)).isFalse();
   }
 
   @Test
@@ -70,7 +73,7 @@ final class RateLimitWaitTest {
 
   @Test
   void waitEndsBeforeTheDeadlineSoThatTheErrorNamesTheQuota() {
-    assertThat(wait.repeats(now, now.plusSeconds(1))).isFalse();
-    assertThat(RateLimitWait.none().repeats(now, deadline)).isFalse();
+    assertThat(wait.repeats(NODE, now, now.plusSeconds(1))).isFalse();
+    assertThat(RateLimitWait.none().repeats(NODE, now, deadline)).isFalse();
   }
 }

@@ -1,4 +1,4 @@
-package vaultsnapshot.core.backup;
+package vaultsnapshot.core.vault;
 
 import static vaultsnapshot.core.telemetry.LogField.field;
 
@@ -15,21 +15,13 @@ import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.vault.http.VaultException;
 
 /** Retries a task after transient failures, with backoff. */
-final class Retries {
+public final class Retries {
   /**
    * The delays between requests for a snapshot. Each request can make Vault read its whole
    * database, so a run sends at most four.
    */
-  static final List<Duration> FOR_SNAPSHOTS =
+  public static final List<Duration> FOR_SNAPSHOTS =
       List.of(Duration.ofSeconds(5), Duration.ofSeconds(15), Duration.ofSeconds(45));
-
-  /** The delays between searches for the active node. Together, they outlast a Raft election. */
-  static final List<Duration> FOR_SEARCHES =
-      List.of(
-          Duration.ofSeconds(1),
-          Duration.ofSeconds(2),
-          Duration.ofSeconds(4),
-          Duration.ofSeconds(8));
 
   private final List<Duration> pauses;
   private final InstantSource clock;
@@ -39,7 +31,8 @@ final class Retries {
 
   private int attempts = 1;
 
-  Retries(List<Duration> pauses, InstantSource clock, Sleeper sleeper, Log log, Instant deadline) {
+  public Retries(
+      List<Duration> pauses, InstantSource clock, Sleeper sleeper, Log log, Instant deadline) {
     this.pauses = pauses;
     this.clock = clock;
     this.sleeper = sleeper;
@@ -48,12 +41,12 @@ final class Retries {
   }
 
   /** Returns the number of attempts so far, including the current one. */
-  int attempts() {
+  public int attempts() {
     return attempts;
   }
 
   /** Runs {@code task} until it succeeds, fails permanently, or no attempt or time is left. */
-  <T> T run(Task<T> task) throws IOException, InterruptedException {
+  public <T> T run(Task<T> task) throws IOException, InterruptedException {
     for (Duration pauseLength : pauses) {
       Instant start = clock.instant();
       try {

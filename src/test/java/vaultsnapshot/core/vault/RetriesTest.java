@@ -1,4 +1,4 @@
-package vaultsnapshot.core.backup;
+package vaultsnapshot.core.vault;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,0 +1,72 @@
+package vaultsnapshot.core.vault;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import vaultsnapshot.core.tasks.Sleeper;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.http.VaultException;
+
+/**
+ * Repeats a search for the cluster's leader for as long as an election takes. Callers with a loop
+ * or deadline of their own use {@link VaultClient#findActiveNode()} instead, so that waits don't
+ * nest.
+ */
+public record ElectionWait(InstantSource clock, Sleeper sleeper) {
+  public static final ElectionWait REAL_TIME =
+      new ElectionWait(InstantSource.system(), Thread::sleep);
+
+  /** The time after which a command starts no further search. */
+  public static final Duration COMMAND_LIMIT = Duration.ofSeconds(30);
+
+  private static final Duration COMMAND_DELAY = Duration.ofSeconds(1);
+
+  private static final List<Duration> BACKUP_DELAYS =
+      List.of(
+          Duration.ofSeconds(1),
+          Duration.ofSeconds(2),
+          Duration.ofSeconds(4),
+          Duration.ofSeconds(8));
+
+  /** Finds the active node. Retries every transient failure, because a backup runs unattended. */
+  public ActiveNode forBackup(VaultClient vault, Log log, Instant deadline)
+      throws IOException, InterruptedException {
+    try {
+      return new Retries(BACKUP_DELAYS, clock, sleeper, log, deadline)
+          .run(vault::findActiveNodeOrDiagnose);
+    } catch (VaultException failure) {
+      // Make the failure non-retryable, so that the transfer's retries don't repeat the wait.
+      throw new VaultException(failure.getMessage(), failure);
+    }
+  }
+
+  /**
+   * Runs a search, and waits only if it finds a cluster without a leader. The user hears of a
+   * mistyped address or a sealed cluster at once.
+   *
+   * @param onWait runs once, when the wait begins
+   */
+  public <T> T forCommand(Task<T> search, Runnable onWait)
+      throws IOException, InterruptedException {
+    Instant limit = clock.instant().plus(COMMAND_LIMIT);
+    try {
+      return search.run();
+    } catch (VaultException.NoLeader election) {
+      onWait.run();
+    }
+    while (true) {
+      sleeper.sleep(COMMAND_DELAY);
+      try {
+        return search.run();
+      } catch (VaultException failure) {
+        if (!failure.canRetry() || !clock.instant().isBefore(limit)) {
+          throw failure;
+        }
+      }
+    }
+  }
+}
