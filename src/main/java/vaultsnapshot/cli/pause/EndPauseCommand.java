@@ -142,7 +142,10 @@ public final class EndPauseCommand implements Callable<Integer> {
 
   private boolean isLimited(VaultClient vault) throws IOException, InterruptedException {
     try {
-      return vault.data(ClusterLogin.token(context), "").answerTo(ClientPause.ADDED_LIMIT).status()
+      return vault
+              .data(vault.chooseAddress().address(), ClusterLogin.token(context), "")
+              .answerTo(ClientPause.ADDED_LIMIT)
+              .status()
           == 429;
     } catch (VaultException unreachable) {
       return false;

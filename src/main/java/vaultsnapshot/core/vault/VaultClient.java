@@ -147,8 +147,9 @@ public final class VaultClient implements AutoCloseable {
   }
 
   /**
-   * Finds the active node at the start of a run. A failure takes longer than with {@link
-   * #findActiveNode()}, but distinguishes a cluster without a leader from an unreachable leader.
+   * Finds the active node, for a caller that reports a failure to the user. A failure takes longer
+   * than with {@link #findActiveNode()}, but distinguishes a cluster without a leader from an
+   * unreachable leader.
    */
   public ActiveNode findActiveNodeOrDiagnose() throws VaultException, InterruptedException {
     sender.transport().closeIdleConnections();

@@ -37,8 +37,10 @@ public record CurrentCluster(
    * node. The lookup is deferred because the writes can begin long after planning.
    */
   public Task<DataApi> activeNode() {
-    return Task.once(
-        () -> session.at(session.within(Duration.ofMinutes(1)).vault().findActiveNode()).data(""));
+    return Task.once(() ->
+        session
+            .at(session.within(Duration.ofMinutes(1)).vault().findActiveNodeOrDiagnose())
+            .data(""));
   }
 
   /**

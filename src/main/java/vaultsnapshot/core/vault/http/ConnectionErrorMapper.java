@@ -34,10 +34,7 @@ public final class ConnectionErrorMapper {
       "If the listener requires a client certificate, store a trusted one as client_cert and client_key in the Secrets Manager secret (command line: VAULT_CLIENT_CERT, VAULT_CLIENT_KEY)";
 
   private static final String CHECK_LOGS =
-      "Check the logs of the node and of any load balancer in front of it";
-
-  private static final String IN_FRONT =
-      "Check the node's log, and any load balancer or firewall in front of the node";
+      "Check the logs of the node and of any load balancer or firewall in front of it";
 
   private ConnectionErrorMapper() {}
 
@@ -54,7 +51,7 @@ public final class ConnectionErrorMapper {
     if (failure instanceof TlsSockets.ClosedSilently) {
       String observed = prefix + "the connection was closed before the TLS handshake";
       return new VaultException.NoTarget(
-          VaultException.broken(observed + ". " + IN_FRONT, true, failure)
+          VaultException.broken(observed + ". " + CHECK_LOGS, true, failure)
               .withObservation(observed));
     }
     if (failure instanceof SSLException tls) {
@@ -118,7 +115,7 @@ public final class ConnectionErrorMapper {
     String message = String.valueOf(rootCause.getMessage()).replaceFirst("\\.$", "");
     String hint =
         switch (rootCause) {
-          case EOFException _, SocketTimeoutException _ -> IN_FRONT;
+          case EOFException _, SocketTimeoutException _ -> CHECK_LOGS;
           case SocketException _ -> clientHint(settings);
           // The description of the server's chain, below, says it all.
           case CertificateExpiredException _, CertificateNotYetValidException _ -> "";
