@@ -58,6 +58,13 @@ final class NoticeTexts {
       case DIFFERENT_ENGINE ->
           "The original secrets engine at %s has been replaced by a new one (or moved where your token can't see it). This plan writes the items to the new engine."
               .formatted(note.paths());
+      case KV_EXPIRY_CHANGED ->
+          "Warning: %s differs from the snapshot: its delete_version_after makes recovered secrets expire. If that is a mistake, revert the config, and then recover the secrets again. To revert it, %s"
+              .formatted(note.paths(), note.recoverOthers(Flag.OVERWRITE));
+      case WAS_KV_V1 ->
+          "%s was KV v1, but is KV v2 now, which has different API paths. Vault can't downgrade a mount. If your clients need v1, recover a copy, and swap the mounts with 'vault secrets move'. The copy lacks later writes. To create it, %s"
+              .formatted(
+                  note.otherPath(), note.suggest().copyMount(note.other(), note.note().lastPath()));
       case WITHOUT_KV_HISTORY -> recoveredWithout("older versions and soft-deleted secrets", note);
       case WITHOUT_PKI_HISTORY ->
           recoveredWithout(

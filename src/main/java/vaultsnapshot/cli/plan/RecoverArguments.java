@@ -51,9 +51,17 @@ public record RecoverArguments(
 
   public static void requireWithin(List<WantedPath> paths, WantedPath exclusion)
       throws InvalidInputException {
-    if (paths.stream().noneMatch(path -> path.contains(exclusion) || path.mayLinkTo(exclusion))) {
-      throw new InvalidInputException(
-          "--exclude needs a full path under one of the PATH arguments. For example, to skip web when you recover secret/app/, use --exclude secret/app/web");
+    if (!isWithin(paths, exclusion)) {
+      throw strayExclusion();
     }
+  }
+
+  public static boolean isWithin(List<WantedPath> paths, WantedPath exclusion) {
+    return paths.stream().anyMatch(path -> path.contains(exclusion) || path.mayLinkTo(exclusion));
+  }
+
+  public static InvalidInputException strayExclusion() {
+    return new InvalidInputException(
+        "--exclude needs a full path under one of the PATH arguments. For example, to skip web when you recover secret/app/, use --exclude secret/app/web");
   }
 }

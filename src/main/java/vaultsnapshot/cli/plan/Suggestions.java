@@ -105,6 +105,15 @@ public record Suggestions(
                 .formatted(isCopy() ? "--to and " : "", options(flags), snapshotOption()));
   }
 
+  /** Returns the end of a sentence that says how to recover a whole mount at another path. */
+  String copyMount(FullPath mount, FullPath target) {
+    return asRecover()
+        .filter(own -> own.exclusions().equals(Exclusions.NONE))
+        .flatMap(_ -> commands.render(SuggestedRecover.copy(snapshot, mount, target)))
+        .map("run:"::concat)
+        .orElse("run 'recover' for the mount with --to NEW_PATH " + snapshotOption());
+  }
+
   String recoverItems(List<FullPath> items, Flag... flags) {
     return recover(own -> own.recoverItems(items, flags), flags);
   }

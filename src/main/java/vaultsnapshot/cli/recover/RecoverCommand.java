@@ -258,7 +258,10 @@ public final class RecoverCommand implements Callable<Integer> {
           "--to can't be used for auth methods, whose items can only be recovered at their original paths");
     }
     for (WantedPath exclusion : exclusions) {
-      RecoverArguments.requireWithin(all, exclusion);
+      // A path with a slash may be in a moved mount, which only the cluster can show.
+      if (!exclusion.path().contains("/")) {
+        RecoverArguments.requireWithin(all, exclusion);
+      }
     }
   }
 

@@ -3,16 +3,20 @@ package vaultsnapshot.cli.recover;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.plan.Times;
 import vaultsnapshot.cli.recover.SearchPolicy.Reason;
 import vaultsnapshot.cli.recover.SearchPolicy.Search;
 import vaultsnapshot.cli.selection.OlderSnapshots;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
  * The questions and hints of the search through older snapshots.
@@ -106,6 +110,22 @@ record SearchTexts(CommandContext context, RecoveryRequest request, boolean list
     context.note(
         "If data is still missing or wrong, the damage predates this snapshot. Choose an older one with --snapshot."
             + history.map(" To see when the data changed, run:"::concat).orElse(""));
+  }
+
+  /** Tells a user whose items match the snapshot how to look for a change in access instead. */
+  void accessMayHaveChanged(
+      CommandRenderer commands, TemporarySnapshot snapshot, List<FullPath> accessPaths) {
+    List<String> options =
+        accessPaths.stream()
+            .flatMap(path -> Stream.of("--path", request.show(path.text())))
+            .toList();
+    context.note(
+        "If the data is right but clients are denied, a policy or role may have changed. To see such changes since this snapshot, run:"
+            + commands.diff(snapshot.location(), Optional.empty(), options)
+            + snapshot
+                .clusterName()
+                .map(_ -> "\nFor earlier ones, run:" + commands.history(accessPaths))
+                .orElse(""));
   }
 
   void runAgainForDeletions() {

@@ -13,6 +13,9 @@ import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.recover.Origin;
 import vaultsnapshot.recovery.recover.RecoverRun;
@@ -40,6 +43,19 @@ record SnapshotPlan(OpenedSnapshot opened, Origin origin, RecoverRun run) implem
     return run.plan().changes().isEmpty()
         && run.plan().failures().isEmpty()
         && !run.plan().keepsMovedMount();
+  }
+
+  /** Returns whether the plan found items, and neither they nor their mounts differ. */
+  boolean isIntact() {
+    Plan plan = run.plan();
+    return isEmpty()
+        && plan.unchanged() > 0
+        && plan.skipped().isEmpty()
+        && plan.notices().isEmpty();
+  }
+
+  List<Note> kvUpgrades() {
+    return run.plan().notices().stream().filter(note -> note.is(Notice.WAS_KV_V1)).toList();
   }
 
   /**

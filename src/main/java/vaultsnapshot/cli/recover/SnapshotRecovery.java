@@ -10,7 +10,11 @@ import vaultsnapshot.cli.approval.ClusterAccess;
 import vaultsnapshot.cli.approval.Interaction.Question;
 import vaultsnapshot.cli.approval.OlderOption;
 import vaultsnapshot.cli.approval.PlanExecution;
+import vaultsnapshot.cli.plan.NoteText;
 import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.RecoverArguments;
+import vaultsnapshot.cli.plan.SuggestedRecover;
+import vaultsnapshot.cli.plan.Suggestions;
 import vaultsnapshot.cli.selection.OpenedSnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.Problems;
@@ -94,7 +98,10 @@ record SnapshotRecovery(
                 cluster,
                 origin,
                 new RecoverProgress(context(), opened.file(), origin.isChosen())),
-            request,
+            // A saved plan already has its exclusions under their names in the snapshot.
+            execution.saved().isPresent()
+                ? request
+                : MovedExclusions.resolve(request, opened.snapshot()),
             withheld,
             otherCluster(opened.snapshot()));
     return new SnapshotPlan(opened, origin, run);
@@ -128,6 +135,20 @@ record SnapshotRecovery(
         empty.run(),
         execution.showOnly(prepare(empty, true, new DeclinedPlans())),
         RunResult.of(List.of(), empty.run().plan().skipped(), List.of()));
+  }
+
+  /** Returns the text of a notice from a plan that isn't shown. */
+  String textOf(Note notice, SnapshotPlan planned) {
+    Suggestions suggestions =
+        Suggestions.of(
+            access().commands(),
+            SuggestedRecover.of(
+                RecoverArguments.of(planned.run().request()),
+                planned.location(),
+                planned.run().withheld().all()),
+            List.of(),
+            /* canPick= */ false);
+    return new NoteText(PlanReport.Operation.RECOVER, suggestions, notice.path(0), notice).text();
   }
 
   private PreparedRecover prepare(SnapshotPlan planned, boolean hasHistory, DeclinedPlans declined)

@@ -1,7 +1,9 @@
 package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.cli.selection.CatalogConnection;
@@ -12,6 +14,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.recover.Origin;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
@@ -31,6 +34,7 @@ final class SnapshotSearch {
   private final OlderSnapshots older;
   private Optional<SnapshotPlan> found = Optional.empty();
   private int compared;
+  private final Map<Note, String> kvUpgrades = new LinkedHashMap<>();
 
   /** The request and exclusions from which the search makes a plan for each snapshot. */
   private record Query(
@@ -84,6 +88,17 @@ final class SnapshotSearch {
   String extent() {
     return (compared == older.newestFirst().size() ? "" : compared + " of ")
         + Amounts.count(older.newestFirst().size(), "older snapshot");
+  }
+
+  /**
+   * Returns advice about the mounts that are KV v1 in a searched snapshot, unless the user has seen
+   * it. An upgrade changes no secret, so the search doesn't stop for it.
+   */
+  List<String> kvUpgradesBefore(SnapshotPlan seen) {
+    return kvUpgrades.entrySet().stream()
+        .filter(each -> !seen.kvUpgrades().contains(each.getKey()))
+        .map(Map.Entry::getValue)
+        .toList();
   }
 
   private SnapshotPlan plan(Query query, OpenedSnapshot opened)
@@ -164,6 +179,9 @@ final class SnapshotSearch {
       }
       boolean isClusterOutdated = recovery.cluster().hasSnapshot();
       SnapshotPlan plan = plan(query, opened);
+      for (Note upgrade : plan.kvUpgrades()) {
+        kvUpgrades.putIfAbsent(upgrade, recovery.textOf(upgrade, plan));
+      }
       if (!goal.isMetBy(plan)) {
         return false;
       }

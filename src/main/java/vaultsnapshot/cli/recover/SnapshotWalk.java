@@ -1,12 +1,15 @@
 package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import vaultsnapshot.cli.approval.Interaction;
 import vaultsnapshot.cli.approval.Interaction.Question;
 import vaultsnapshot.cli.approval.OlderOption;
+import vaultsnapshot.cli.plan.RecoverArguments;
 import vaultsnapshot.cli.recover.SearchPolicy.Answered;
 import vaultsnapshot.cli.recover.SearchPolicy.Declined;
 import vaultsnapshot.cli.recover.SearchPolicy.Event;
@@ -38,6 +41,7 @@ import vaultsnapshot.recovery.recover.Origin;
 import vaultsnapshot.recovery.recover.RecoverRun;
 import vaultsnapshot.recovery.recover.RecoveryPlan;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.snapshot.Folders;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
@@ -65,7 +69,11 @@ final class SnapshotWalk implements AutoCloseable {
   private Optional<Outcome> outcome = Optional.empty();
   private Optional<AbsentPaths> absentPaths = Optional.empty();
   private OlderOption option;
-  private boolean hasNamespaces;
+  private Set<String> namespaces = Set.of();
+  private boolean foundKvUpgrade;
+
+  /** The exclusions outside the requested paths that no moved mount has explained yet. */
+  private final Set<String> strayExclusions = new HashSet<>();
 
   /**
    * Whether the prompt's {@code [o]lder} choice has already searched all snapshots older than the
@@ -97,6 +105,9 @@ final class SnapshotWalk implements AutoCloseable {
    * was recovered.
    */
   boolean recover() throws IOException, InterruptedException {
+    if (!mode.saved()) {
+      strayExclusions.addAll(MovedExclusions.candidates(request));
+    }
     try (TemporarySnapshot file = fetch()) {
       SealedSnapshot sealed = file.read();
       HeldVersionOffer held = new HeldVersionOffer(recovery, request, file, sealed.takenAt());
@@ -106,7 +117,7 @@ final class SnapshotWalk implements AutoCloseable {
         return shortcut.get().status() == RunResult.Status.COMPLETE;
       }
       try (OpenSnapshot snapshot = unsealOrAdvise(sealed, held)) {
-        hasNamespaces = !snapshot.namespaces().isEmpty();
+        namespaces = snapshot.namespaces();
         request = new TranslationOffer(recovery.access(), mode, request).ask(snapshot);
         // Accept a saved plan's exclusions even if they match nothing in this snapshot. If the plan
         // was saved during a search of older snapshots, they may match only in a newer one.
@@ -158,6 +169,11 @@ final class SnapshotWalk implements AutoCloseable {
 
   private Event planned() throws IOException, InterruptedException {
     RecoveryPlan details = plan().run().details();
+    strayExclusions.retainAll(plan().run().request().selection().excluded());
+    // If this snapshot lacks the paths, the move may be older, and a search may still explain them.
+    if (!strayExclusions.isEmpty() && !details.absent().containsAll(details.selected())) {
+      throw RecoverArguments.strayExclusion();
+    }
     return new Planned(
         plan().isEmpty(),
         details.selected(),
@@ -184,7 +200,8 @@ final class SnapshotWalk implements AutoCloseable {
     declined.clear();
     if (absentPaths.isEmpty()) {
       absentPaths =
-          Optional.of(new AbsentPaths(recovery.execution(), result.report(), hasNamespaces));
+          Optional.of(
+              new AbsentPaths(recovery.execution(), result.report(), !namespaces.isEmpty()));
     }
     // If the plan has no changes or failures, its result already says that everything matches.
     // Don't report the matching paths again.
@@ -242,6 +259,9 @@ final class SnapshotWalk implements AutoCloseable {
         };
     if (found.isEmpty()) {
       texts.notFound(search, pass.extent());
+      List<String> upgrades = pass.kvUpgradesBefore(seen);
+      upgrades.forEach(context::print);
+      foundKvUpgrade |= !upgrades.isEmpty();
       isExhausted |= search.reason() == Reason.DECLINED && search.candidates() >= countOlder(true);
       return new Exhausted();
     }
@@ -280,16 +300,39 @@ final class SnapshotWalk implements AutoCloseable {
     switch (remark.hint()) {
       case EXPLAIN_ABSENT -> absentPaths.orElseThrow().explain(remark.paths());
       case NO_SEARCH_IN_DRY_RUN -> texts.noSearchInDryRun(oldest(countOlder(true)));
-      case RESULT_OF_EMPTY_PLAN ->
-          recovery
-              .execution()
-              .finish(outcome.orElseThrow().report(), outcome.orElseThrow().result());
+      case RESULT_OF_EMPTY_PLAN -> {
+        hintAtAccess();
+        recovery.execution().finish(outcome.orElseThrow().report(), outcome.orElseThrow().result());
+      }
       case NOTHING_AT_PATHS -> texts.nothingAtPaths(remark.paths());
-      case DAMAGE_MAY_BE_OLDER ->
-          texts.damageMayBeOlder(plan().opened().file().clusterName().map(_ -> historyCommand()));
+      case DAMAGE_MAY_BE_OLDER -> {
+        texts.damageMayBeOlder(plan().opened().file().clusterName().map(_ -> historyCommand()));
+        hintAtAccess();
+      }
       case RUN_AGAIN_FOR_DELETIONS -> texts.runAgainForDeletions();
       case CHOOSE_SNAPSHOT_FOR_DELETIONS -> texts.chooseSnapshotForDeletions();
     }
+  }
+
+  private void hintAtAccess() {
+    if (!plan().isIntact() || foundKvUpgrade) {
+      return;
+    }
+    // Access can come from an item's own namespace, or from one above it.
+    String own = FullPath.prefixOf(context.namespace());
+    Stream<String> inner =
+        request.selection().paths().stream()
+            .flatMap(path -> Folders.upFrom(path.path()).stream())
+            .filter(prefix -> namespaces.contains(prefix) && prefix.startsWith(own));
+    texts.accessMayHaveChanged(
+        recovery.access().commands(),
+        plan().opened().file(),
+        Stream.concat(Stream.of(own), inner)
+            .distinct()
+            .flatMap(
+                prefix -> Stream.of("auth/", "identity/", "sys/policies/acl/").map(prefix::concat))
+            .map(FullPath::new)
+            .toList());
   }
 
   private String historyCommand() {

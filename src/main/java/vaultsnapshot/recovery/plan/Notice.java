@@ -49,6 +49,16 @@ public enum Notice implements Note.Code {
    */
   DIFFERENT_ENGINE,
   /**
+   * A KV engine's {@code delete_version_after} deletes versions sooner than in the snapshot, and
+   * the plan doesn't revert it. The note's path is the engine's {@code config}.
+   */
+  KV_EXPIRY_CHANGED,
+  /**
+   * A mount is KV v1 in the snapshot, and KV v2 now. The note's paths are the mount, and a path for
+   * a copy of it.
+   */
+  WAS_KV_V1,
+  /**
    * A KV engine is recovered through the API, so it lacks older versions and soft-deleted secrets.
    * The note's path is the mount. The note has the value {@code other-namespace} if {@code --whole}
    * can't avoid this, because the original namespace is gone.

@@ -54,6 +54,11 @@ public interface ApiItems {
     return Optional.empty();
   }
 
+  /** Returns notices about changes to the engine that can break clients even if all items match. */
+  default List<Note> drift() {
+    return List.of();
+  }
+
   /** Returns the names that {@link #read} skipped, because the snapshot marks them as deleted. */
   default Set<String> deleted() {
     return Set.of();

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.tasks.ParallelCalls;
@@ -58,6 +59,7 @@ public final class ApiPlanner {
   private final Findings findings;
   private final RecoverComparedPaths coverage;
   private final Set<Note> notices = new LinkedHashSet<>();
+  private final Set<Note> drift = new LinkedHashSet<>();
   private final List<Skip> skipped = new ArrayList<>();
   private final ApiSteps steps = new ApiSteps();
   private final Map<NamespacedMount, Set<String>> wantedIdentities = new LinkedHashMap<>();
@@ -205,10 +207,11 @@ public final class ApiPlanner {
     return coverage;
   }
 
-  /** Returns the notices about those mounts that the plan writes to. */
+  /** Returns the notices about the mounts that the plan writes to, or that have drifted. */
   public List<Note> notices(Findings all) {
-    return notices.stream()
-        .filter(notice -> all.writesIn(notice.paths().getFirst().text()))
+    return Stream.concat(
+            notices.stream().filter(notice -> all.writesIn(notice.paths().getFirst().text())),
+            drift.stream())
         .toList();
   }
 
@@ -322,6 +325,7 @@ public final class ApiPlanner {
         compare(item);
       }
       noteMount();
+      drift.addAll(items.drift());
       List<String> settingKeys = settings.stream().map(this::pathOf).toList();
       steps.add(
           new ApiSteps.Source(

@@ -2,7 +2,9 @@ package vaultsnapshot.recovery.recover.api;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +25,9 @@ import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.model.Findings;
+import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.snapshot.Content;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
@@ -218,6 +222,30 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
   @Override
   public Optional<Notice> lostWithEngine() {
     return source.live.isVersioned() ? Optional.of(Notice.WITHOUT_KV_HISTORY) : Optional.empty();
+  }
+
+  @Override
+  public List<Note> drift() {
+    if (source.isCopy() || !source.live.isVersioned()) {
+      return List.of();
+    }
+    FullPath mount = source.mount.path();
+    if (source.mount.entry().kind().equals(Mount.KV_V1)) {
+      FullPath copy = new FullPath(mount.text().replaceFirst("/$", "-v1/"));
+      return source.live.fullPath().equals(mount.text())
+          ? List.of(Notice.WAS_KV_V1.about(List.of(mount, copy)))
+          : List.of();
+    }
+    FullPath config = mount.resolve(SETTINGS);
+    Selection selection = source.request.selection();
+    boolean isKnownToUser = selection.names(config.text()) || selection.excludes(config.text());
+    return !isKnownToUser && lifetimeUnder(engineConfig).compareTo(lifetimeUnder(oldSettings)) < 0
+        ? List.of(Notice.KV_EXPIRY_CHANGED.about(config))
+        : List.of();
+  }
+
+  private static Duration lifetimeUnder(JsonObject config) {
+    return SecretLimits.lifetime(Json.of(), config).orElse(ChronoUnit.FOREVER.getDuration());
   }
 
   @Override

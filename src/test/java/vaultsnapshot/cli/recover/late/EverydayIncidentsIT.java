@@ -5,6 +5,7 @@ import static vaultsnapshot.cli.recover.OperatedCluster.output;
 import static vaultsnapshot.cli.recover.late.BackedUpCluster.commands;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -16,6 +17,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.Waiting;
 
 /**
  * The first obvious command repairs each of these incidents, although three backups have run since.
@@ -26,6 +30,7 @@ final class EverydayIncidentsIT {
 
   private static final List<String> PASTED =
       List.of("billing/db", "billing/api", "orders/a", "lost/a", "data/old");
+  private static final String READER = "path \"secret/data/intact\" { capabilities = [\"read\"] }";
   private static final String UI = "https://vault.invalid/ui/vault/secrets/secret/kv/";
 
   @AutoClose private static BackedUpCluster cluster;
@@ -39,7 +44,15 @@ final class EverydayIncidentsIT {
     vault = cluster.vault;
     createData();
     createItemsForPastedPaths();
+    createIntactSecrets();
     cluster.backUpUntil(3);
+
+    vault.delete("sys/policies/acl/reader");
+    new BaoSetup(vault.admin()).policy("renamed", READER);
+    vault.write("sys/mounts/plain/tune", "{'options':{'version':'2'}}");
+    Waiting.until("the upgrade", Duration.ofSeconds(30), () -> vault.has("plain/data/db"));
+    vault.delete("before/a", "before/b");
+    vault.move("before", "after");
 
     PASTED.forEach(name -> vault.delete("secret/metadata/" + name));
     vault.delete("transit/keys/pii", "database/roles/orders", "ssh/config/ca");
@@ -78,6 +91,14 @@ final class EverydayIncidentsIT {
     vault.write("ssh/config/ca", "{'key_type':'ed25519'}");
   }
 
+  private static void createIntactSecrets() {
+    cluster.put("intact", "right");
+    new BaoSetup(vault.admin()).policy("reader", READER);
+    Map.of("plain", "kv1", "expiring", "kv2").forEach(vault::enable);
+    vault.write("plain/db", "{'value':'right'}");
+    vault.write("expiring/data/db", "{'data':{'value':'right'}}");
+  }
+
   private static void createData() {
     Map.of("secret", "kv2", "team", "kv2", "old", "kv1", "transit", "transit", "pki", "pki")
         .forEach(vault::enable);
@@ -90,7 +111,9 @@ final class EverydayIncidentsIT {
     Stream.of("web", "one", "two")
         .forEach(name -> vault.write("sys/policies/acl/" + name, "{'policy':'# right'}"));
     vault.write("team/data/db", "{'data':{'value':'right'}}");
-    vault.write("old/db", "{'value':'right'}");
+    vault.enable("before", "kv1");
+    List.of("old/db", "before/a", "before/b")
+        .forEach(path -> vault.write(path, "{'value':'right'}"));
     cluster.put("app", "right");
     ciphertext =
         vault
@@ -281,5 +304,60 @@ final class EverydayIncidentsIT {
   })
   void commandThatFindsNothingNamesTheTranslation(String command, int exitCode, String meant) {
     assertThat(output(cluster.atPrompt(command), exitCode)).contains("use " + meant + " ");
+  }
+
+  private static String paste(String screen, String text, String... answers) {
+    assertThat(commands(screen, text)).as(screen).isNotEmpty();
+    return run(commands(screen, text).getFirst().replaceFirst(".*?vault-snapshot ", ""), answers);
+  }
+
+  @Test
+  void intactSecretLeadsToTheRenamedPolicy() {
+    BaoApi client = vault.admin().withToken(vault.logInWithPolicy("reader"));
+    assertThat(client.statusOf("secret/data/intact")).contains(403);
+
+    String screen = run("recover secret/intact", "y");
+
+    assertThat(paste(screen, "--since")).contains("- sys/policies/acl/reader");
+    assertThat(paste(screen, "diff s3:")).contains("~ " + POLICY);
+    run("recover sys/policies/acl/reader", "y", "y");
+    assertThat(client.statusOf("secret/data/intact")).contains(200);
+  }
+
+  @Test
+  void secretThatWouldExpireAgainLeadsToTheMountsConfig() {
+    vault.write("expiring/config", "{'delete_version_after':'1h'}");
+    vault.write("expiring/data/db", "{'data':{'value':'right'}}");
+    vault.delete("expiring/data/db");
+
+    assertThat(paste(run("recover expiring/db", "y"), "expiring/config", "y"))
+        .doesNotContain("Warning");
+    run("recover expiring/db", "y");
+
+    assertThat(vault.read("expiring/config", "delete_version_after")).isEqualTo("0s");
+    assertThat(
+            Json.text(vault.read("expiring/data/db").getAsJsonObject("metadata"), "deletion_time")
+                .orElse(""))
+        .isEmpty();
+  }
+
+  @Test
+  void upgradedMountBecomesVersionOneAgain() {
+    assertThat(run("recover plain/ --snapshot " + cluster.key(3))).contains("plain/ was KV v1");
+
+    paste(run("recover plain/db", "y"), "--to", "y");
+    vault.move("plain", "plain-v2");
+    vault.move("plain-v1", "plain");
+
+    assertThat(vault.read("plain/db", "value")).isEqualTo("right");
+  }
+
+  @Test
+  void excludeTakesThePathThatThePlanPrintsForAMovedMount() {
+    output(cluster.atPrompt("recover before/ --exclude after/typo", "y", "y"), 2);
+    output(cluster.atPrompt("recover before/ --exclude secret/b", "y", "y"), 2);
+
+    assertThat(run("recover before/ --exclude after/b", "y", "y", "n")).contains("+ after/a");
+    assertThat(Stream.of("after/a", "after/b").filter(vault::has)).containsExactly("after/a");
   }
 }
