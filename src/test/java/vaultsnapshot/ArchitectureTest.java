@@ -53,6 +53,7 @@ final class ArchitectureTest {
           "cli.recover",
           "cli.undo",
           "cli.approval",
+          "cli.revert",
           "cli.pause",
           "cli.stack",
           "cli.inspect",

@@ -25,6 +25,7 @@ import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCa;
+import vaultsnapshot.support.servers.StateHome;
 import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.WorkFolder;
 
@@ -147,6 +148,7 @@ public final class CommandLineProcess {
             .redirectOutput(out.toFile())
             .redirectError(err.toFile());
     builder.environment().clear();
+    builder.environment().putAll(StateHome.VARIABLES);
     builder.environment().put("PATH", System.getenv("PATH"));
     builder.environment().putAll(aws.environment());
     builder.environment().putAll(environment);

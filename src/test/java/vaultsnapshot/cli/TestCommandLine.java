@@ -17,6 +17,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.recovery.restore.Stage;
 import vaultsnapshot.support.fakes.NoAws;
+import vaultsnapshot.support.servers.StateHome;
 
 /** Runs commands in the test's JVM and keeps the output of the last one. */
 public final class TestCommandLine {
@@ -40,6 +41,7 @@ public final class TestCommandLine {
   }
 
   public TestCommandLine(Map<String, String> variables) {
+    this.variables.putAll(StateHome.VARIABLES);
     this.variables.putAll(variables);
   }
 

@@ -21,6 +21,7 @@ import vaultsnapshot.docs.Page;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.StateHome;
 import vaultsnapshot.support.servers.Terminal;
 import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.servers.function.LambdaHost;
@@ -263,6 +264,7 @@ final class DeployedStack implements AutoCloseable {
             .redirectOutput(output.toFile())
             .redirectError(errors.toFile());
     builder.environment().clear();
+    builder.environment().putAll(StateHome.VARIABLES);
     builder.environment().putAll(environment);
     try {
       int code = folder.start(builder).onExit().join().exitValue();

@@ -59,7 +59,8 @@ public final class ApprovalPrompt {
       PlanOptions options,
       PauseOptions pauseOptions,
       Interaction interaction,
-      RunRecord runRecord) {}
+      RunRecord runRecord,
+      BackupCheck backupCheck) {}
 
   ApprovalPrompt(Inputs inputs, PreparedRun run, Collection<FullPath> excluded, OlderOption older)
       throws IOException, InterruptedException {
@@ -78,7 +79,10 @@ public final class ApprovalPrompt {
             .pause()
             .map(inputs.pauseOptions()::applyTo)
             .map(pause -> PauseTexts.downtime(pause, planned.source().isAuthentic()));
-    return prepared.report(downtime).excluding(excluded);
+    return prepared
+        .report(downtime)
+        .excluding(excluded)
+        .with(inputs.backupCheck().forPlan(prepared.plan()));
   }
 
   public PreparedRun run() {
@@ -100,6 +104,8 @@ public final class ApprovalPrompt {
             && plan.notices().isEmpty();
     if (!foundNothing && (!inputs.options().json() || asks())) {
       print(firstView());
+    } else if (!report.takesBackup()) {
+      print(renderer().backup());
     }
   }
 
@@ -130,7 +136,8 @@ public final class ApprovalPrompt {
         && (needsYes() || (context.terminal() && hostToType().isPresent()));
   }
 
-  private boolean prompts() throws IOException, InterruptedException {
+  /** Returns whether a person is asked to approve the plan on a terminal. */
+  boolean prompts() throws IOException, InterruptedException {
     return context.terminal() && asks();
   }
 

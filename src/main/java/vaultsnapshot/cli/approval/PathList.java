@@ -12,7 +12,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.revert.RevertSelection;
 import vaultsnapshot.cli.terminal.SecretPath;
 import vaultsnapshot.core.config.TextDecoder;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -44,7 +46,18 @@ public final class PathList {
 
   private PathList() {}
 
+  /**
+   * The paths in a file.
+   *
+   * @param ofRun the paths that an earlier run listed for its own revert, which may match no change
+   */
+  public record Content(List<WantedPath> paths, Set<String> ofRun) {}
+
   public static List<WantedPath> read(Path file) throws InvalidInputException {
+    return readContent(file).paths();
+  }
+
+  public static Content readContent(Path file) throws InvalidInputException {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(MAX_BYTES + 1);
       if (bytes.length > MAX_BYTES) {
@@ -53,7 +66,19 @@ public final class PathList {
             "%s is larger than %d MiB. Split it, or list parent paths instead of single items"
                 .formatted(file, MAX_BYTES >> 20));
       }
-      return asTyped(parse(TextDecoder.decode(bytes)));
+      String text = TextDecoder.decode(bytes);
+      List<WantedPath> all = parse(text);
+      String marked =
+          text.lines()
+              .filter(line ->
+                  line.stripLeading().startsWith("~")
+                      && line.contains(RevertSelection.MARK.strip()))
+              .collect(Collectors.joining("\n"));
+      Set<String> ofRun =
+          marked.isEmpty()
+              ? Set.of()
+              : parse(marked).stream().map(WantedPath::path).collect(Collectors.toSet());
+      return new Content(asTyped(all), ofRun);
     } catch (InvalidInputException invalid) {
       throw invalid;
     } catch (IOException unreadable) {

@@ -14,10 +14,14 @@ import vaultsnapshot.cli.plan.Line;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.ResultRenderer;
 import vaultsnapshot.cli.plan.SavedPlan;
+import vaultsnapshot.cli.revert.FormerPaths;
+import vaultsnapshot.cli.revert.RevertSelection;
+import vaultsnapshot.cli.revert.RunBackup;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.recovery.apply.PlanRunner;
+import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.pause.PauseRunner;
@@ -30,6 +34,7 @@ import vaultsnapshot.recovery.saved.ApprovedPlan;
 import vaultsnapshot.recovery.saved.LimitedRun;
 import vaultsnapshot.recovery.saved.SavedPlanCheck;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /**
  * Runs a plan of {@code recover} or {@code undo}: restricts it to the changes in the saved plan if
@@ -42,7 +47,25 @@ public record PlanExecution(
     PauseOptions pauseOptions,
     Interaction interaction,
     Optional<SavedPlan> saved,
-    RunRecord runRecord) {
+    RunRecord runRecord,
+    BackupCheck backupCheck) {
+
+  public PlanExecution(
+      ClusterAccess access,
+      PlanOptions options,
+      PauseOptions pauseOptions,
+      Interaction interaction,
+      Optional<SavedPlan> saved,
+      RunRecord runRecord) {
+    this(
+        access,
+        options,
+        pauseOptions,
+        interaction,
+        saved,
+        runRecord,
+        new BackupCheck(access, options.noBackup()));
+  }
 
   public CommandContext context() {
     return access.context();
@@ -61,7 +84,8 @@ public record PlanExecution(
       PreparedRun planned, Collection<FullPath> excluded, OlderOption older)
       throws IOException, InterruptedException {
     return new ApprovalPrompt(
-        new ApprovalPrompt.Inputs(context(), options, pauseOptions, interaction, runRecord),
+        new ApprovalPrompt.Inputs(
+            context(), options, pauseOptions, interaction, runRecord, backupCheck),
         planned,
         excluded,
         older);
@@ -77,7 +101,10 @@ public record PlanExecution(
     if (saved.isPresent()) {
       saved.get().requireCluster(cluster);
     }
-    ClientPause.requireNone(access.api().in(""));
+    // For recover, this check only improves the message: a pause rejects its next request.
+    if (runRecord.operation() == PlanReport.Operation.UNDO || !backupCheck.mayRunOutOfUses()) {
+      ClientPause.requireNone(access.api().in(""));
+    }
     pauseOptions.checkConfirmation(access);
     return cluster;
   }
@@ -147,6 +174,7 @@ public record PlanExecution(
     if (interaction.dryRun()) {
       return endDryRun(prompt, unresolved);
     }
+    boolean isOnTerminal = prompt.prompts();
     if (!prompt.approve()) {
       RunResult cancelled = RunResult.of(Status.CANCELLED);
       return prompt.wantsOlder() ? cancelled : finish(prompt.report(), cancelled);
@@ -154,8 +182,16 @@ public record PlanExecution(
     if (!prompt.run().plan().canApply()) {
       return finish(prompt.report(), unwritten(prompt, unresolved));
     }
-    runRecord.start(access.api());
-    RunResult result = write(prompt.run(), prompt.report()).leaving(unresolved);
+    RunBackup backup =
+        backupFor(
+            prompt.report(),
+            FormerPaths.in(
+                prompt.run().plan(), new SnapshotMounts(prompt.run().planned().source())));
+    if (!backup.begin(isOnTerminal)) {
+      return finish(prompt.report(), RunResult.of(Status.CANCELLED));
+    }
+    runRecord.start(backupCheck.token());
+    RunResult result = write(prompt.run(), prompt.report(), backup).leaving(unresolved);
     // Rebuild the report after the writes, because the commands that the result suggests depend on
     // which paths still differ.
     PlanReport report =
@@ -164,7 +200,34 @@ public record PlanExecution(
     return finish(report, result);
   }
 
-  private RunResult write(PreparedRun run, PlanReport report)
+  public PlanReport withBackup(PlanReport report) throws IOException, InterruptedException {
+    return report.with(backupCheck.forPlan(report.plan()));
+  }
+
+  /**
+   * Applies a plan that needs no decrypted snapshot, and that the user has approved on a terminal.
+   */
+  public RunResult apply(WritePlan writes, PlanReport report)
+      throws IOException, InterruptedException {
+    RunBackup backup = backupFor(report, FormerPaths.UNMOVED);
+    PlanRunner runner = new PlanRunner(writes, Polling.REAL_TIME, _ -> {});
+    return finish(
+        report,
+        backup.begin(/* mayAsk= */ true)
+            ? backup.apply(runner, () -> runner.run(PauseWriter.NONE))
+            : RunResult.of(Status.CANCELLED));
+  }
+
+  private RunBackup backupFor(PlanReport report, FormerPaths formerPaths) {
+    return new RunBackup(
+        context(),
+        access,
+        report,
+        new RevertSelection(context().namespace(), report.plan().changes(), formerPaths),
+        runRecord);
+  }
+
+  private RunResult write(PreparedRun run, PlanReport report, RunBackup backup)
       throws IOException, InterruptedException {
     PauseWriter pause = run.planned().pause().map(this::pauseRunner).orElse(PauseWriter.NONE);
     run.planned().deleteClusterSnapshot();
@@ -175,11 +238,17 @@ public record PlanExecution(
             run.file().count("Writing", Optional.of(run.plan().changes().size())));
     runRecord.watch(runner);
     try {
-      RunResult result = runner.run(pause);
-      run.file().endCount();
-      return run.conclude(result);
+      return run.conclude(
+          backup.apply(
+              runner,
+              () -> {
+                try {
+                  return runner.run(pause);
+                } finally {
+                  run.file().endCount();
+                }
+              }));
     } catch (IOException | InterruptedException | RuntimeException stopped) {
-      run.file().endCount();
       finish(report, runner.result().unfinished());
       if (!runRecord.hasSentWrites()) {
         context().note(StageTexts.effect(Effect.UNCHANGED));

@@ -49,6 +49,12 @@ public final class PlanOptions {
           "Send up to N reads and writes to Vault at once, from 1 to 64 (default: 8). More is faster over a slow link, but can trip a rate limit quota.")
   private int parallelism = ParallelCalls.DEFAULT_THREADS;
 
+  @Option(
+      names = "--no-backup",
+      description =
+          "Skip the two local snapshots with which you could revert this run. A pause still takes its own backup.")
+  private boolean noBackup;
+
   /** Creates the run's Vault client, which the caller closes. */
   public VaultClient connect(CommandContext context) throws InvalidInputException {
     if (parallelism < 1 || parallelism > HttpTransport.MAX_PARALLELISM) {
@@ -56,6 +62,10 @@ public final class PlanOptions {
           "--parallelism must be from 1 to %d".formatted(HttpTransport.MAX_PARALLELISM));
     }
     return ClusterLogin.connectWithRetries(context, parallelism);
+  }
+
+  boolean noBackup() {
+    return noBackup;
   }
 
   boolean all() {

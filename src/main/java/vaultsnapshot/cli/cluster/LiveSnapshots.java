@@ -2,8 +2,6 @@ package vaultsnapshot.cli.cluster;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -14,6 +12,7 @@ import vaultsnapshot.cli.terminal.ProgressLine;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.http.VaultException;
@@ -77,14 +76,18 @@ public final class LiveSnapshots {
     return unsealer.unseal(new SealedSnapshot(file::open), KeyRequest.Owner.RUNNING_CLUSTER);
   }
 
-  static void download(CommandContext context, VaultSession cluster, Path file, String activity)
+  /**
+   * Takes a snapshot of the cluster into a file, which {@code file} opens anew for each attempt.
+   */
+  public static void download(
+      CommandContext context, VaultSession cluster, Task<OutputStream> file, String activity)
       throws IOException, InterruptedException {
     untilFresh(
         context,
         cluster,
         activity,
         (session, onBytes) -> {
-          try (OutputStream out = Files.newOutputStream(file)) {
+          try (OutputStream out = file.run()) {
             return session.downloadTo(out, onBytes);
           }
         },

@@ -86,21 +86,10 @@ public record SafetyBackup(CommandContext context, Optional<StorageSettings> fol
       }
     }
     Path file = createFile(context);
-    download(context, cluster, file);
-    return file.toString();
-  }
-
-  /**
-   * Downloads a verified, current snapshot of the cluster to {@code file}, and shows the progress.
-   * A new file is readable only by the user. If the download fails, the file is deleted.
-   */
-  public static void download(CommandContext context, VaultSession cluster, Path file)
-      throws IOException, InterruptedException {
-    if (Files.notExists(file)) {
-      createPrivate(file);
-    }
     try {
-      LiveSnapshots.download(context, cluster, file, "Backing up the current data");
+      LiveSnapshots.download(
+          context, cluster, () -> Files.newOutputStream(file), "Backing up the current data");
+      return file.toString();
     } catch (IOException | InterruptedException | RuntimeException failure) {
       file.toFile().delete();
       throw failure;
@@ -135,7 +124,8 @@ public record SafetyBackup(CommandContext context, Optional<StorageSettings> fol
     }
   }
 
-  private static Path createPrivate(Path file) throws IOException {
+  /** Creates an empty file that only the user can read. */
+  public static Path createPrivate(Path file) throws IOException {
     return Files.createFile(
         file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
   }

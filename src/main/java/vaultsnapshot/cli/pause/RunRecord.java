@@ -20,7 +20,6 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.plan.RunResult;
@@ -60,6 +59,10 @@ public final class RunRecord implements AutoCloseable {
     return isPrinted ? context.withTextOnStandardError() : context;
   }
 
+  public Operation operation() {
+    return operation;
+  }
+
   public void planned(PlanReport plan) {
     report = Optional.of(plan);
   }
@@ -68,9 +71,7 @@ public final class RunRecord implements AutoCloseable {
     result = Optional.empty();
   }
 
-  public void start(DataApi api) throws IOException, InterruptedException {
-    boolean isRead = isPrinted || report.flatMap(PlanReport::downtime).isPresent();
-    TokenStatus token = isRead ? api.ownToken() : TokenStatus.UNKNOWN;
+  public void start(TokenStatus token) {
     run =
         Json.of(
             "user",
@@ -87,6 +88,15 @@ public final class RunRecord implements AutoCloseable {
   /** Returns whether a plan was approved, so that the command may have written to the cluster. */
   public boolean hasStarted() {
     return run.has("startedAt");
+  }
+
+  /** Returns the backup that the current plan's pause has kept. */
+  public Optional<Path> backup() {
+    return Json.text(run, "backup").map(Path::of);
+  }
+
+  public void revertWith(String command, Path directory) {
+    run.add("revert", Json.of("command", command, "directory", directory.toString()));
   }
 
   public void watch(PlanRunner runner) {

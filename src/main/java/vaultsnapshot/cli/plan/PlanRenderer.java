@@ -206,7 +206,33 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
                 : "");
     return join(
         Line.wrap("", text + overlappingRisks(), Colour.BOLD, layout),
+        backup(),
         report.downtime().map(this::downtime).orElse(List.of()));
+  }
+
+  /** Returns the line that says whether a backup comes first, if the plan needs one. */
+  public List<Line> backup() {
+    return report
+        .backup()
+        .map(backup ->
+            Line.wrap(
+                "",
+                "Backup: " + describe(backup),
+                report.takesBackup() ? Colour.NONE : Colour.YELLOW,
+                layout))
+        .orElse(List.of());
+  }
+
+  private String describe(PlanReport.Backup backup) {
+    String remedy = " To take one first, run: " + report.suggestions().commands().inline("backup");
+    return switch (backup) {
+      case TAKEN -> "taken before the first write, so that you can revert this run.";
+      case SKIPPED -> "none, because of --no-backup.";
+      case ONLY_OF_PAUSE -> "only the one that a pause always takes, because of --no-backup.";
+      case DENIED -> "none, because your token can't read sys/storage/raft/snapshot." + remedy;
+      case LIMITED_TOKEN -> "none, because your token has a use limit." + remedy;
+      case UNKNOWN_TOKEN -> "none, because your token couldn't be checked." + remedy;
+    };
   }
 
   /**

@@ -20,6 +20,8 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * @param snapshots the snapshot to recover from, and for {@code undo} also the snapshot after the
  *     incident, unless that is the running cluster
  * @param excluded the paths that the user has excluded
+ * @param backup whether the run backs up the cluster first; empty if it needs no backup, or for a
+ *     saved plan
  */
 public record PlanReport(
     Operation operation,
@@ -30,7 +32,41 @@ public record PlanReport(
     Plan plan,
     Optional<Downtime> downtime,
     List<FullPath> excluded,
-    Suggestions suggestions) {
+    Suggestions suggestions,
+    Optional<Backup> backup) {
+
+  public PlanReport(
+      Operation operation,
+      Cluster cluster,
+      Optional<String> clusterName,
+      List<Snapshot> snapshots,
+      TimeWindow window,
+      Plan plan,
+      Optional<Downtime> downtime,
+      List<FullPath> excluded,
+      Suggestions suggestions) {
+    this(
+        operation,
+        cluster,
+        clusterName,
+        snapshots,
+        window,
+        plan,
+        downtime,
+        excluded,
+        suggestions,
+        Optional.empty());
+  }
+
+  /** Whether a run that replaces data backs up the cluster, or why it doesn't. */
+  public enum Backup {
+    TAKEN,
+    SKIPPED,
+    ONLY_OF_PAUSE,
+    DENIED,
+    LIMITED_TOKEN,
+    UNKNOWN_TOKEN
+  }
 
   public enum Operation {
     RECOVER,
@@ -69,6 +105,25 @@ public record PlanReport(
         plan,
         downtime,
         Stream.concat(excluded.stream(), paths.stream()).distinct().sorted().toList(),
-        suggestions);
+        suggestions,
+        backup);
+  }
+
+  public PlanReport with(Optional<Backup> planned) {
+    return new PlanReport(
+        operation,
+        cluster,
+        clusterName,
+        snapshots,
+        window,
+        plan,
+        downtime,
+        excluded,
+        suggestions,
+        planned);
+  }
+
+  public boolean takesBackup() {
+    return backup.equals(Optional.of(Backup.TAKEN));
   }
 }

@@ -17,6 +17,7 @@ import vaultsnapshot.cli.terminal.SecretsInArguments;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -35,6 +36,7 @@ record Sections(PlanReport report) {
 
   private enum Risk {
     IRREVERSIBLE,
+    NEEDS_BACKUP,
     OUTSIDE,
     ACCESS,
     NONE
@@ -46,12 +48,17 @@ record Sections(PlanReport report) {
             .filter(change -> isShown.test(change.path()))
             .collect(
                 Collectors.groupingBy(
-                    Sections::riskOf, Collectors.mapping(this::row, Collectors.toList())));
+                    this::riskOf, Collectors.mapping(this::row, Collectors.toList())));
     List<Skip> skipped =
         report.plan().skipped().stream().filter(skip -> isShown.test(skip.path())).toList();
     List<Section> all = new ArrayList<>();
     all.add(
         new Section("Irreversible changes", true, rows.getOrDefault(Risk.IRREVERSIBLE, List.of())));
+    all.add(
+        new Section(
+            "Irreversible without the backup",
+            true,
+            rows.getOrDefault(Risk.NEEDS_BACKUP, List.of())));
     all.add(
         new Section(
             "Written " + Times.outside(report.window()) + ", but will be reverted too",
@@ -164,9 +171,11 @@ record Sections(PlanReport report) {
     };
   }
 
-  private static Risk riskOf(PlannedChange change) {
+  private Risk riskOf(PlannedChange change) {
     if (change.isIrreversible()) {
-      return Risk.IRREVERSIBLE;
+      return report.takesBackup() && change.sideEffects().noneMatch(SideEffect::outlastsRevert)
+          ? Risk.NEEDS_BACKUP
+          : Risk.IRREVERSIBLE;
     }
     if (change.writeTimes().areOutside()) {
       return Risk.OUTSIDE;

@@ -12,7 +12,11 @@ final class SideEffectTexts {
     return switch (code) {
       case RECREATED -> "someone deleted and recreated it after the snapshot";
       case LOSES_VALUE -> "Vault keeps no copy of the current value";
-      case KEEPS_VERSION -> "current version %s stays in its history".formatted(note.values());
+      case KEEPS_VERSION ->
+          (note.note().values().size() > 1
+                  ? "supersedes version %s"
+                  : "current version %s stays in its history")
+              .formatted(note.value(0));
       case REVERTS_WRITES -> revertedWrites(note);
       case DESTROYS_VERSIONS ->
           "lowers max_versions, so the next write will permanently delete the oldest versions";

@@ -18,10 +18,7 @@ import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.core.vault.Polling;
-import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.apply.WritePlan;
-import vaultsnapshot.recovery.pause.PauseWriter;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.RunResult;
@@ -54,7 +51,7 @@ record HeldVersionOffer(
     if (write.isEmpty()) {
       return Optional.empty();
     }
-    PlanReport report = report(write.get().plan());
+    PlanReport report = recovery.execution().withBackup(report(write.get().plan()));
     CommandContext context = recovery.context();
     Layout layout = context.layouts().out();
     Line.print(
@@ -69,9 +66,7 @@ record HeldVersionOffer(
     if (!isAccepted(older)) {
       return Optional.empty();
     }
-    RunResult result =
-        new PlanRunner(write.get(), Polling.REAL_TIME, _ -> {}).run(PauseWriter.NONE);
-    return Optional.of(recovery.execution().finish(report, result));
+    return Optional.of(recovery.execution().apply(write.get(), report));
   }
 
   private boolean isAccepted(OlderOption older) throws IOException, InterruptedException {

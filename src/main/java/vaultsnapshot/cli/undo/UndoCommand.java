@@ -78,6 +78,7 @@ public final class UndoCommand implements Callable<Integer> {
 
   private final CommandContext context;
   private final ScriptInput input;
+  private PathList.Content listed = new PathList.Content(List.of(), Set.of());
 
   @Parameters(
       index = "0",
@@ -184,7 +185,7 @@ public final class UndoCommand implements Callable<Integer> {
   private RunResult pickAndUndo(UndoArguments arguments, PlanExecution execution)
       throws IOException, InterruptedException {
     execution.checkCluster();
-    new TokenCheck(execution.access()).forUndo();
+    checkToken(execution);
     IncidentPicker picker =
         new IncidentPicker(execution.access(), arguments.scope(context.namespace()));
     while (true) {
@@ -211,7 +212,7 @@ public final class UndoCommand implements Callable<Integer> {
             to.isPresent() ? SnapshotSelector.select(execution.context(), to.get()) : null) {
       UndoTimes times = UndoTimes.of(from, first, to, Optional.ofNullable(second));
       PlanReport.Cluster cluster = execution.checkCluster();
-      new TokenCheck(execution.access()).forUndo();
+      checkToken(execution);
       context.note("From: " + first.location());
       // Print the end of the period, unless the end time lies after the selected snapshot.
       // UndoPreparation then prints it, once it has chosen the next snapshot or the running
@@ -228,8 +229,19 @@ public final class UndoCommand implements Callable<Integer> {
               cluster,
               times,
               arguments,
+              Set.copyOf(complete(List.copyOf(listed.ofRun()))),
               new PeriodRefusal(times, execution.access().commands(), repeatedOptions()))
           .run();
+    }
+  }
+
+  /**
+   * Checks the token early, unless that would cost some of its uses. Planning needs the same
+   * permissions.
+   */
+  private static void checkToken(PlanExecution execution) throws IOException, InterruptedException {
+    if (!execution.backupCheck().token().isLimited()) {
+      new TokenCheck(execution.access()).forUndo();
     }
   }
 
@@ -239,10 +251,10 @@ public final class UndoCommand implements Callable<Integer> {
       throw new InvalidInputException(
           "FROM is missing. Specify a time just before the incident, or a saved plan with --plan FILE");
     }
-    List<String> lines =
-        pathFile.isEmpty()
-            ? List.of()
-            : PathList.read(pathFile.get()).stream().map(WantedPath::path).toList();
+    if (pathFile.isPresent()) {
+      listed = PathList.readContent(pathFile.get());
+    }
+    List<String> lines = listed.paths().stream().map(WantedPath::path).toList();
     if (pathFile.isPresent() && lines.isEmpty()) {
       throw new InvalidInputException("--paths", "the file has no path");
     }

@@ -85,15 +85,22 @@ public record DataApi(
    * has no {@code enterprise} field.
    */
   public boolean isOpenBao() throws VaultException, InterruptedException {
-    VaultRequest request = VaultRequest.of(VaultOperation.PRODUCT);
+    JsonObject health = health();
+    return !health.has("enterprise") && !Json.text(health, "version").orElse("").startsWith("1.");
+  }
+
+  /** Returns the server's version, or an empty string if the listener hides it. */
+  public String serverVersion() throws VaultException, InterruptedException {
+    return Json.text(health(), "version").orElse("");
+  }
+
+  private JsonObject health() throws VaultException, InterruptedException {
     // Ignore the HTTP status. It only reports the node's state, such as 474 for a standby that has
     // missed a heartbeat, and the body has the version in either case.
-    JsonObject health =
-        send(request)
-            .json()
-            .filter(json -> json.has("initialized"))
-            .orElseThrow(() -> VaultOperation.HEALTH.missing(node, "health status"));
-    return !health.has("enterprise") && !Json.text(health, "version").orElse("").startsWith("1.");
+    return send(VaultRequest.of(VaultOperation.PRODUCT))
+        .json()
+        .filter(json -> json.has("initialized"))
+        .orElseThrow(() -> VaultOperation.HEALTH.missing(node, "health status"));
   }
 
   /**

@@ -40,6 +40,9 @@ final class Outcomes {
   private final List<Skip> remarks = new ArrayList<>();
   private boolean hasSent;
 
+  /** For each path, the number of sent writes that Vault hasn't refused. */
+  private final Map<FullPath, Integer> unrefused = new HashMap<>();
+
   record Remedy(Note note, boolean evenIfUntouched) {}
 
   Outcomes(List<WriteStep> steps, IntConsumer progress) {
@@ -54,6 +57,15 @@ final class Outcomes {
   synchronized void sending(List<FullPath> paths) {
     hasSent = true;
     paths.forEach(path -> unverified.merge(path, 1, Integer::sum));
+    paths.forEach(path -> unrefused.merge(path, 1, Integer::sum));
+  }
+
+  synchronized void refused(List<FullPath> paths) {
+    paths.forEach(path -> countDown(unrefused, path));
+  }
+
+  synchronized Set<FullPath> possiblyWritten() {
+    return Set.copyOf(unrefused.keySet());
   }
 
   synchronized void readBack(List<FullPath> paths, boolean hasEffect) {

@@ -87,6 +87,14 @@ public final class PlanRunner {
     return outcomes.hasSent();
   }
 
+  /**
+   * Returns the paths that this run has written, or may have. An item that someone else changed
+   * first isn't among them.
+   */
+  public Set<FullPath> possiblyWritten() {
+    return outcomes.possiblyWritten();
+  }
+
   private List<WriteStep> stepsIn(Phase phase) {
     return plan.steps().stream().filter(step -> step.phase() == phase).toList();
   }

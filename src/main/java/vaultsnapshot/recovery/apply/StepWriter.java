@@ -110,6 +110,10 @@ public final class StepWriter {
       outcomes.readBack(items, showsEffect);
     }
     if (!(after instanceof Probe.Done)) {
+      // After a refusal, such as a failed check-and-set, any change is someone else's.
+      if (!wasAccepted && error.filter(ExplainedException::canRetry).isEmpty()) {
+        outcomes.refused(items);
+      }
       throw error.orElseGet(() -> stillDiffers(after));
     }
   }

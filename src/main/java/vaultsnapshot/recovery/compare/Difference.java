@@ -86,7 +86,19 @@ public record Difference(
      * Writing the item through Vault's API leaves it with a different ID than in the snapshot. A
      * pause would keep the original ID.
      */
-    NEW_ID
+    NEW_ID,
+
+    /**
+     * The write replaces no metadata of an existing KV v2 secret, and its current version is known
+     * to survive.
+     */
+    KEEPS_HISTORY,
+
+    /**
+     * The write replaces an existing KV v2 secret's metadata, or may evict its current version,
+     * even if that is soft-deleted.
+     */
+    REPLACES_HISTORY
   }
 
   public static Difference of(State state, List<Note> remarks) {
@@ -152,6 +164,14 @@ public record Difference(
   }
 
   /**
+   * Returns this difference of an existing KV v2 secret, marked by what the write does to its
+   * history.
+   */
+  public Difference keepingHistory(boolean isKept) {
+    return state == State.SAME ? this : marked(isKept ? Mark.KEEPS_HISTORY : Mark.REPLACES_HISTORY);
+  }
+
+  /**
    * Returns this difference, marked to say that the running cluster has a different item under the
    * same name. That also becomes the first remark, unless the state is {@code SAME}. In that case,
    * the caller must report it in {@link #lost} instead.
@@ -214,6 +234,8 @@ public record Difference(
         lost.isEmpty() ? remarks : join(remarks, lost),
         has(SideEffect.UNRECOGNIZED_RECORD) ? Optional.of(AccessChange.PLAIN) : access,
         pause,
+        marks.contains(Mark.REPLACES_HISTORY)
+            || (!marks.contains(Mark.KEEPS_HISTORY) && action() != PlannedChange.Action.CREATE),
         WriteTimes.UNKNOWN,
         seen);
   }

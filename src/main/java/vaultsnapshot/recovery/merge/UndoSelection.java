@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -52,6 +54,21 @@ public record UndoSelection(
     Set<String> all = new HashSet<>(refused);
     all.addAll(ids);
     return new UndoSelection(namespace, paths, lines, excluded, oldCredentials, all, withheld);
+  }
+
+  /**
+   * Returns the part of this selection that must be checked for typos. Never plan with it: without
+   * any path, it selects everything.
+   */
+  public UndoSelection withoutLines(Predicate<FullPath> needsNoCheck) {
+    return new UndoSelection(
+        namespace,
+        paths,
+        lines.stream().filter(needsNoCheck.negate()).collect(Collectors.toSet()),
+        excluded,
+        oldCredentials,
+        refused,
+        withheld);
   }
 
   public boolean wants(ItemRef item) {

@@ -57,6 +57,14 @@ public record Plan(
     return skipped.stream().anyMatch(skip -> skip.category() == Skip.Category.BLOCKER);
   }
 
+  /**
+   * Returns whether applying the plan may replace something that only a backup could bring back.
+   */
+  public boolean replacesData() {
+    return canApply()
+        && changes.stream().anyMatch(change -> change.replacesData() && !change.isFollowUp());
+  }
+
   public boolean canApply() {
     return !changes.isEmpty() && !isBlocked();
   }

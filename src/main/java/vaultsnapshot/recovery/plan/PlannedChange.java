@@ -13,6 +13,8 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * @param access how the change affects who can log in or what they can do, or empty if it affects
  *     neither
  * @param pause whether the write needs downtime
+ * @param replacesData whether the write may replace something of which Vault keeps no copy. A saved
+ *     plan doesn't store this
  * @param writeTimes the times of the writes that this change reverts
  * @param state a hash of the current values that the write replaces. It has no salt, so never print
  *     it
@@ -24,8 +26,22 @@ public record PlannedChange(
     List<Note> notes,
     Optional<AccessChange> access,
     boolean pause,
+    boolean replacesData,
     WriteTimes writeTimes,
     long state) {
+
+  /** Creates a change that replaces data unless it creates its item. */
+  public PlannedChange(
+      FullPath path,
+      Action action,
+      List<FieldDiff> fields,
+      List<Note> notes,
+      Optional<AccessChange> access,
+      boolean pause,
+      WriteTimes writeTimes,
+      long state) {
+    this(path, action, fields, notes, access, pause, action != Action.CREATE, writeTimes, state);
+  }
 
   public enum Action {
     CREATE,
@@ -78,6 +94,7 @@ public record PlannedChange(
             Stream.concat(notes.stream(), more.stream()).distinct().toList(),
             access,
             pause,
+            replacesData,
             writeTimes,
             state);
   }
@@ -85,7 +102,7 @@ public record PlannedChange(
   public PlannedChange with(WriteTimes times) {
     return times.equals(writeTimes)
         ? this
-        : new PlannedChange(path, action, fields, notes, access, pause, times, state);
+        : new PlannedChange(path, action, fields, notes, access, pause, replacesData, times, state);
   }
 
   /** Merges two writes at one path, such as recreating an item and deleting its replacement. */
@@ -97,6 +114,7 @@ public record PlannedChange(
             notes,
             access.or(other::access),
             pause || other.pause,
+            replacesData || other.replacesData,
             writeTimes,
             state + other.state)
         .noting(other.notes);

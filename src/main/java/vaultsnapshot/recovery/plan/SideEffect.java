@@ -9,7 +9,8 @@ public enum SideEffect implements Note.Code {
   LOSES_VALUE,
   /**
    * The KV secret's current version stays in its history. The note's value is that version's
-   * number.
+   * number. A second value, {@code uncertain}, means that {@code max_versions} may remove it after
+   * all.
    */
   KEEPS_VERSION,
   /**
@@ -168,11 +169,12 @@ public enum SideEffect implements Note.Code {
   CHECKS_IN_ACCOUNTS;
 
   public boolean isIrreversible() {
-    return this == LOSES_VALUE
-        || this == DESTROYS_VERSIONS
-        || this == EVICTS_VERSIONS
-        || this == DESTROYS_KEY
-        || this == REVOKES_LEASES;
+    return this == LOSES_VALUE || this == DESTROYS_KEY || outlastsRevert();
+  }
+
+  /** Returns whether the loss remains even if the run is reverted from its backup. */
+  public boolean outlastsRevert() {
+    return this == DESTROYS_VERSIONS || this == EVICTS_VERSIONS || this == REVOKES_LEASES;
   }
 
   boolean isFollowUp() {

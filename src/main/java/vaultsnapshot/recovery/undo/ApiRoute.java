@@ -18,6 +18,7 @@ import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
@@ -50,7 +51,7 @@ final class ApiRoute {
     }
   }
 
-  PlannedWrite plan(Revert.KvSecret secret) throws IOException {
+  PlannedWrite plan(Revert.KvSecret secret) throws IOException, InterruptedException {
     Optional<SecretState> now = secret.expected();
     Optional<SecretState> readable = now.filter(state -> state.hash().isPresent());
     SecretLimits limits =
@@ -71,9 +72,18 @@ final class ApiRoute {
         remarks.add(SideEffect.LOSES_VALUE.note());
       }
     }
+    List<FieldDiff> settings =
+        now.map(current ->
+                FieldDiffs.between(SecretState.FIELDS, current.settings(), secret.settings()))
+            .orElse(List.of());
+    fields.addAll(settings);
+    boolean keepsHistory =
+        now.isPresent()
+            && settings.isEmpty()
+            && (now.get().version() == 0
+                ? readable.isEmpty()
+                : limits.keepsCurrentVersion(() -> ServerVersion.of(fresh.snapshot())));
     if (now.isPresent()) {
-      fields.addAll(
-          FieldDiffs.between(SecretState.FIELDS, now.get().settings(), secret.settings()));
       limits.destruction(now.get().versionCount()).ifPresent(remarks::add);
       if (secret.getsOldValue() && !remarks.contains(SideEffect.LOSES_VALUE.note())) {
         remarks.addAll(
@@ -109,6 +119,7 @@ final class ApiRoute {
         now.map(current ->
                 difference
                     .changing(state, fields)
+                    .keepingHistory(keepsHistory)
                     .seeing(List.of(current.hash(), current.settings())))
             .orElse(difference));
   }

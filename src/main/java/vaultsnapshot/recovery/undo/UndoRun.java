@@ -218,7 +218,7 @@ public final class UndoRun implements PlannedRun<UndoRun> {
    * this plan, by the user or by a saved plan, are left out of the new one too.
    */
   public UndoRun selecting(UndoSelection other) throws IOException, InterruptedException {
-    SelectionCheck.require(other, inputs.incident());
+    SelectionCheck.require(other.withoutLines(selection.lines()::contains), inputs.incident());
     return planFor(inputs, other.withholding(selection.withheld()));
   }
 

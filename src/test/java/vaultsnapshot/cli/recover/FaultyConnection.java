@@ -118,6 +118,17 @@ public final class FaultyConnection implements AutoCloseable {
         });
   }
 
+  /** Runs an action just before Vault receives the first write to a path. */
+  public void beforeWrite(String path, Runnable action) {
+    proxy.fault(
+        1,
+        request -> isWrite(request) && pathOf(request).equals(path),
+        request -> {
+          action.run();
+          return proxy.forward(request);
+        });
+  }
+
   private static String pathOf(RecordedRequest request) {
     return request.getTarget().substring("/v1/".length());
   }

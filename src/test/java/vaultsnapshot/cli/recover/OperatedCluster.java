@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,13 +18,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.PrintedCommand;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.StateHome;
 import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.simulation.AdviceJudge;
+import vaultsnapshot.support.simulation.ClusterView;
+import vaultsnapshot.support.simulation.Thing;
 
 /** A real cluster, and an operator who types commands for it. JSON has single quotes here. */
 public final class OperatedCluster implements AutoCloseable {
@@ -32,6 +37,7 @@ public final class OperatedCluster implements AutoCloseable {
   private final LocalCluster cluster;
   private final WorkFolder folder = WorkFolder.temporary("operator");
   private final Map<String, String> variables = new HashMap<>();
+  private final List<String> pauseBackups = new ArrayList<>();
   private int snapshots;
 
   public OperatedCluster(int nodes) {
@@ -43,6 +49,7 @@ public final class OperatedCluster implements AutoCloseable {
     variables.put("VAULT_ADDR", cluster.vaultAddress());
     variables.put("VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
     variables.put("VAULT_TOKEN", cluster.keys().rootToken());
+    variables.putAll(StateHome.VARIABLES);
   }
 
   public LocalCluster cluster() {
@@ -163,10 +170,12 @@ public final class OperatedCluster implements AutoCloseable {
   }
 
   /** Returns what is wrong with the commands that a JSON plan suggests. */
-  public List<String> judgeAdvice(Result plan) {
+  public List<String> judgeAdvice(Result plan, Map<String, Thing> snapshot) {
     return new AdviceJudge(
             JsonPlan.parse(plan.out()),
-            arguments -> run(new TestCommandLine(variables), List.of(), arguments))
+            plan.err(),
+            ClusterView.quotaPaths(snapshot),
+            command -> paste(command.asJsonDryRun()))
         .findFaults();
   }
 
@@ -258,7 +267,10 @@ public final class OperatedCluster implements AutoCloseable {
     return Stream.concat(first.stream(), Stream.of(rest)).toArray(String[]::new);
   }
 
-  /** A pause leaves its backup in the working directory, which is the project's. */
+  /**
+   * A pause leaves its backup in the working directory, which is the project's. {@link #close}
+   * deletes it.
+   */
   public Result run(TestCommandLine cli, List<String> answers, String... arguments) {
     int exitCode = cli.run(Stream.concat(keys().stream(), answers.stream()).toList(), arguments);
     BACKUP
@@ -266,8 +278,15 @@ public final class OperatedCluster implements AutoCloseable {
         .results()
         .flatMap(
             backup -> Stream.of(backup.group(1), backup.group(1).replaceFirst("snap$", "json")))
-        .forEach(file -> Path.of(file).toFile().delete());
+        .forEach(pauseBackups::add);
     return new Result(exitCode, cli.out(), cli.err());
+  }
+
+  /** Runs a printed command with the variables that precede it, and with more options. */
+  public Result paste(PrintedCommand command, String... options) {
+    Map<String, String> all = new HashMap<>(variables);
+    all.putAll(command.variables());
+    return run(new TestCommandLine(all), List.of(), join(command.arguments(), options));
   }
 
   /** Checks the exit code, and returns all that the command has printed. */
@@ -278,6 +297,7 @@ public final class OperatedCluster implements AutoCloseable {
 
   @Override
   public void close() {
+    pauseBackups.forEach(file -> Path.of(file).toFile().delete());
     cluster.close();
     folder.close();
   }

@@ -3,6 +3,7 @@ package vaultsnapshot.programs.bench;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import vaultsnapshot.support.servers.StateHome;
 
 /**
  * The cost of a command.
@@ -27,6 +28,7 @@ record Cost(double wallSeconds, double cpuSeconds, double peakMib) {
     ProcessBuilder builder =
         new ProcessBuilder("python3", "-IS", "-c", MEASURE, command)
             .redirectError(ProcessBuilder.Redirect.INHERIT);
+    builder.environment().putAll(StateHome.VARIABLES);
     builder.environment().putAll(environment);
     Process process = builder.start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);

@@ -13,6 +13,7 @@ import vaultsnapshot.support.servers.ClusterKeys;
 import vaultsnapshot.support.servers.KvStore;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.StateHome;
 import vaultsnapshot.support.servers.WorkFolder;
 
 /** Takes a backup and recovers a secret with an unpacked archive. scripts_test.py runs this. */
@@ -69,6 +70,7 @@ public final class TryArchive {
             .inheritIO()
             .redirectInput(Files.write(folder.resolve("input"), input).toFile());
     builder.environment().clear();
+    builder.environment().putAll(StateHome.VARIABLES);
     builder.environment().putAll(environment);
     assertThat(folder.start(builder).waitFor()).as(command).isZero();
   }

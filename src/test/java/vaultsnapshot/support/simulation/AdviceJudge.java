@@ -4,7 +4,9 @@ import com.google.gson.JsonObject;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.PrintedCommand;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
@@ -23,15 +26,21 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Runs the commands that a JSON plan suggests as dry runs, and judges their plans. It runs one
- * command for each plan, preferring a code that it hasn't seen. {@code -Dadvice=all} runs them all.
+ * Runs the commands that a run suggests in its plan, its result or a refusal as dry runs, and
+ * judges their plans. It runs one command for each plan, preferring a code that it hasn't seen.
+ * {@code -Dadvice=all} runs them all.
  *
- * @param cli runs a command with the keys on standard input
+ * @param screen the text that the run printed beside its JSON
+ * @param quotaPaths the mount that each quota limits in the snapshot
+ * @param cli runs a command as a JSON dry run, with the keys on standard input
  */
-public record AdviceJudge(JsonPlan first, Function<String[], Result> cli) {
-  private static final Pattern COMMAND =
-      Pattern.compile("(?m)^  vault-snapshot ((?:recover|undo) .*)");
-  private static final Pattern WORD = Pattern.compile("'([^']*)'|\\S+");
+public record AdviceJudge(
+    JsonPlan first,
+    String screen,
+    Map<String, String> quotaPaths,
+    Function<PrintedCommand, Result> cli) {
+  private static final String REFUSAL = "refusal";
+  private static final String SUMMARY = "summary";
   private static final Set<String> SEEN = ConcurrentHashMap.newKeySet();
 
   /** These commands only work after a step that their sentence asks for. */
@@ -58,12 +67,29 @@ public record AdviceJudge(JsonPlan first, Function<String[], Result> cli) {
   /**
    * @param item empty for a notice
    */
-  private record Advice(String code, String item, List<String> paths, String command) {}
+  private record Advice(String code, String item, List<String> paths, PrintedCommand command) {}
 
   public List<String> findFaults() {
     List<Advice> all = adviceIn(first);
+    Set<PrintedCommand> known = new HashSet<>(all.stream().map(Advice::command).toList());
+    // RevertTrial judges the command that reverts the run.
+    PrintedCommand.reverting(first).ifPresent(known::add);
+    String error = text(Json.objectOrEmpty(first.json(), "error"), "message");
+    List<String> listed =
+        Stream.concat(
+                first.changes().keySet().stream(),
+                Stream.of(Skip.Category.values())
+                    .flatMap(category -> first.skipped(category).stream()))
+            .toList();
+    List<String> named =
+        Stream.concat(listed.stream(), all.stream().flatMap(advice -> advice.paths().stream()))
+            .toList();
+    PrintedCommand.allIn(error + "\n" + screen).stream()
+        .filter(known::add)
+        .forEach(command ->
+            all.add(new Advice(error.isEmpty() ? SUMMARY : REFUSAL, "", named, command)));
     Stream<Advice> chosen =
-        "all".equals(System.getProperty("advice"))
+        "all".equals(System.getProperty("advice")) || !error.isEmpty()
             ? all.stream()
             : all.stream()
                 .sorted(Comparator.comparing(advice -> SEEN.contains(advice.code())))
@@ -77,7 +103,10 @@ public record AdviceJudge(JsonPlan first, Function<String[], Result> cli) {
       Json.objects(change, "notes")
           .forEach(note -> all.addAll(adviceIn(note, "code", text(change, "path"))));
     }
-    Json.objects(plan.json(), "skipped")
+    Stream.concat(
+            Json.objects(plan.json(), "skipped").stream(),
+            Json.objects(plan.result(), "remaining").stream())
+        .distinct()
         .forEach(skip -> all.addAll(adviceIn(skip, "reason", text(skip, "path"))));
     Json.objects(plan.json(), "notices").forEach(note -> all.addAll(adviceIn(note, "code", "")));
     return all;
@@ -85,25 +114,17 @@ public record AdviceJudge(JsonPlan first, Function<String[], Result> cli) {
 
   private static List<Advice> adviceIn(JsonObject note, String codeField, String item) {
     String texts = text(note, "message") + "\n" + String.join("\n", Json.texts(note, "remedies"));
-    return COMMAND
-        .matcher(texts)
-        .results()
-        .map(command ->
-            new Advice(text(note, codeField), item, Json.texts(note, "paths"), command.group(1)))
+    return PrintedCommand.allIn(texts).stream()
+        .map(command -> new Advice(text(note, codeField), item, Json.texts(note, "paths"), command))
         .toList();
   }
 
   private List<String> judge(Advice advice) {
     SEEN.add(advice.code());
-    Result result =
-        cli.apply(
-            WORD.matcher(advice.command() + " --dry-run --json")
-                .results()
-                .map(word -> Objects.requireNonNullElse(word.group(1), word.group()))
-                .toArray(String[]::new));
+    Result result = cli.apply(advice.command());
     JsonPlan second = JsonPlan.parse(result.out());
     List<String> faults = new ArrayList<>(findExcess(advice, second));
-    if (!second.json().has("changes")) {
+    if (!second.json().has("changes") || result.exitCode() == 2) {
       faults.add("is refused");
     } else if (!AFTER_MANUAL_STEP.contains(advice.code())) {
       faults.addAll(findShortfall(advice, second));
@@ -124,7 +145,7 @@ public record AdviceJudge(JsonPlan first, Function<String[], Result> cli) {
       return List.of();
     }
     List<String> faults = new ArrayList<>();
-    boolean isCopy = advice.command().contains(" --to ");
+    boolean isCopy = advice.command().valueOf("--to").isPresent();
     if (!isCopy
         && adviceIn(second).stream()
             .anyMatch(again ->
@@ -153,11 +174,37 @@ public record AdviceJudge(JsonPlan first, Function<String[], Result> cli) {
           && !isImplied(advice, second, path)) {
         faults.add("also changes " + path);
       }
+      String action = second.changes().get(path);
+      // After a real run, the item exists, so only a dry run's plan can be compared.
+      if ("create".equals(first.changes().get(path))
+          && !first.written().contains(path)
+          && !action.equals("create")) {
+        faults.add("replaces %s instead of creating it".formatted(path));
+      }
+      if (advice
+          .command()
+          .valueOf("--to")
+          .filter(copy -> !path.endsWith(copy) || !action.equals("create"))
+          .isPresent()) {
+        faults.add("overwrites %s with a copy".formatted(path));
+      }
     }
     List<JsonObject> snapshots = Json.objects(second.json(), "snapshots");
-    if (!advice.code().equals("newer-snapshot")
-        && !Json.objects(first.json(), "snapshots").containsAll(snapshots)) {
+    List<JsonObject> original = Json.objects(first.json(), "snapshots");
+    if (!advice.code().matches("newer-snapshot|" + REFUSAL) && !original.containsAll(snapshots)) {
       faults.add("reads other snapshots");
+    }
+    // Only the advice for a conflict says that it reverts later work too.
+    boolean overridesConflict =
+        first.skipped(Skip.Category.CONFLICT).stream()
+            .anyMatch(path -> advice.command().arguments().contains(path));
+    if (advice.command().arguments().getFirst().equals("undo")
+        && snapshots.size() < original.size()
+        && !overridesConflict) {
+      faults.add("drops the end of the period");
+    }
+    if (!Objects.equals(first.json().get("cluster"), second.json().get("cluster"))) {
+      faults.add("has another target");
     }
     return faults;
   }
@@ -175,7 +222,9 @@ public record AdviceJudge(JsonPlan first, Function<String[], Result> cli) {
           || first.changes().keySet().stream().anyMatch(item -> isAtOrUnder(item, path));
     }
     if (path.startsWith("sys/quotas/")) {
-      return advice.item().endsWith("/") && second.changes().get(path).equals("create");
+      return second.changes().get(path).equals("create")
+          && quotaPaths.getOrDefault(path, "").equals(advice.item())
+          && !advice.item().isEmpty();
     }
     List<String> names =
         Stream.concat(Stream.of(advice.item()), advice.paths().stream())

@@ -40,6 +40,13 @@ public final class ClusterView {
     return view.things;
   }
 
+  /** Returns the path of the mount that each quota limits. */
+  public static Map<String, String> quotaPaths(Map<String, Thing> view) {
+    return view.values().stream()
+        .filter(thing -> thing.kind() == Kind.QUOTA && view.containsKey(thing.needs().getFirst()))
+        .collect(Collectors.toMap(Thing::path, quota -> view.get(quota.needs().getFirst()).path()));
+  }
+
   /** Returns the engines and login methods of the simulation by their paths. */
   static Map<String, JsonObject> mounts(BaoApi api) {
     Map<String, JsonObject> mounts = new TreeMap<>();

@@ -24,7 +24,6 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
@@ -107,7 +106,8 @@ public final class HeldVersion {
     }
     Difference difference =
         Difference.of(State.DIFFERENT, secret.versions().evictionBy(secret.currentLimits()))
-            .plus(State.DIFFERENT, List.of(SideEffect.KEEPS_VERSION.note(current)))
+            .plus(State.DIFFERENT, List.of(secret.keptVersion(secret.currentLimits())))
+            .keepingHistory(secret.keepsCurrentVersion(secret.currentLimits()))
             .plus(State.DIFFERENT, laterWrites())
             .changing(
                 State.DIFFERENT,

@@ -21,6 +21,7 @@ import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 
@@ -88,7 +89,14 @@ public final class LiveSecret {
     Difference difference =
         (undeletes ? undeletion() : compareValue(wanted, value, named)).losing(settings.lost());
     if (hasMetadata()) {
-      difference = difference.seeing(List.of(settings.seen(), versions.current()));
+      boolean keepsHistory =
+          settings.state() == State.SAME
+              && difference.state() != State.SAME
+              && (undeletes || versions.current() == 0 || keepsCurrentVersion(currentLimits()));
+      difference =
+          difference
+              .seeing(List.of(settings.seen(), versions.current()))
+              .keepingHistory(keepsHistory);
     }
     // Report destroyed older versions only if the live secret's history contains the snapshot's
     // version. Otherwise, the version numbers of the two secrets are unrelated.
@@ -114,6 +122,18 @@ public final class LiveSecret {
     return Task.unlessRefused(() -> engine.api().write("sys/capabilities-self", query)).stream()
         .flatMap(response -> Json.texts(response, "capabilities").stream())
         .anyMatch(List.of("root", "update")::contains);
+  }
+
+  boolean keepsCurrentVersion(SecretLimits limits) throws IOException, InterruptedException {
+    return limits.keepsCurrentVersion(() ->
+        new ServerVersion(engine.api().isOpenBao(), Optional.empty())
+            .reporting(engine.api().serverVersion()));
+  }
+
+  Note keptVersion(SecretLimits limits) throws IOException, InterruptedException {
+    return keepsCurrentVersion(limits)
+        ? SideEffect.KEEPS_VERSION.note(versions.current())
+        : SideEffect.KEEPS_VERSION.note(versions.current(), "uncertain");
   }
 
   Difference undeletion() {
@@ -218,7 +238,8 @@ public final class LiveSecret {
     return Json.text(metadata, "created_time").filter(time -> !time.isEmpty()).map(Instant::parse);
   }
 
-  private Difference compareValue(KvSecret wanted, Optional<JsonElement> value, boolean named) {
+  private Difference compareValue(KvSecret wanted, Optional<JsonElement> value, boolean named)
+      throws IOException, InterruptedException {
     List<FieldDiff> settings =
         hasMetadata() ? compareSettings(wanted.settings()).fields() : List.of();
     SecretLimits limits = limitsWith(wanted.settings());
@@ -255,10 +276,7 @@ public final class LiveSecret {
     }
     JsonObject entries = value.get() instanceof JsonObject object ? object : new JsonObject();
     boolean losesValue = !engine.isVersioned() || limits.keepsOneVersion();
-    effects.add(
-        losesValue
-            ? SideEffect.LOSES_VALUE.note()
-            : SideEffect.KEEPS_VERSION.note(versions.current()));
+    effects.add(losesValue ? SideEffect.LOSES_VALUE.note() : keptVersion(limits));
     State state = losesValue ? State.LOSES_VALUE : State.DIFFERENT;
     return Difference.of(state, effects)
         .changing(state, FieldDiffs.ofSecret(entries.asMap(), wanted.data().asMap(), this::isSame))

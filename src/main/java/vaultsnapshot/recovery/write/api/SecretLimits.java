@@ -10,11 +10,13 @@ import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
 
 /**
  * The {@code max_versions} and {@code delete_version_after} limits that decide which versions of a
@@ -30,6 +32,13 @@ public record SecretLimits(JsonObject current, JsonObject wanted, JsonObject eng
 
   public static final List<String> NAMES = List.of("delete_version_after", "max_versions");
   private static final long DEFAULT_VERSIONS = 10;
+
+  /**
+   * The last OpenBao that is known to apply the higher of the secret's and the mount's {@code
+   * max_versions}. Its pull request 3998 lets the secret's own limit win.
+   */
+  private static final ServerVersion LAST_WITH_HIGHER_LIMIT =
+      new ServerVersion(true, Optional.empty()).reporting("2.7.2");
 
   /**
    * Returns whether these changed fields include {@code max_versions} or {@code
@@ -82,6 +91,25 @@ public record SecretLimits(JsonObject current, JsonObject wanted, JsonObject eng
    */
   public boolean keepsOneVersion() {
     return limitWith(current) == 1 || limitWith(wanted) == 1;
+  }
+
+  /**
+   * Returns whether the current version is known to survive the write of a new one.
+   *
+   * @param server reads the server's version, which is rarely needed
+   */
+  public boolean keepsCurrentVersion(Task<ServerVersion> server)
+      throws IOException, InterruptedException {
+    if (keepsOneVersion() || mayBeLower()) {
+      return false;
+    }
+    long own = Json.wholeNumber(wanted, "max_versions").orElse(0L);
+    if (own == 0 || own == limitWith(wanted)) {
+      return true;
+    }
+    ServerVersion version = server.run();
+    return !version.openBao()
+        || (version.number().isPresent() && !LAST_WITH_HIGHER_LIMIT.isOlderThan(version));
   }
 
   /**

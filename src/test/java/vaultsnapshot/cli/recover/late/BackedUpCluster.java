@@ -137,7 +137,7 @@ final class BackedUpCluster implements AutoCloseable {
   static List<String> commands(String screen, String text) {
     return screen
         .lines()
-        .filter(line -> line.matches(" +(\\w+=\\S+ )?vault(-snapshot)? .*") && line.contains(text))
+        .filter(line -> line.matches(" +(\\w+=\\S+ )*vault(-snapshot)? .*") && line.contains(text))
         .map(String::strip)
         .toList();
   }

@@ -16,6 +16,7 @@ import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.support.servers.StateHome;
 
 /**
  * Finds the commands of a simulated round that only an earlier build completes. {@code
@@ -114,6 +115,7 @@ final class Baselines {
             .redirectOutput(out.toFile())
             .redirectError(err.toFile());
     builder.environment().clear();
+    builder.environment().putAll(StateHome.VARIABLES);
     builder.environment().putAll(vault.variables());
     builder
         .environment()

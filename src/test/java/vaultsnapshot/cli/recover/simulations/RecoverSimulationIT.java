@@ -78,7 +78,7 @@ final class RecoverSimulationIT {
         vault.recover(
             snapshot,
             Stream.concat(Stream.of(arguments), Stream.of("--out", saved)).toArray(String[]::new));
-    assertThat(vault.judgeAdvice(plan)).as(story(seed, work, plan)).isEmpty();
+    assertThat(vault.judgeAdvice(plan, from)).as(story(seed, work, plan)).isEmpty();
     // Every other round applies the saved plan, which must do the same.
     Supplier<Result> recover =
         () ->
@@ -122,6 +122,7 @@ final class RecoverSimulationIT {
     assertThat(second.err()).as(story).doesNotContain("Pausing", "[y/N]");
     assertThat(ClusterView.read(vault.admin())).as(story).isEqualTo(after);
 
+    new RevertTrial(now, after, run).play(vault, work, "RecoverSimulationIT", seed);
     String comparison = "";
     if (command.exact() && command.overwrite() && command.excluded().isEmpty()) {
       Optional<String> known = new KnownDifferences(from, now, command.paths()).find();

@@ -48,6 +48,7 @@ final class UndoSimulationIT {
   private RandomWork work;
   private Clients clients;
   private SimulatedOperator operator;
+  private Optional<RevertTrial> lastRun = Optional.empty();
 
   /** How an incident goes. The seeds take them in turn. */
   private enum Course {
@@ -106,6 +107,9 @@ final class UndoSimulationIT {
         work.pick(List.of(both, both.reversed())).forEach(incident -> undo(incident, ""));
       }
       case INTERRUPTED -> undoInTwoParts(incident());
+    }
+    if (course != Course.INTERRUPTED) {
+      lastRun.ifPresent(run -> run.play(vault, work, "UndoSimulationIT", seed));
     }
   }
 
@@ -187,6 +191,7 @@ final class UndoSimulationIT {
       judged = operator.run(command, undo);
     }
     if (judged.isEmpty()) {
+      lastRun = Optional.empty();
       System.out.printf("Seed %d as %s%n", seed, operator);
       return;
     }
@@ -201,13 +206,14 @@ final class UndoSimulationIT {
             option.equals("--path") ? typed : "",
             option.equals("--exclude") ? typed : "");
     JsonPlan run = JsonPlan.parse(first.out());
+    lastRun = Optional.of(new RevertTrial(now, after, run));
     List<JsonPlan> plans = List.of(JsonPlan.parse(earlierPlan), run);
     List<String> faults = new ArrayList<>(judge.withCopies().findFaults(first.exitCode(), run));
     faults.addAll(new PlanCoverage(plans, from, now, after).findFaults());
     faults.addAll(gains.findFaults(plans, List.of(from, to, now), after));
     faults.addAll(clients.findFaults(after));
     faults.addAll(option.equals("--exclude") ? List.of() : clients.findDoomedVersions(after));
-    faults.addAll(vault.judgeAdvice(first));
+    faults.addAll(vault.judgeAdvice(first, from));
     String firstStory = story(first);
     assertThat(faults)
         .as(() -> firstStory + "\n# diff\n" + vault.diff(arguments[0], arguments[1]))

@@ -1,0 +1,93 @@
+package vaultsnapshot.cli.revert;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import vaultsnapshot.cli.advice.CliCommand;
+import vaultsnapshot.cli.advice.CommandWords;
+import vaultsnapshot.cli.plan.Exclusions;
+import vaultsnapshot.cli.plan.SuggestedUndo;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * What the {@code undo} command that reverts a run selects.
+ *
+ * @param formerPaths the paths that each change's items had before the run
+ */
+public record RevertSelection(
+    String namespace, List<PlannedChange> changes, FormerPaths formerPaths) {
+  /**
+   * Ends each line of the run's {@code --paths} file. {@code undo} accepts that such a path matches
+   * no change.
+   */
+  public static final String MARK = "  # written or attempted";
+
+  private static final Set<SideEffect> REPLACING_CREDENTIALS =
+      Set.of(
+          SideEffect.REPLACES_CREDENTIALS,
+          SideEffect.INVALIDATES_SECRET_IDS,
+          SideEffect.DESTROYS_KEY,
+          SideEffect.REVERTS_MFA_SECRETS);
+
+  RevertSelection only(Set<FullPath> written) {
+    return new RevertSelection(
+        namespace,
+        changes.stream().filter(change -> written.contains(change.path())).toList(),
+        formerPaths);
+  }
+
+  boolean replacesData() {
+    return new Plan(changes, List.of(), List.of(), 0).replacesData();
+  }
+
+  boolean createsAccess() {
+    return changes.stream()
+        .anyMatch(change ->
+            change.access().isPresent()
+                && (change.action() == PlannedChange.Action.CREATE
+                    || change.has(SideEffect.WITH_SECRET_IDS)));
+  }
+
+  List<String> lines() {
+    return changes.stream()
+        .flatMap(formerPaths::of)
+        .filter(path -> path.text().startsWith(FullPath.prefixOf(namespace)))
+        .distinct()
+        .sorted()
+        .map(path -> "~ " + Printable.shellWord(path.typedIn(namespace)) + MARK)
+        .toList();
+  }
+
+  /**
+   * Returns the command. Without the second snapshot, it keeps the current credentials, because
+   * someone may have rotated them since the run.
+   */
+  CliCommand command(Path before, Optional<Path> after, Path pathFile) {
+    return new SuggestedUndo(
+            before.toString(),
+            after.map(Path::toString),
+            typeable(change -> change.replacesData() && change.has(SideEffect.UNRECOGNIZED_RECORD)),
+            typeable(change ->
+                after.isPresent()
+                    && change.sideEffects().anyMatch(REPLACING_CREDENTIALS::contains)),
+            /* exact= */ false,
+            Exclusions.NONE,
+            /* hasPathFile= */ true)
+        .withOptions(List.of("--paths", pathFile.toString()));
+  }
+
+  private Set<FullPath> typeable(Predicate<PlannedChange> isWanted) {
+    return changes.stream()
+        .filter(isWanted)
+        .map(formerPaths::ofItem)
+        .filter(path -> new CommandWords(namespace).path(path).toList().isPresent())
+        .collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,102 @@
+package vaultsnapshot.cli.revert;
+
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.cluster.SafetyBackup;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.errors.ExplainedException;
+
+/** The private directory that holds one run's snapshots and its list of paths. */
+record RunDirectory(Path path) {
+  /**
+   * The free space that a snapshot must leave, because the disk may also hold a Vault node's data.
+   */
+  private static final long RESERVE_BYTES = 100_000_000;
+
+  /**
+   * Returns the directory that holds those of all runs. The XDG specification says to ignore a
+   * relative path.
+   */
+  static Path parent(CommandContext context) {
+    String state = context.variables().getOrDefault("XDG_STATE_HOME", "");
+    return context
+        .file(state.startsWith("/") ? state : "~/.local/state")
+        .resolve("vault-snapshot")
+        .toAbsolutePath();
+  }
+
+  static RunDirectory create(CommandContext context) throws IOException {
+    var ownerOnly =
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+    Files.createDirectories(parent(context), ownerOnly);
+    return new RunDirectory(
+        Files.createTempDirectory(
+            parent(context), SnapshotName.stamp(context.clock().instant()) + "-", ownerOnly));
+  }
+
+  Path before() {
+    return path.resolve("before.snap");
+  }
+
+  Path after() {
+    return path.resolve("after.snap");
+  }
+
+  Path pathFile() {
+    return path.resolve("paths");
+  }
+
+  void writePaths(List<String> lines) throws IOException {
+    try (OutputStream out = openPrivate(pathFile())) {
+      out.write((String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  /**
+   * Opens a snapshot's file. Writing fails before the disk is nearly full, and the first snapshot
+   * leaves room for the second.
+   */
+  OutputStream openSnapshot(Path file) throws IOException {
+    long room = Files.getFileStore(path).getUsableSpace() - RESERVE_BYTES;
+    return limited(openPrivate(file), file.equals(before()) ? room / 2 : room);
+  }
+
+  static OutputStream limited(OutputStream file, long maxBytes) {
+    return new FilterOutputStream(file) {
+      private long written;
+
+      @Override
+      public void write(byte[] bytes, int offset, int length) throws IOException {
+        written += length;
+        if (written > maxBytes) {
+          throw new ExplainedException("It would nearly fill the disk.");
+        }
+        out.write(bytes, offset, length);
+      }
+    };
+  }
+
+  private static OutputStream openPrivate(Path file) throws IOException {
+    if (Files.notExists(file)) {
+      SafetyBackup.createPrivate(file);
+    }
+    return Files.newOutputStream(file);
+  }
+
+  long sizeBytes() {
+    return Stream.of(before(), after(), pathFile()).mapToLong(file -> file.toFile().length()).sum();
+  }
+
+  /** Removes what a failed first snapshot has left. */
+  void delete() {
+    Stream.of(before(), pathFile(), path).forEach(file -> file.toFile().delete());
+  }
+}

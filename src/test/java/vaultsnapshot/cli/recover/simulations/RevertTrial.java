@@ -1,0 +1,45 @@
+package vaultsnapshot.cli.recover.simulations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.PrintedCommand;
+import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.support.simulation.ClusterView;
+import vaultsnapshot.support.simulation.Judge;
+import vaultsnapshot.support.simulation.RandomWork;
+import vaultsnapshot.support.simulation.Thing;
+
+/**
+ * Lets colleagues work after a run, and then runs the command that reverts it. {@link Judge} treats
+ * the run as the incident, so it also finds a written path that the command omits. {@code
+ * -Drevert=all} does this in every round.
+ *
+ * @param before the cluster before the run
+ * @param after the cluster after the run
+ */
+record RevertTrial(Map<String, Thing> before, Map<String, Thing> after, JsonPlan run) {
+  void play(OperatedCluster vault, RandomWork work, String test, long seed) {
+    Optional<PrintedCommand> command = PrintedCommand.reverting(run);
+    if (command.isEmpty() || (seed % 3 != 0 && !"all".equals(System.getProperty("revert")))) {
+      return;
+    }
+    work.note("colleagues work after the run");
+    work.play(1, 3);
+    Map<String, Thing> later = ClusterView.read(vault.admin());
+    Result result = vault.paste(command.get(), "--confirm", "127.0.0.1", "--json");
+    JsonPlan revert = JsonPlan.parse(result.out());
+    Judge judge = new Judge(before, after, later, ClusterView.read(vault.admin()), "", "");
+    List<String> faults = judge.withCopies().findFaults(result.exitCode(), revert);
+    System.out.printf("Seed %d: reverted %d items%n", seed, revert.written().size());
+
+    assertThat(faults)
+        .as(() ->
+            work.story(test, seed) + run.json() + "\n# the revert\n" + result.out() + result.err())
+        .isEmpty();
+  }
+}

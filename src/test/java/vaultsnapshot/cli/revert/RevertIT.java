@@ -1,0 +1,426 @@
+package vaultsnapshot.cli.revert;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.PrintedCommand;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.recover.Buckets;
+import vaultsnapshot.cli.recover.FaultyConnection;
+import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.core.catalog.ObjectMetadata;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.cluster.RequiredCapabilities;
+import vaultsnapshot.support.Machine;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.LocalAws;
+
+/**
+ * Confirms a wrong plan, and reverts it. The snapshot has the value "old", and the cluster has
+ * "new".
+ */
+@Tag("both-products")
+final class RevertIT {
+  private static final String BACKING_UP = "Backing up the cluster to";
+  @AutoClose private static OperatedCluster vault;
+  private static String snapshot;
+  private static Instant takenAt;
+  @TempDir private Path home;
+  private final Map<String, String> variables = new HashMap<>();
+
+  @BeforeAll
+  static void takeSnapshot() throws InterruptedException {
+    vault = new OperatedCluster(1);
+    Map.of("kv", "kv1", "secret", "kv2", "auth/userpass", "userpass", "moved", "kv1")
+        .forEach(vault::enable);
+    Stream.of("single", "deleted")
+        .forEach(name -> vault.write("secret/metadata/" + name, "{'max_versions':1}"));
+    Stream.of("single", "deleted", "history", "tagged", "held").forEach(name -> put(name, "old"));
+    Stream.of("kv/a", "kv/b", "kv/gone", "moved/a")
+        .forEach(path -> vault.write(path, "{'value':'old'}"));
+    Stream.of("ann", "bob")
+        .forEach(name -> vault.write("auth/userpass/users/" + name, "{'password':'old'}"));
+    BaoSetup setup = new BaoSetup(vault.admin());
+    setup.policy("narrow", policy("kv/*"));
+    setup.policy("admin", policy("*"));
+    setup.policy(
+        "blind",
+        policy("secret/data/*")
+            + policy("secret/metadata/*")
+            + policy("sys/storage/raft/snapshot"));
+    // The shortcut without keys ignores versions from the snapshot's own second.
+    Thread.sleep(1600);
+    takenAt = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    snapshot = vault.snapshot();
+    Thread.sleep(1100);
+  }
+
+  private static String policy(String path) {
+    return RequiredCapabilities.policy(
+        Map.of(path, Set.of("create", "read", "update", "list", "sudo")));
+  }
+
+  @BeforeEach
+  void writeNewValues() {
+    Stream.of("kv/a", "kv/b").forEach(path -> vault.write(path, "{'value':'new'}"));
+    variables.putAll(vault.variables());
+    variables.putAll(Map.of("HOME", home.toString(), "XDG_STATE_HOME", ""));
+  }
+
+  private static void put(String name, String value) {
+    vault.write("secret/data/" + name, "{'data':{'value':'%s'}}", value);
+  }
+
+  private static String get(String name) {
+    return vault.read("secret/data/" + name).getAsJsonObject("data").get("value").getAsString();
+  }
+
+  private static List<String> values() {
+    return List.of(vault.read("kv/a", "value"), vault.read("kv/b", "value"));
+  }
+
+  private Result overwrite(String arguments) {
+    return overwrite(new TestCommandLine(variables), arguments);
+  }
+
+  private static Result overwrite(TestCommandLine cli, String arguments) {
+    return vault.recover(cli, snapshot, (arguments + " --overwrite").split(" "));
+  }
+
+  private static PrintedCommand commandOf(Result run) {
+    String text = run.out() + run.err();
+    assertThat(text).contains("To revert this run");
+    return PrintedCommand.allIn(text.substring(text.indexOf("To revert this run"))).getFirst();
+  }
+
+  private static String revert(Result run, int exitCode) {
+    return output(vault.paste(commandOf(run), "--confirm", "127.0.0.1"), exitCode);
+  }
+
+  private List<Path> directories() {
+    return Stream.ofNullable(home.resolve(".local/state/vault-snapshot").toFile().listFiles())
+        .flatMap(Stream::of)
+        .map(file -> file.toPath())
+        .toList();
+  }
+
+  private TestCommandLine withFullDiskFor(String name) {
+    Machine.assumeLinux("/dev/full");
+    TestCommandLine cli = new TestCommandLine(variables);
+    cli.when(
+        BACKING_UP,
+        () -> {
+          try {
+            Files.createSymbolicLink(directories().getFirst().resolve(name), Path.of("/dev/full"));
+          } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+          }
+        });
+    return cli;
+  }
+
+  @Test
+  void replacedValuesReturnAndLaterWorkStays() throws IOException {
+    put("single", "new");
+    Result run = overwrite("kv/a kv/b secret/single");
+    vault.write("kv/b", "{'value':'colleague'}");
+
+    revert(run, 3);
+
+    assertThat(values()).containsExactly("new", "colleague");
+    assertThat(get("single")).isEqualTo("new");
+    assertThat(run.out())
+        .contains("Irreversible without the backup", "Backup: taken")
+        .endsWith("Recovered 3 items.\n");
+    assertThat(commandOf(run).variables())
+        .isEqualTo(Map.of("VAULT_ADDR", variables.get("VAULT_ADDR"), "VAULT_NAMESPACE", "root"));
+    assertThat(commandOf(run).arguments()).hasSize(5);
+    for (String name : List.of("", "before.snap", "after.snap", "paths")) {
+      assertThat(
+              PosixFilePermissions.toString(
+                  Files.getPosixFilePermissions(directories().getFirst().resolve(name))))
+          .endsWith("------");
+    }
+  }
+
+  @Test
+  void runThatLosesNothingTakesNoBackup() {
+    vault.delete("kv/gone");
+    put("history", "new");
+    assertThat(output(overwrite("kv/gone secret/history"), 0)).doesNotContain("Backup:");
+    put("history", "new");
+    assertThat(
+            output(
+                vault.undo(new TestCommandLine(variables), snapshot, "--path", "secret/history"),
+                0))
+        .doesNotContain("Backup:");
+    assertThat(directories()).isEmpty();
+  }
+
+  @Test
+  void replacedMetadataReturns() {
+    vault.write("secret/metadata/tagged", "{'custom_metadata':{'owner':'ops'}}");
+    revert(overwrite("secret/tagged"), 0);
+    assertThat(vault.read("secret/metadata/tagged").toString()).contains("ops");
+  }
+
+  @Test
+  void evictedSoftDeletedVersionIsInTheBackup() {
+    put("deleted", "new");
+    vault.delete("secret/data/deleted");
+    Result run = overwrite("secret/deleted");
+    assertThat(run.out()).contains("Irreversible changes");
+    assertThat(
+            vault
+                .run(
+                    new TestCommandLine(variables),
+                    List.of(),
+                    "kv",
+                    "get",
+                    "secret/deleted",
+                    "--field",
+                    "value",
+                    "--snapshot",
+                    commandOf(run).arguments().get(1))
+                .out())
+        .startsWith("new");
+  }
+
+  @Test
+  void undoInAMovedMountIsReverted() {
+    vault.move("moved", "elsewhere");
+    vault.write("elsewhere/a", "{'value':'new'}");
+    vault.write("sys/mounts/elsewhere/tune", "{'description':'new'}");
+    revert(vault.undo(snapshot, "--path", "moved/"), 0);
+    assertThat(vault.read("elsewhere/a", "value")).isEqualTo("new");
+    assertThat(vault.read("sys/mounts/elsewhere", "description")).isEqualTo("new");
+
+    revert(overwrite("moved/"), 0);
+    assertThat(vault.read("elsewhere/a", "value")).isEqualTo("new");
+    assertThat(vault.read("sys/mounts/elsewhere", "description")).isEqualTo("new");
+  }
+
+  @Test
+  void pausesBackupBringsAPasswordBack() {
+    vault.write("auth/userpass/users/ann", "{'password':'new'}");
+    vault.delete("auth/userpass/users/bob");
+    Result run =
+        overwrite("auth/userpass/users/ann auth/userpass/users/bob --old-credentials --json");
+
+    revert(run, 0);
+
+    assertThat(vault.logIn("auth/userpass/login/ann", "{'password':'new'}").has("client_token"))
+        .isTrue();
+    assertThat(Json.text(JsonPlan.of(run, 0).result(), "backup"))
+        .hasValue(commandOf(run).arguments().get(1));
+    assertThat(commandOf(run).arguments()).doesNotContain("auth/userpass/users/bob");
+    assertThat(run.err()).contains("Access that this run created stays");
+  }
+
+  @Test
+  void writeThatLosesItsCheckAndSetIsNotReverted() {
+    put("single", "new");
+    try (FaultyConnection connection = new FaultyConnection(vault)) {
+      connection.beforeWrite("secret/data/single", () -> put("single", "colleague"));
+      revert(overwrite(connection.cli(), "kv/a secret/single"), 0);
+    }
+    assertThat(get("single")).isEqualTo("colleague");
+    assertThat(values()).containsOnly("new");
+  }
+
+  @Test
+  void onlyTheRunsOwnLinesMayMatchNothing() throws IOException {
+    try (FaultyConnection connection = new FaultyConnection(vault)) {
+      connection.failOnce("kv/b"::equals, FaultyConnection.Fault.UNAVAILABLE);
+      Result run = overwrite(connection.cli(), "kv/a kv/b");
+      Path file = Path.of(commandOf(run).valueOf("--paths").orElseThrow());
+      assertThat(file).content().contains("kv/b");
+      assertThat(output(vault.paste(commandOf(run), "--dry-run", "--exclude", "kv/typo"), 2))
+          .contains("kv/typo");
+      revert(run, 0);
+      Files.writeString(file, "kv/typo\n", StandardOpenOption.APPEND);
+      assertThat(revert(run, 2)).contains("kv/typo");
+    }
+    assertThat(values()).containsOnly("new");
+  }
+
+  @Test
+  void interruptedRunCanBeReverted() {
+    Thread command = Thread.currentThread();
+    try (FaultyConnection connection = new FaultyConnection(vault)) {
+      connection.afterEachWrite(_ -> command.interrupt());
+      Result run = overwrite(connection.cli(), "kv/a");
+      Thread.interrupted();
+      connection.afterEachWrite(_ -> {});
+      assertThat(output(run, 3)).contains("also any later edits");
+      revert(run, 0);
+    }
+    assertThat(values()).containsOnly("new");
+  }
+
+  @Test
+  void optionSkipsTheBackup() {
+    assertThat(output(overwrite("kv/a --no-backup"), 0))
+        .contains("Irreversible changes", "Backup: none");
+    assertThat(directories()).isEmpty();
+  }
+
+  @Test
+  void narrowTokenRunsWithoutABackup() {
+    variables.put("VAULT_TOKEN", vault.logInWithPolicy("narrow"));
+    assertThat(output(overwrite("kv/a"), 0))
+        .contains("can't read sys/storage/raft/snapshot", "vault-snapshot backup");
+    assertThat(values()).containsExactly("old", "new");
+  }
+
+  /** The counts are those of version 0.7.0. */
+  @ParameterizedTest
+  @CsvSource({
+    "recover, narrow, false, 6",
+    "recover, narrow, true, 6",
+    "recover, admin, false, 8",
+    "undo, admin, false, 37"
+  })
+  void limitedTokenNeedsNoMoreUses(String command, String policy, boolean lacksDefault, int uses) {
+    String token =
+        vault
+            .admin()
+            .post(
+                "auth/token/create",
+                Json.of(
+                    "policies",
+                    List.of(policy),
+                    "no_default_policy",
+                    lacksDefault,
+                    "num_uses",
+                    100))
+            .auth()
+            .get("client_token")
+            .getAsString();
+    variables.put("VAULT_TOKEN", token);
+    Result run =
+        command.equals("undo")
+            ? vault.undo(new TestCommandLine(variables), snapshot, "--path", "kv/a")
+            : overwrite("kv/a");
+
+    assertThat(output(run, 0)).contains("Backup: none");
+
+    assertThat(
+            100
+                - vault
+                    .write("auth/token/lookup", "{'token':'%s'}", token)
+                    .get("num_uses")
+                    .getAsInt())
+        .isLessThanOrEqualTo(uses);
+  }
+
+  @Test
+  void rateLimitOnlyDelaysTheSnapshots() {
+    vault.write(
+        "sys/quotas/rate-limit/snapshots",
+        "{'path':'sys/storage/raft/snapshot','rate':1,'interval':'2s'}");
+    Result run;
+    try {
+      run = overwrite("kv/a");
+    } finally {
+      vault.delete("sys/quotas/rate-limit/snapshots");
+    }
+    assertThat(output(run, 0)).contains("To revert this run:");
+  }
+
+  @Test
+  void scriptContinuesOnAFullDisk() {
+    assertThat(output(overwrite(withFullDiskFor("before.snap"), "kv/a --json"), 0))
+        .contains("The backup failed", "No space left")
+        .doesNotContain("To revert");
+    assertThat(directories()).isEmpty();
+    assertThat(values()).containsExactly("old", "new");
+  }
+
+  @Test
+  void firstSnapshotAloneStillReverts() {
+    Result run = overwrite(withFullDiskFor("after.snap"), "kv/a --json");
+    assertThat(output(run, 0)).contains("also any later edits");
+    revert(run, 0);
+    assertThat(values()).containsOnly("new");
+  }
+
+  @Test
+  void onlyAPersonIsAskedAboutAnUnwritableHome() {
+    // Root ignores permissions, but nobody can create a directory in a file.
+    variables.put("HOME", snapshot);
+    Result declined =
+        vault.run(
+            TestCommandLine.onTerminal(variables),
+            List.of("y", "n"),
+            "recover",
+            "kv/a",
+            "--snapshot",
+            snapshot);
+    assertThat(output(declined, 3)).contains("Apply without a backup?", "XDG_STATE_HOME");
+    assertThat(values()).containsOnly("new");
+
+    assertThat(
+            output(overwrite("kv/a"), 0)
+                + output(overwrite(TestCommandLine.onTerminal(variables), "kv/b --yes"), 0))
+        .doesNotContain("without a backup?");
+    assertThat(values()).containsOnly("old");
+  }
+
+  @Test
+  void shortcutTakesABackupIfItCannotReadTheMountsLimit() {
+    put("held", "new");
+    // Only a snapshot's metadata in S3 tells its cluster without keys.
+    variables.putAll(new CommandRunner(Buckets.newBucket("prod")).variables());
+    variables.putAll(LocalAws.shared().environment());
+    String key = new SnapshotName("prod", takenAt, Optional.empty()).key();
+    String clusterId = vault.admin().get("sys/health").body().get("cluster_id").getAsString();
+    LocalAws.shared()
+        .s3()
+        .putObject(
+            request ->
+                request
+                    .bucket(variables.get("SNAPSHOT_BUCKET"))
+                    .key(key)
+                    .metadata(Map.of(ObjectMetadata.CLUSTER_ID, clusterId)),
+            Path.of(snapshot));
+    variables.put("VAULT_TOKEN", vault.logInWithPolicy("blind"));
+    TestCommandLine cli = TestCommandLine.onTerminal(variables);
+    Result run =
+        new Result(
+            cli.run(List.of("y"), "recover", "secret/held", "--snapshot", key),
+            cli.out(),
+            cli.err());
+    assertThat(output(run, 0))
+        .contains("roll back to this version")
+        .doesNotContain("stays in its history");
+    revert(run, 0);
+    assertThat(get("held")).isEqualTo("new");
+  }
+}
