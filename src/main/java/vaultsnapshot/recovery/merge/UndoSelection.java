@@ -41,6 +41,10 @@ public record UndoSelection(
     this(namespace, paths, lines, excluded, oldCredentials, refused, PathsLeftOut.NOTHING);
   }
 
+  public UndoSelection withLines(Set<FullPath> others) {
+    return new UndoSelection(namespace, paths, others, excluded, oldCredentials, refused, withheld);
+  }
+
   public UndoSelection withholding(PathsLeftOut exactPaths) {
     return new UndoSelection(
         namespace, paths, lines, excluded, oldCredentials, refused, exactPaths);

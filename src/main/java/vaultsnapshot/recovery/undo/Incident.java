@@ -245,6 +245,33 @@ public final class Incident {
     return hasAny;
   }
 
+  /**
+   * Replaces each line of {@code --paths} that has the new name of a moved or renamed item with the
+   * name that {@code diff} prints. A line that already names a change keeps that meaning, because
+   * two mounts can have swapped paths.
+   */
+  UndoSelection withOriginalNames(UndoSelection selection) {
+    if (selection.lines().isEmpty()) {
+      return selection;
+    }
+    Map<FullPath, FullPath> originals = new HashMap<>();
+    for (ChangedItem item : changes) {
+      FullPath original = FullPath.of(selection.namespace(), item.change().path());
+      if (item.paths().contains(original.text())) {
+        originals.put(original, original);
+        item.paths().stream()
+            .map(FullPath::new)
+            // A mount's tuning also has the mount's path, but is a change of its own.
+            .filter(path -> path.isFolder() == original.isFolder())
+            .forEach(path -> originals.putIfAbsent(path, original));
+      }
+    }
+    return selection.withLines(
+        selection.lines().stream()
+            .map(line -> originals.getOrDefault(line, line))
+            .collect(Collectors.toSet()));
+  }
+
   /** Plans the writes that undo this incident in the running cluster. */
   public WritePlan plan(CurrentCluster cluster, UndoSelection selection, boolean exact)
       throws IOException, InterruptedException {

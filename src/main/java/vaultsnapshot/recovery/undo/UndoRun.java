@@ -84,8 +84,9 @@ public final class UndoRun implements PlannedRun<UndoRun> {
   }
 
   /** Plans the undo of the selected changes against a fresh snapshot of the running cluster. */
-  public static UndoRun planFor(Inputs inputs, UndoSelection selection)
+  public static UndoRun planFor(Inputs inputs, UndoSelection typed)
       throws IOException, InterruptedException {
+    UndoSelection selection = inputs.incident().withOriginalNames(typed);
     CurrentCluster cluster = inputs.reader().readWithAnyToken();
     WritePlan writes = inputs.incident().plan(cluster, selection, inputs.exact());
     Plan plan =

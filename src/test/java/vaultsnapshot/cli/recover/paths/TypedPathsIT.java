@@ -3,8 +3,12 @@ package vaultsnapshot.cli.recover.paths;
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -13,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Problem;
@@ -142,5 +147,39 @@ final class TypedPathsIT {
 
     assertThat(vault.admin().list("auth/userpass/users")).containsExactly("amiller");
     vault.logIn("auth/userpass/login/AMiller", "{'password':'secret'}");
+  }
+
+  @Test
+  void pathsFileTakesTheNewNamesOfAMovedMount() throws IOException {
+    vault.enable("old", "kv1");
+    List.of("old/a", "old/b").forEach(path -> vault.write(path, "{'value':'right'}"));
+    String before = vault.snapshot();
+    List.of("old/a", "old/b").forEach(path -> vault.write(path, "{'value':'wrong'}"));
+    vault.write("sys/mounts/old/tune", "{'description':'intended'}");
+    vault.move("old", "new");
+    Path file = Files.writeString(vault.file("moved"), "new/\nnew/a\n");
+
+    assertThat(JsonPlan.of(vault.undo(before, "--paths", file.toString(), "--json"), 0).written())
+        .containsExactlyInAnyOrder("old/", "old/a");
+    assertThat(vault.read("old/a", "value")).isEqualTo("right");
+    assertThat(vault.read("old/b", "value")).isEqualTo("wrong");
+  }
+
+  @Test
+  void savedPlanKeepsAnExclusionInAMovedMount() {
+    vault.enable("here", "kv1");
+    List.of("here/a", "here/b").forEach(path -> vault.write(path, "{'value':'right'}"));
+    String before = vault.snapshot();
+    vault.delete("here/a", "here/b");
+    vault.move("here", "there");
+    String file = vault.file("moved.json").toString();
+    output(vault.recover(before, "here/", "--overwrite", "--exclude", "there/b", "--out", file), 0);
+
+    output(
+        vault.run(
+            new TestCommandLine(vault.variables()), List.of("yes"), "recover", "--plan", file),
+        0);
+
+    assertThat(Stream.of("here/a", "here/b").filter(vault::has)).containsExactly("here/a");
   }
 }
