@@ -82,6 +82,7 @@ final class SideEffectTexts {
       case DELETES_ENTITY -> "deletes the current entity with this name, whose tokens stop working";
       case DELETES_GROUP ->
           "deletes the current group with this name, whose members lose that group's policies";
+      case LOSES_POLICIES -> "loses policies: " + note.values();
 
       case JOINS_GROUPS -> "rejoins groups: " + note.values();
       case REGAINS_SUBGROUPS -> "regains subgroups: " + note.values();

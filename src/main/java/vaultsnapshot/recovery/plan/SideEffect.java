@@ -109,6 +109,8 @@ public enum SideEffect implements Note.Code {
   DELETES_LOGIN_ENTITY,
   DELETES_ENTITY,
   DELETES_GROUP,
+  /** The replaced entity or group has policies that the original lacks, which are the values. */
+  LOSES_POLICIES,
 
   /** The entity or group rejoins groups. The note's values are their names. */
   JOINS_GROUPS,

@@ -37,6 +37,7 @@ final class ReviewedFacts {
           SideEffect.KEEPS_VERSION,
           SideEffect.REVERTS_WRITES,
           SideEffect.RENUMBERED,
+          SideEffect.LOSES_POLICIES,
           SideEffect.HAS_NO_VERSION);
 
   /**

@@ -47,6 +47,7 @@ public final class IdentityRemarks {
     if (write.wanted().isEmpty()) {
       Identity removed = write.expected().orElseThrow();
       return Difference.of(State.LOSES_VALUE, List.of(removalOf(removed)))
+          .plus(State.LOSES_VALUE, lostPolicies(removed, write))
           .marked(Difference.Mark.DELETES)
           .seeing(removed.id(), removed.settings());
     }
@@ -112,6 +113,18 @@ public final class IdentityRemarks {
                 before.stream().filter(name -> !after.contains(name)).toList()))
         .flatMap(List::stream)
         .toList();
+  }
+
+  private List<Note> lostPolicies(Identity removed, Revert.EntityOrGroup write) {
+    List<String> kept =
+        states
+            .from
+            .identitiesIn(write.mount().folder())
+            .namesakeOf(removed)
+            .map(Identity::policies)
+            .orElse(List.of());
+    return SideEffect.LOSES_POLICIES.ifAny(
+        removed.policies().stream().filter(policy -> !kept.contains(policy)).sorted().toList());
   }
 
   private static Note removalOf(Identity removed) {

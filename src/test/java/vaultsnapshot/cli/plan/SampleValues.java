@@ -67,6 +67,7 @@ record SampleValues(List<String> names) {
           case "joins-groups", "regains-subgroups" -> "GROUPS";
           case "gains-alias-members", "loses-alias-members", "regains-alias-members" -> "ENTITIES";
           case "whole-mount", "replaces-empty-mount" -> "TYPE";
+          case "loses-policies" -> "POLICIES";
           case "with-items" -> "CONTENTS";
           case "issuer-replaced", "plugin-missing" -> "NAME";
           case "error" -> "MESSAGE";

@@ -378,4 +378,13 @@ final class SavedPlanCheckTest {
     excluded = Set.of(new FullPath(added));
     assertThatThrownBy(() -> check(saved)).hasMessageContaining("--exclude");
   }
+
+  @Test
+  void notesThatOlderFilesLackDoNotOutdateThem() throws Exception {
+    Plan fresh =
+        plan(update("group", SideEffect.LOSES_POLICIES.note("later")))
+            .withNotices(List.of(Notice.KV_EXPIRY_CHANGED.about(KV), Notice.WAS_KV_V1.about(KV)));
+
+    assertThat(outdated(plan(update("group")), fresh)).isEmpty();
+  }
 }

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
@@ -708,5 +710,22 @@ final class ExactIdsIT {
     assertThat(output)
         .containsSubsequence("new IDs", "Plan with a pause?", "[pause]", "with its original ID");
     assertThat(vault.id("group", "offered")).isEqualTo(id);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"group", "entity"})
+  void planNamesThePoliciesThatOnlyTheReplacedOneHas(String kind) {
+    String path = "identity/" + kind + "/name/replaced";
+    vault.identity(kind, "replaced", "{'policies':['both','original']}");
+    String before = vault.snapshot();
+    vault.delete(path);
+    vault.identity(kind, "replaced", "{'policies':['both','later']}");
+
+    assertThat(
+            List.of(
+                vault.undo(before, "--dry-run"),
+                vault.recover(before, path, "--exact", "--overwrite", "--dry-run")))
+        .allSatisfy(
+            plan -> assertThat(output(plan, 0)).contains("-/+ " + path, "loses policies: later"));
   }
 }
