@@ -2,10 +2,18 @@ package vaultsnapshot.cli.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.recovery.restore.ClusterComparison;
+import vaultsnapshot.recovery.restore.Comparisons;
+import vaultsnapshot.recovery.restore.LeaseChanges;
+import vaultsnapshot.recovery.snapshot.Lease;
 
 final class NextStepsTest {
   @Test
@@ -19,6 +27,27 @@ final class NextStepsTest {
                Read it.
             2. Log in.\
             """);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10,false,10", "11,false,0", "11,true,11"})
+  void manyRevivedTokensAreSummarizedOnATerminal(int count, boolean listsAll, int commands)
+      throws Exception {
+    Lease token =
+        new Lease(true, "", "auth/approle/login/h1", Optional.empty(), Optional.empty(), true);
+    LeaseChanges changes =
+        new LeaseChanges(List.of(), List.of(), Collections.nCopies(count, token), List.of());
+    RevocationTexts texts =
+        new RevocationTexts(
+            Comparisons.of(ClusterComparison.Source.TARGET, "awskms", false).target(),
+            CommandRenderer.plain());
+
+    String steps =
+        NextSteps.numbered(
+            texts.revived(Optional.of(changes), listsAll ? Folding.NONE : new Folding(0)));
+
+    assertThat(steps).contains("valid again", token.path());
+    assertThat(steps.lines().filter(line -> line.endsWith(token.id()))).hasSize(commands);
   }
 
   @Test

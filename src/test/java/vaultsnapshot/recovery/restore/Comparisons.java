@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
 /** Compares a recorded snapshot with made-up clusters. */
-final class Comparisons {
+public final class Comparisons {
   private Comparisons() {}
 
   /**
@@ -22,7 +22,8 @@ final class Comparisons {
    *
    * @param sealOf the recorded snapshot whose seal the cluster has
    */
-  static ClusterComparison of(ClusterComparison.Source source, String sealOf, boolean newCluster)
+  public static ClusterComparison of(
+      ClusterComparison.Source source, String sealOf, boolean newCluster)
       throws IOException, InterruptedException {
     SnapshotOrigin origin = origin("awskms");
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
