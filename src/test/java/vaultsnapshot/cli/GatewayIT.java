@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import mockwebserver3.MockResponse;
 import okio.Buffer;
@@ -61,7 +60,6 @@ import vaultsnapshot.support.servers.Product;
 @Tag("both-products")
 final class GatewayIT {
   private static final String HEADERS = Json.of(HEADER, PASSWORD).toString();
-  private static final Pattern BACKUP = Pattern.compile("vault-snapshot restore '?([^'\\s]+)");
 
   @AutoClose private static final NginxGateway GATEWAY = new NginxGateway();
   @AutoClose private static LocalCluster cluster;
@@ -310,11 +308,8 @@ final class GatewayIT {
   private String succeed(List<String> answers, String... arguments) {
     Result result = new CommandRunner(variables).answer(answers, arguments);
     String output = result.out() + result.err();
-    BACKUP
-        .matcher(output)
-        .results()
-        .flatMap(
-            backup -> Stream.of(backup.group(1), backup.group(1).replaceFirst("snap$", "json")))
+    PrintedCommand.backupIn(output).stream()
+        .flatMap(backup -> Stream.of(backup, backup.replaceFirst("snap$", "json")))
         .forEach(file -> Path.of(file).toFile().delete());
     assertThat(result.exitCode()).as(output).isZero();
     assertThat(output).doesNotContain(PASSWORD);

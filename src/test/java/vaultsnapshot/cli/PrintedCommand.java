@@ -37,6 +37,15 @@ public record PrintedCommand(Map<String, String> variables, List<String> argumen
         .map(text -> allIn(text).getFirst());
   }
 
+  /** Returns the backup that the first printed {@code restore} command rolls back to. */
+  public static Optional<String> backupIn(String output) {
+    return Pattern.compile("vault-snapshot restore (.+)")
+        .matcher(output)
+        .results()
+        .flatMap(command -> words(command.group(1)))
+        .findFirst();
+  }
+
   private static Stream<String> words(String text) {
     return WORD.matcher(text)
         .results()

@@ -32,7 +32,6 @@ import vaultsnapshot.support.simulation.Thing;
 
 /** A real cluster, and an operator who types commands for it. JSON has single quotes here. */
 public final class OperatedCluster implements AutoCloseable {
-  private static final Pattern BACKUP = Pattern.compile("vault-snapshot restore '?([^'\n]+)");
 
   private final LocalCluster cluster;
   private final WorkFolder folder = WorkFolder.temporary("operator");
@@ -273,11 +272,8 @@ public final class OperatedCluster implements AutoCloseable {
    */
   public Result run(TestCommandLine cli, List<String> answers, String... arguments) {
     int exitCode = cli.run(Stream.concat(keys().stream(), answers.stream()).toList(), arguments);
-    BACKUP
-        .matcher(cli.out() + cli.err())
-        .results()
-        .flatMap(
-            backup -> Stream.of(backup.group(1), backup.group(1).replaceFirst("snap$", "json")))
+    PrintedCommand.backupIn(cli.out() + cli.err()).stream()
+        .flatMap(backup -> Stream.of(backup, backup.replaceFirst("snap$", "json")))
         .forEach(pauseBackups::add);
     return new Result(exitCode, cli.out(), cli.err());
   }

@@ -29,6 +29,7 @@ import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.FakeKms;
+import vaultsnapshot.cli.PrintedCommand;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.recovery.restore.Stage;
@@ -185,7 +186,10 @@ final class RewrittenRestoreIT {
               .answer(
                   keys(original, staging), "restore", "newest", "--copy", "--confirm", "127.0.0.1");
       assertThat(done.exitCode()).as(done.err()).isZero();
-      assertThat(done.out()).contains(" ./vault-snapshot restore '" + oddFolder, "--no-backup");
+      assertThat(done.out()).contains(" ./vault-snapshot restore ", "--no-backup");
+      assertThat(Path.of(PrintedCommand.backupIn(done.out()).orElseThrow()))
+          .exists()
+          .hasParent(oddFolder);
       assertThat(runner(original, production).run("list").out()).contains("1 of 1");
     }
   }

@@ -11,8 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -22,6 +20,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.cli.PrintedCommand;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.terminal.ExitCode;
@@ -41,10 +40,10 @@ final class PauseFailuresIT {
 
   @AfterEach
   void deleteBackup() {
-    Matcher backup = Pattern.compile("vault-snapshot restore '?([^'\n]+)").matcher(cli.out());
-    if (backup.find()) {
-      assertThat(new File(backup.group(1)).delete()).isTrue();
-      assertThat(new File(backup.group(1).replaceFirst("snap$", "json")).delete()).isTrue();
+    Optional<String> backup = PrintedCommand.backupIn(cli.out());
+    if (backup.isPresent()) {
+      assertThat(new File(backup.get()).delete()).isTrue();
+      assertThat(new File(backup.get().replaceFirst("snap$", "json")).delete()).isTrue();
     }
   }
 

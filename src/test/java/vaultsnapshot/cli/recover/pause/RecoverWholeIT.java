@@ -22,8 +22,6 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -39,6 +37,7 @@ import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.PrintedCommand;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.WritingClient;
 import vaultsnapshot.cli.pause.PauseProgress;
@@ -117,10 +116,10 @@ final class RecoverWholeIT {
 
   /** A pause leaves its backup and its record in the working directory, which is the project's. */
   private static void deleteBackup(String printed) throws IOException {
-    Matcher backup = Pattern.compile("vault-snapshot restore '?([^'\n]+)").matcher(printed);
-    if (backup.find()) {
-      Files.delete(Path.of(backup.group(1)));
-      Files.deleteIfExists(Path.of(backup.group(1).replaceFirst("snap$", "json")));
+    Optional<String> backup = PrintedCommand.backupIn(printed);
+    if (backup.isPresent()) {
+      Files.delete(Path.of(backup.get()));
+      Files.deleteIfExists(Path.of(backup.get().replaceFirst("snap$", "json")));
     }
   }
 
@@ -145,8 +144,7 @@ final class RecoverWholeIT {
     assertThat(api.list("busy")).contains("late");
     assertOwnLimits();
 
-    api.restore(
-        Path.of(cli.out().replaceFirst("(?s).*vault-snapshot restore '?([^'\n]+).*", "$1")), false);
+    api.restore(Path.of(PrintedCommand.backupIn(cli.out()).orElseThrow()), false);
     Waiting.until(
         "the backup's data",
         Duration.ofMinutes(1),
