@@ -137,7 +137,7 @@ public final class ListCommand implements Callable<Integer> {
     for (SnapshotPage.Entry entry : page.entries()) {
       table.row(
           entry.takenAt().toString(),
-          keptUntil(entry).orElse("newer ones exist"),
+          keptUntil(entry).orElse("newer backups"),
           Amounts.size(entry.sizeBytes()),
           entry.unverifiedReason().map(DisplayNames::of).orElse("verified"),
           name.apply(entry));

@@ -171,7 +171,9 @@ final class ReasonTexts {
       case CREATED_AGAIN, SUCCESSOR_EDITED ->
           (WantedPath.of(note.item().text()).isIdentity()
                   ? "To revert it anyway, remove any references to the new one, and "
-                  : "To revert it anyway, ")
+                  : note.item().text().matches("(.*/)?auth/.+/")
+                      ? "To revert it anyway, move or disable the new auth method, and "
+                      : "To revert it anyway, ")
               + suggest.undoUpToNow(items);
       case CYCLE ->
           "To revert it anyway, remove the subgroup membership that causes the cycle, and "

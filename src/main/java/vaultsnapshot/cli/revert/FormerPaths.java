@@ -1,6 +1,8 @@
 package vaultsnapshot.cli.revert;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -78,12 +80,20 @@ public record FormerPaths(Map<FullPath, FullPath> moved, Set<String> namespaces)
 
   /**
    * Returns a change's paths as {@code undo} names them. {@code recover} lists a mount's tune
-   * settings under the mount itself.
+   * settings under the mount itself, and both commands list a duplicate entity under the one that
+   * gets its alias.
    */
   Stream<FullPath> of(PlannedChange change) {
     FullPath item = ofItem(change);
-    return item.isFolder() && !change.fields().isEmpty()
-        ? Stream.of(item, tuningPath(namespaces, item))
-        : Stream.of(item);
+    List<FullPath> paths = new ArrayList<>(List.of(item));
+    if (item.isFolder() && !change.fields().isEmpty()) {
+      paths.add(tuningPath(namespaces, item));
+    }
+    FullPath entities =
+        new FullPath(item.text().replaceFirst("(?s)(identity/entity/name/).*", "$1"));
+    change.notes().stream()
+        .filter(note -> note.is(SideEffect.DELETES_LOGIN_ENTITY) || note.is(SideEffect.TAKES_ALIAS))
+        .forEach(note -> paths.add(entities.resolve(note.text(0))));
+    return paths.stream();
   }
 }

@@ -29,6 +29,6 @@ final class ListIT {
 
     assertThat(
             new Terminal(folder, variables).run(CommandLineProcess.inShell(aws) + " list", _ -> ""))
-        .contains("KEPT UNTIL", "newer ones exist");
+        .contains("KEPT UNTIL", "newer backups");
   }
 }

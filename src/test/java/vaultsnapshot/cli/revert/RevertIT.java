@@ -3,6 +3,7 @@ package vaultsnapshot.cli.revert;
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
+import com.google.gson.JsonElement;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -241,6 +242,23 @@ final class RevertIT {
         .hasValue(commandOf(run).arguments().get(1));
     assertThat(commandOf(run).arguments()).doesNotContain("auth/userpass/users/bob");
     assertThat(run.err()).contains("Access that this run created stays");
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void deletedDuplicateEntityReturnsWithItsAlias() {
+    vault.write("auth/userpass/users/eve", "{'password':'p'}");
+    vault.alias(
+        vault.identity("entity", "eve", "{}"), vault.read("sys/auth/userpass", "accessor"), "eve");
+    String from = vault.snapshot();
+    vault.delete("identity/entity/name/eve");
+    JsonElement duplicate =
+        vault.logIn("auth/userpass/login/eve", "{'password':'p'}").get("entity_id");
+
+    revert(vault.undo(from, "--path", "identity/entity/name/eve"), 0);
+
+    assertThat(vault.logIn("auth/userpass/login/eve", "{'password':'p'}").get("entity_id"))
+        .isEqualTo(duplicate);
   }
 
   @Test

@@ -23,6 +23,7 @@ import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.PrintedCommand;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.recover.Buckets;
 import vaultsnapshot.cli.recover.OperatedCluster;
@@ -210,15 +211,7 @@ final class ColleaguesIT {
     String refusal = output(script(undoInScript(folder)), 2);
     assertThat(valuesIn(folder)).containsExactly("wrong", "earlier");
 
-    output(
-        script(
-            refusal
-                .lines()
-                .filter(line -> line.startsWith("  vault-snapshot "))
-                .toList()
-                .get(choice)
-                .strip()),
-        0);
+    output(script(advice(refusal, choice)), 0);
 
     assertThat(valuesIn(folder)).containsExactly("right", expected);
   }
@@ -227,7 +220,7 @@ final class ColleaguesIT {
   void commandForAnOverrunEndTimeKeepsALaterWrite() {
     String refusal = output(script(undoInScript("overrun").replace(nextBackup, end.toString())), 2);
 
-    output(script(refusal.replaceFirst("(?s).*?run:\n  ([^\n]*).*", "$1")), 0);
+    output(script(advice(refusal, 0)), 0);
 
     assertThat(valuesIn("overrun")).containsExactly("right", "later");
   }
@@ -246,5 +239,9 @@ final class ColleaguesIT {
     output(script("undo --plan %s --confirm %s".formatted(file, HOST)), 0);
 
     assertThat(valuesIn("saved")).containsExactly("right", "right");
+  }
+
+  private static String advice(String refusal, int choice) {
+    return String.join(" ", PrintedCommand.allIn(refusal).get(choice).arguments());
   }
 }

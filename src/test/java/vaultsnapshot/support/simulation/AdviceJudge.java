@@ -40,7 +40,13 @@ public record AdviceJudge(
     Map<String, String> quotaPaths,
     Function<PrintedCommand, Result> cli) {
   private static final String REFUSAL = "refusal";
+
+  /**
+   * A command that only the text has. It joins those of several items, so only its excess is
+   * judged.
+   */
   private static final String SUMMARY = "summary";
+
   private static final Set<String> SEEN = ConcurrentHashMap.newKeySet();
 
   /** These commands only work after a step that their sentence asks for. */
@@ -66,8 +72,10 @@ public record AdviceJudge(
 
   /**
    * @param item empty for a notice
+   * @param overrides whether its sentence says "anyway", so that it may revert later work too
    */
-  private record Advice(String code, String item, List<String> paths, PrintedCommand command) {}
+  private record Advice(
+      String code, String item, List<String> paths, PrintedCommand command, boolean overrides) {}
 
   public List<String> findFaults() {
     List<Advice> all = adviceIn(first);
@@ -75,6 +83,7 @@ public record AdviceJudge(
     // RevertTrial judges the command that reverts the run.
     PrintedCommand.reverting(first).ifPresent(known::add);
     String error = text(Json.objectOrEmpty(first.json(), "error"), "message");
+    boolean isRefusal = !PrintedCommand.allIn(error).isEmpty();
     List<String> listed =
         Stream.concat(
                 first.changes().keySet().stream(),
@@ -84,12 +93,24 @@ public record AdviceJudge(
     List<String> named =
         Stream.concat(listed.stream(), all.stream().flatMap(advice -> advice.paths().stream()))
             .toList();
+    // The text has one command for all items with the same conflict.
+    List<String> overridden =
+        all.stream()
+            .filter(Advice::overrides)
+            .flatMap(advice -> advice.command().valueOf("--path").stream())
+            .toList();
     PrintedCommand.allIn(error + "\n" + screen).stream()
         .filter(known::add)
         .forEach(command ->
-            all.add(new Advice(error.isEmpty() ? SUMMARY : REFUSAL, "", named, command)));
+            all.add(
+                new Advice(
+                    isRefusal ? REFUSAL : SUMMARY,
+                    "",
+                    named,
+                    command,
+                    command.valueOf("--path").filter(overridden::contains).isPresent())));
     Stream<Advice> chosen =
-        "all".equals(System.getProperty("advice")) || !error.isEmpty()
+        "all".equals(System.getProperty("advice")) || isRefusal
             ? all.stream()
             : all.stream()
                 .sorted(Comparator.comparing(advice -> SEEN.contains(advice.code())))
@@ -115,7 +136,13 @@ public record AdviceJudge(
   private static List<Advice> adviceIn(JsonObject note, String codeField, String item) {
     String texts = text(note, "message") + "\n" + String.join("\n", Json.texts(note, "remedies"));
     return PrintedCommand.allIn(texts).stream()
-        .map(command -> new Advice(text(note, codeField), item, Json.texts(note, "paths"), command))
+        .map(command ->
+            new Advice(
+                text(note, codeField),
+                item,
+                Json.texts(note, "paths"),
+                command,
+                texts.contains(" anyway")))
         .toList();
   }
 
@@ -126,7 +153,7 @@ public record AdviceJudge(
     List<String> faults = new ArrayList<>(findExcess(advice, second));
     if (!second.json().has("changes") || result.exitCode() == 2) {
       faults.add("is refused");
-    } else if (!AFTER_MANUAL_STEP.contains(advice.code())) {
+    } else if (!AFTER_MANUAL_STEP.contains(advice.code()) && !advice.code().equals(SUMMARY)) {
       faults.addAll(findShortfall(advice, second));
     }
     System.out.printf("Advice for %s: %s%n", advice.code(), faults.isEmpty() ? "works" : faults);
@@ -138,7 +165,11 @@ public record AdviceJudge(
   /** The command must do what its sentence says. */
   private static List<String> findShortfall(Advice advice, JsonPlan second) {
     if (!second.skipped(Skip.Category.BLOCKER).isEmpty()) {
-      return NEEDS_ROOM.matcher(advice.code()).matches() ? List.of() : List.of("is blocked");
+      boolean replacesAuthMethod =
+          advice.overrides() && advice.command().valueOf("--path").orElse("").matches("auth/.+/");
+      return NEEDS_ROOM.matcher(advice.code()).matches() || replacesAuthMethod
+          ? List.of()
+          : List.of("is blocked");
     }
     if (Stream.concat(Stream.of(advice.item()), advice.paths().stream())
         .anyMatch(path -> !Collections.disjoint(second.codes(path), LATER_OBSTACLES))) {
@@ -194,13 +225,10 @@ public record AdviceJudge(
     if (!advice.code().matches("newer-snapshot|" + REFUSAL) && !original.containsAll(snapshots)) {
       faults.add("reads other snapshots");
     }
-    // Only the advice for a conflict says that it reverts later work too.
-    boolean overridesConflict =
-        first.skipped(Skip.Category.CONFLICT).stream()
-            .anyMatch(path -> advice.command().arguments().contains(path));
+
     if (advice.command().arguments().getFirst().equals("undo")
         && snapshots.size() < original.size()
-        && !overridesConflict) {
+        && !advice.overrides()) {
       faults.add("drops the end of the period");
     }
     if (!Objects.equals(first.json().get("cluster"), second.json().get("cluster"))) {

@@ -104,7 +104,10 @@ final class PromptsAndOutputIT {
     void terminalShowsFoldersAndCountsLostValues() throws Exception {
       assertThat(onTerminal("recover many/ --overwrite --dry-run --snapshot " + file))
           .containsSubsequence(
-              "Irreversible changes (25)", "~ many/changed/", "+ many/gone/  25 items", "add --all")
+              "Irreversible without the backup (25)",
+              "~ many/changed/",
+              "+ many/gone/  25 items",
+              "add --all")
           .doesNotContain("many/gone/24");
     }
 
@@ -119,7 +122,7 @@ final class PromptsAndOutputIT {
     void undoShowsFoldersToo() throws Exception {
       assertThat(onTerminal("undo %s --path many/ --dry-run".formatted(file)))
           .containsSubsequence(
-              "Irreversible changes (25)", "~ many/changed/", "+ many/gone/  25 items");
+              "Irreversible without the backup (25)", "~ many/changed/", "+ many/gone/  25 items");
     }
   }
 

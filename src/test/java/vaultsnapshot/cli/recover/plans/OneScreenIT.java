@@ -226,7 +226,7 @@ final class OneScreenIT {
     assertPlanAndResultFit(screen, "Cluster:  ");
     assertThat(unwrapped(screen))
         .containsSubsequence(
-            "Irreversible changes (43)",
+            "Irreversible without the backup (43)",
             "Access changes (61)",
             "Conflicts, skipped (17)",
             QUESTION,

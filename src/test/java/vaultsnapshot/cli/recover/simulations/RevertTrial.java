@@ -25,7 +25,7 @@ import vaultsnapshot.support.simulation.Thing;
 record RevertTrial(Map<String, Thing> before, Map<String, Thing> after, JsonPlan run) {
   void play(OperatedCluster vault, RandomWork work, String test, long seed) {
     Optional<PrintedCommand> command = PrintedCommand.reverting(run);
-    if (command.isEmpty() || (seed % 3 != 0 && !"all".equals(System.getProperty("revert")))) {
+    if (command.isEmpty() || (seed % 3 != 2 && !"all".equals(System.getProperty("revert")))) {
       return;
     }
     work.note("colleagues work after the run");
