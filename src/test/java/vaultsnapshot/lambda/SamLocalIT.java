@@ -53,6 +53,15 @@ final class SamLocalIT {
   }
 
   @Test
+  void cryptoProviderHasNoSignature() throws Exception {
+    try (Stream<Path> files = Files.walk(PROJECT.resolve(".aws-sam/build/SnapshotFunction"))) {
+      assertThat(files.map(path -> path.getFileName().toString()))
+          .contains("libamazonCorrettoCryptoProvider.so")
+          .noneMatch(name -> name.matches(".*\\.(SF|RSA)|.*AmazonCorretto.*\\.jar"));
+    }
+  }
+
+  @Test
   void missingVariablesAreExplained() throws Exception {
     for (String function : List.of("SnapshotFunction", "AuditFunction")) {
       JsonObject answer = SamCli.invoke("sam local invoke " + function, folder);
@@ -79,6 +88,8 @@ final class SamLocalIT {
     JsonObject receipt = SamCli.invoke(readme("sam local invoke"), folder);
 
     assertThat(Json.text(receipt, "status")).as(receipt.toString()).contains("stored");
+    assertThat(receipt.get("cryptoProvider").getAsString())
+        .startsWith("AmazonCorrettoCryptoProvider");
     String key = receipt.get("key").getAsString();
     assertThat(key).startsWith("local-test/");
     assertThat(Verification.of(deployment.bytes(key)).sha256())
