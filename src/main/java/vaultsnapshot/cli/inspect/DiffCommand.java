@@ -170,13 +170,10 @@ public final class DiffCommand implements Callable<Integer> {
         boolean backwards = before.takenAt().isAfter(after.takenAt());
         try (OpenSnapshot newer = unsealer.unseal(backwards ? before : after);
             OpenSnapshot older = unsealer.unsealOlder(backwards ? after : before, newer)) {
-          List<OpenSnapshot> readable =
-              DamageWarning.checkBoth(
-                  context,
-                  new OpenedSnapshot(files.first(), backwards ? newer : older),
-                  new OpenedSnapshot(files.second(), backwards ? older : newer));
-          OpenSnapshot start = readable.getFirst();
-          OpenSnapshot end = readable.getLast();
+          OpenSnapshot start =
+              DamageWarning.checkSnapshot(context, one.location(), backwards ? newer : older);
+          OpenSnapshot end =
+              DamageWarning.checkNext(context, other.location(), backwards ? older : newer, start);
           SnapshotDiff diff = compare(start, end);
           Optional<UncoveredTime> uncovered =
               backwards ? Optional.empty() : UncoveredTime.of(second, other);
@@ -209,7 +206,7 @@ public final class DiffCommand implements Callable<Integer> {
           TemporarySnapshot fromFile = TemporarySnapshot.copy(context, selected);
           OpenSnapshot older = unsealer.unsealOlder(fromFile.read(), current)) {
         OpenSnapshot start = DamageWarning.checkSnapshot(context, selected.location(), older);
-        OpenSnapshot end = DamageWarning.checkCluster(context, current);
+        OpenSnapshot end = DamageWarning.checkCluster(context, current, start);
         SnapshotDiff diff = compare(start, end);
         return new Interval(
             selected.location(),

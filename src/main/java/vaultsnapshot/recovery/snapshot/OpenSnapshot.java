@@ -21,6 +21,7 @@ import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
 import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
+import vaultsnapshot.recovery.snapshot.storage.ParallelScan;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
@@ -263,12 +264,22 @@ public record OpenSnapshot(
       return;
     }
     try (EntryReader reader = new EntryReader(archive.open())) {
-      for (String prefix : EntryReader.inStoredOrder(prefixes)) {
-        while (reader.next(prefix)) {
-          String key = reader.key();
-          byte[] value = reader.value();
-          visitor.accept(key, () -> keyring.decrypt(key, value));
-        }
+      visit(reader, prefixes, visitor);
+    }
+  }
+
+  /** Visits the same records as {@link #scan}, but on up to two threads, and in no fixed order. */
+  public void scanInParallel(Collection<String> prefixes, Visitor visitor) throws IOException {
+    ParallelScan.run(archive.open(), share -> visit(share, prefixes, visitor));
+  }
+
+  private void visit(EntryReader reader, Collection<String> prefixes, Visitor visitor)
+      throws IOException {
+    for (String prefix : EntryReader.inStoredOrder(prefixes)) {
+      while (reader.next(prefix)) {
+        String key = reader.key();
+        byte[] value = reader.value();
+        visitor.accept(key, () -> keyring.decrypt(key, value));
       }
     }
   }

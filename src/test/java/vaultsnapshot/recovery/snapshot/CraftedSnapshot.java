@@ -53,6 +53,11 @@ public final class CraftedSnapshot {
     return this;
   }
 
+  /** Returns a copy of a record's value as it is stored. */
+  public byte[] stored(String key) {
+    return records.get(key).clone();
+  }
+
   public CraftedSnapshot without(String... prefixes) {
     records.keySet().removeIf(key -> Stream.of(prefixes).anyMatch(key::startsWith));
     return this;

@@ -10,14 +10,18 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Random;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.archive.ArchiveBuilder;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.archive.DamagedArchiveException;
@@ -30,6 +34,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvNames;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.ParallelScan;
 import vaultsnapshot.support.fakes.KvSnapshot;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
 
@@ -70,6 +75,37 @@ final class UnpackedSnapshotTest {
         }
       }
       assertThat(found).isEqualTo(keys.stream().filter(each -> each.startsWith(prefix)).toList());
+
+      Queue<String> shared = new ConcurrentLinkedQueue<>();
+      ParallelScan.run(
+          archive.open(),
+          share -> {
+            while (share.next(prefix)) {
+              shared.add(share.key());
+            }
+          });
+      assertThat(shared).containsExactlyInAnyOrderElementsOf(found);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"first", "second"})
+  void failureOfEitherThreadIsReportedAndLeavesTheFileOpen(String failing) throws IOException {
+    SealedSnapshot.Archive archive =
+        unpack(archive(List.of(entry("first", 2 << 20), entry("second", 2 << 20))));
+    IOException failure = new IOException("unreadable");
+    ParallelScan.Worker worker =
+        share -> {
+          while (share.next("")) {
+            if (share.key().equals(failing)) {
+              throw failure;
+            }
+          }
+        };
+
+    assertThatThrownBy(() -> ParallelScan.run(archive.open(), worker)).isSameAs(failure);
+    try (EntryReader reader = new EntryReader(archive.open())) {
+      assertThat(reader.find("second")).isTrue();
     }
   }
 

@@ -75,9 +75,12 @@ final class EncryptedRecords {
     return snapshot.keyring().canDecrypt(key, Objects.requireNonNull(snapshot.entries().get(key)));
   }
 
-  boolean expectSameAs(EncryptedRecords other) throws IOException {
-    return namespaceFolders.equals(other.namespaceFolders)
-        && mountFolders.equals(other.mountFolders)
+  /**
+   * Returns whether every record that must decrypt here must also decrypt in the other snapshot.
+   */
+  boolean expectNoMoreThan(EncryptedRecords other) throws IOException {
+    return other.namespaceFolders.containsAll(namespaceFolders)
+        && other.mountFolders.containsAll(mountFolders)
         && haveKnownFormat() == other.haveKnownFormat();
   }
 

@@ -1,0 +1,105 @@
+package vaultsnapshot.core.archive;
+
+import java.io.IOException;
+import java.util.Arrays;
+import vaultsnapshot.core.stream.StagedFile;
+
+/**
+ * A buffered position in an unpacked {@code state.bin}, which moves forward from entry to entry.
+ *
+ * <p>Each entry begins with its length as a varint. The lengths aren't checked here, because they
+ * were verified during unpacking, and nobody else can write to the file.
+ */
+final class EntryCursor {
+  private static final int BUFFER_BYTES = 64 << 10;
+  private static final int MAX_VARINT_BYTES = 10;
+
+  private final StagedFile state;
+  private final long sizeBytes;
+  private final byte[] buffer = new byte[BUFFER_BYTES];
+  private long bufferStart;
+  private long bufferEnd;
+  private long position;
+
+  EntryCursor(StagedFile state, long sizeBytes) {
+    this.state = state;
+    this.sizeBytes = sizeBytes;
+  }
+
+  long position() {
+    return position;
+  }
+
+  boolean hasEntry() {
+    return position < sizeBytes;
+  }
+
+  /** Moves to an entry's offset or to the end of the file, unless the cursor is already past it. */
+  void advanceTo(long offset) {
+    position = Math.max(position, offset);
+  }
+
+  byte[] readEntry() throws IOException {
+    byte[] entry = new byte[readLength()];
+    if (entry.length > BUFFER_BYTES) {
+      readFully(entry, entry.length);
+    } else {
+      System.arraycopy(buffer, fill(entry.length), entry, 0, entry.length);
+    }
+    position += entry.length;
+    return entry;
+  }
+
+  /**
+   * Moves both cursors past their next entries if those are identical and fit into the buffer, and
+   * returns whether it did. Both must have a next entry.
+   */
+  boolean skipIfIdentical(EntryCursor other) throws IOException {
+    long start = position;
+    int length = readLength();
+    int count = (int) (position - start) + length;
+    position = start;
+    if (count > BUFFER_BYTES || count > other.sizeBytes - other.position) {
+      return false;
+    }
+    int from = fill(count);
+    int otherFrom = other.fill(count);
+    if (!Arrays.equals(buffer, from, from + count, other.buffer, otherFrom, otherFrom + count)) {
+      return false;
+    }
+    position += count;
+    other.position += count;
+    return true;
+  }
+
+  private int readLength() throws IOException {
+    int at = fill(MAX_VARINT_BYTES);
+    int length = 0;
+    for (int shift = 0, next = -1; next < 0; shift += 7, position++) {
+      next = buffer[at++];
+      length |= (int) ((next & 0x7fL) << shift);
+    }
+    return length;
+  }
+
+  /**
+   * Buffers the next {@code count} bytes, or the rest of the file if that is less. Returns the
+   * buffer index of the first byte.
+   */
+  private int fill(int count) throws IOException {
+    if (position + count > bufferEnd && bufferEnd < sizeBytes) {
+      int available = (int) Math.min(BUFFER_BYTES, sizeBytes - position);
+      readFully(buffer, available);
+      bufferStart = position;
+      bufferEnd = position + available;
+    }
+    return (int) (position - bufferStart);
+  }
+
+  private void readFully(byte[] target, int count) throws IOException {
+    if (state.openAt(position).readNBytes(target, 0, count) < count) {
+      throw new IOException(
+          "The temporary copy of the snapshot on this machine is incomplete. Run the command again");
+    }
+  }
+}
