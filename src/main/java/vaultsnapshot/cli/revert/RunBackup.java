@@ -8,11 +8,11 @@ import vaultsnapshot.cli.cluster.LiveSnapshots;
 import vaultsnapshot.cli.pause.RunRecord;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.pause.ClusterConnection;
 import vaultsnapshot.recovery.plan.RunResult;
@@ -161,14 +161,13 @@ public final class RunBackup {
 
   private void warn(String consequence, IOException failure) {
     String cause =
-        failure instanceof VaultException
+        failure instanceof ExplainedException
             ? Failures.sentence(failure)
-            : "Couldn't save it in %s: %s To use another directory, set XDG_STATE_HOME."
+            : "Couldn't write to %s. %s%s"
                 .formatted(
                     quoted(RunDirectory.parent(context)),
-                    failure instanceof FileSystemException
-                        ? "The directory isn't writable."
-                        : Failures.sentence(failure));
+                    failure instanceof FileSystemException ? "" : Failures.sentence(failure) + " ",
+                    RunDirectory.HOW_TO_MOVE);
     context.warn("Warning: %s. %s".formatted(consequence, cause));
   }
 

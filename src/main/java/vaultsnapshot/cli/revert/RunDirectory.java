@@ -16,6 +16,8 @@ import vaultsnapshot.core.errors.ExplainedException;
 
 /** The private directory that holds one run's snapshots and its list of paths. */
 record RunDirectory(Path path) {
+  static final String HOW_TO_MOVE = "To use another directory, set XDG_STATE_HOME.";
+
   /**
    * The free space that a snapshot must leave, because the disk may also hold a Vault node's data.
    */
@@ -77,7 +79,7 @@ record RunDirectory(Path path) {
       public void write(byte[] bytes, int offset, int length) throws IOException {
         written += length;
         if (written > maxBytes) {
-          throw new ExplainedException("It would nearly fill the disk.");
+          throw new ExplainedException("It would nearly fill the disk. " + HOW_TO_MOVE);
         }
         out.write(bytes, offset, length);
       }
