@@ -64,7 +64,7 @@ public final class PlanRunner {
         run(phase);
       }
     } catch (ExplainedException outage) {
-      Note reason = Problem.ERROR.note(outage.getMessage());
+      Note reason = Problem.ERROR.note(LostLeader.ofOutage(outage));
       plan.steps().forEach(step -> outcomes.fail(step.paths(), reason));
     } catch (InterruptedException | ClosedByInterruptException interrupted) {
       throw new InterruptedException(
@@ -143,7 +143,7 @@ public final class PlanRunner {
       // reaches one that has disappeared since planning.
       writer.failRest(Problem.ERROR.note(ChangedSincePlan.MESSAGE));
     } catch (ExplainedException failure) {
-      writer.failRest(Problem.ERROR.note(failure.getMessage()));
+      writer.failRest(Problem.ERROR.note(LostLeader.ofRequest(failure)));
       plan.ping().run();
     }
   }

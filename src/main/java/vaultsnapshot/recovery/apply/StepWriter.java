@@ -81,9 +81,16 @@ public final class StepWriter {
       outcomes.succeed(items);
       return true;
     } catch (ExplainedException failure) {
-      outcomes.fail(items, Problem.ERROR.note(failure.getMessage()));
-      if (failure.canRetry()) {
-        ping.run();
+      String reason = LostLeader.ofRequest(failure);
+      try {
+        if (failure.canRetry()) {
+          ping.run();
+        }
+      } catch (ExplainedException outage) {
+        reason = LostLeader.ofOutage(failure);
+        throw outage;
+      } finally {
+        outcomes.fail(items, Problem.ERROR.note(reason));
       }
       return false;
     }
@@ -136,7 +143,8 @@ public final class StepWriter {
     } catch (ExplainedException unreadable) {
       throw error.orElseGet(() ->
           new ExplainedException(
-              "Vault accepted the write, but reading it back failed: " + unreadable.getMessage(),
+              "Vault accepted the write, but reading it back failed: "
+                  + LostLeader.ofRequest(unreadable),
               unreadable));
     }
   }

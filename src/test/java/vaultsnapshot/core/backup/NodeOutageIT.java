@@ -26,17 +26,20 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.core.backup.OutageCommands.Outage;
 import vaultsnapshot.core.backup.OutageCommands.Route;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.Closeables;
 import vaultsnapshot.core.vault.TestVaultClient;
+import vaultsnapshot.support.fakes.FaultProxy;
 import vaultsnapshot.support.fakes.RefusingPort;
 import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.HaProxy;
 import vaultsnapshot.support.servers.HaProxy.Mode;
 import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.LocalNode;
 
@@ -64,6 +67,9 @@ final class NodeOutageIT {
   private static final List<String> WITHOUT_QUORUM = new ArrayList<>();
   private static final List<String> FAILED_COMMANDS = new ArrayList<>();
   private static OutageCommands commands;
+  private static Result interrupted;
+  private static Result repeated;
+  private static List<String> recovered;
   private static boolean probeNoticedSealedNode;
 
   /** The result of one invocation. */
@@ -167,10 +173,39 @@ final class NodeOutageIT {
                 .doesNotContain("firewalls", "standbyok"));
   }
 
-  /** Kills the leader while another node is sealed, and then starts it again. */
+  @Test
+  void secondRunFinishesAfterTheLeaderIsLostBetweenWrites() {
+    assertThat(interrupted.exitCode()).isEqualTo(3);
+    assertThat(interrupted.err())
+        .contains("lost its leader", "run the same command again")
+        .doesNotContain("firewalls", "standbyok");
+    assertThat(repeated.exitCode()).as(repeated.err()).isZero();
+    assertThat(recovered).containsExactly("a", "b", "c");
+  }
+
+  /** Kills the leader between two writes while another node is sealed, and then starts it again. */
   private static void loseQuorum() throws Exception {
     LocalNode leader = cluster.leader();
-    leader.kill();
+    List<String> secrets = List.of("secret/app/a", "secret/app/b", "secret/app/c");
+    secrets.forEach(secret -> cluster.admin().post(secret, Json.of("password", "first")));
+    String[] recover = {
+      "recover", "secret/app/", "--snapshot", commands.snapshot(), "--yes", "--parallelism", "1"
+    };
+    secrets.forEach(commands::delete);
+    LocalNode standby = commands.unsealedStandbys().getFirst();
+    LocalCa ca = cluster.ca();
+    try (FaultProxy proxy =
+        new FaultProxy(standby.address(), ca.sslContext(), ca.sslContext(ca.serverCertificate()))) {
+      proxy.fault(
+          1,
+          request -> request.getMethod().equals("POST") && request.getTarget().endsWith("/app/b"),
+          request -> {
+            leader.kill();
+            return proxy.forward(request);
+          });
+      interrupted =
+          commands.cli(proxy.address().toString()).answer(cluster.keys().unsealKeys(), recover);
+    }
     try (BackupFixture function = function(cluster.vaultAddress())) {
       WITHOUT_QUORUM.add(
           function.failure(BackupFixture.scheduled(Instant.now().toString())).getMessage());
@@ -179,7 +214,9 @@ final class NodeOutageIT {
       WITHOUT_QUORUM.add(commands.cli(cluster.vaultAddress()).run("raft", "peers").err());
     }
     cluster.startNode(leader);
-    cluster.leader();
+    commands.awaitStandbys();
+    repeated = commands.cli(cluster.vaultAddress()).answer(cluster.keys().unsealKeys(), recover);
+    recovered = cluster.admin().list("secret/app");
   }
 
   private static BackupFixture function(String address) {

@@ -1,5 +1,7 @@
 package vaultsnapshot.core.backup;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +36,7 @@ record OutageCommands(LocalCluster cluster, Path folder) {
   /** Needs no connection to the leader. */
   static final List<String> RECOVER = List.of("recover");
 
-  static final List<String> ALL = List.of("recover", "undo", "diff", "raft");
+  static final List<String> ALL = List.of("recover", "saved plan", "undo", "diff", "raft");
 
   /**
    * Commands to run with the {@code VAULT_ADDR} that {@code address} returns for the failing node.
@@ -113,10 +115,12 @@ record OutageCommands(LocalCluster cluster, Path folder) {
         switch (command) {
           case "recover" -> new String[] {"recover", secret, "--snapshot", before, "--yes"};
           case "undo" -> new String[] {"undo", before, snapshot(), "--confirm", "127.0.0.1"};
+          case "saved plan" ->
+              new String[] {"recover", "--plan", savePlan(secret, before), "--yes"};
           case "diff" -> new String[] {"diff", before};
           default -> new String[] {"raft", "peers"};
         };
-    boolean writes = command.equals("recover") || command.equals("undo");
+    boolean writes = !command.equals("diff") && !command.equals("raft");
     CommandRunner cli = cli(address);
     return () -> {
       Result result = cli.answer(cluster.keys().unsealKeys(), arguments);
@@ -132,7 +136,7 @@ record OutageCommands(LocalCluster cluster, Path folder) {
   /** Waits until every standby has caught up and forwards writes. */
   void awaitStandbys() {
     delete("secret/unused");
-    for (LocalNode node : cluster.standbys()) {
+    for (LocalNode node : unsealedStandbys()) {
       BaoApi api = node.api().withToken(cluster.keys().rootToken());
       Waiting.until(
           "a forwarded write",
@@ -145,7 +149,7 @@ record OutageCommands(LocalCluster cluster, Path folder) {
   void delete(String secret) {
     cluster.admin().delete(secret);
     long index = appliedIndex(cluster.leader());
-    for (LocalNode node : cluster.standbys()) {
+    for (LocalNode node : unsealedStandbys()) {
       Waiting.until(
           "the deletion",
           Duration.ofMinutes(1),
@@ -156,6 +160,26 @@ record OutageCommands(LocalCluster cluster, Path folder) {
                       .statusOf(secret)
                       .equals(Optional.of(404)));
     }
+  }
+
+  List<LocalNode> unsealedStandbys() {
+    return cluster.standbys().stream().filter(LocalNode::isUnsealed).toList();
+  }
+
+  private String savePlan(String secret, String snapshot) {
+    String file = folder.resolve(UUID.randomUUID() + ".json").toString();
+    Result saved =
+        cli(cluster.vaultAddress())
+            .answer(
+                cluster.keys().unsealKeys(),
+                "recover",
+                secret,
+                "--snapshot",
+                snapshot,
+                "--out",
+                file);
+    assertThat(saved.exitCode()).as(saved.err()).isZero();
+    return file;
   }
 
   private static long appliedIndex(LocalNode node) {

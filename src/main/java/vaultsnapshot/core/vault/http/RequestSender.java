@@ -222,8 +222,9 @@ public record RequestSender(
 
   private static VaultException deadEnd(String problem, URI first) {
     return new VaultException.Redirected(
-        "%s. The request was redirected to that address by %s. %s"
-            .formatted(problem, first, VaultErrorHints.BALANCER));
+            "%s. The request was redirected to that address by %s. %s"
+                .formatted(problem, first, VaultErrorHints.BALANCER))
+        .withObservation(first + " redirected the request to a leader that can't be reached");
   }
 
   /**
