@@ -111,10 +111,11 @@ final class FastComparisonTest {
       OpenSnapshot plainFrom, OpenSnapshot plainTo, OpenSnapshot from, OpenSnapshot to)
       throws Exception {
     assertThat(RecordCheck.of(from)).isEqualTo(RecordCheck.of(plainFrom));
-    KnownDamage inFrom = KnownDamage.inSnapshot(plainFrom);
-    KnownDamage inTo = KnownDamage.inSnapshot(plainTo);
+    KnownDamage inFrom = new KnownDamage(RecordCheck.of(plainFrom).damaged(), false);
+    KnownDamage inTo = new KnownDamage(RecordCheck.of(plainTo).damaged(), false);
     OpenSnapshot checked = inFrom.hideIn(from);
 
+    assertThat(KnownDamage.inSnapshot(from)).isEqualTo(inFrom);
     assertThat(KnownDamage.inSnapshot(to, checked)).isEqualTo(inTo);
     assertThat(KnownDamage.inCluster(to, checked)).isEqualTo(new KnownDamage(inTo.records(), true));
     assertThat(SnapshotDiff.withExpiries(checked, inTo.hideIn(to), Scope.EVERYTHING))
