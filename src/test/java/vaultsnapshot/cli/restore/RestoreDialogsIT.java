@@ -84,6 +84,7 @@ final class RestoreDialogsIT {
     transcript.append("  exit %d\n".formatted(exitCode));
   }
 
+  @SuppressWarnings("InputStreamSlowMultibyteRead") // Answers are a few bytes long.
   private InputStream recorded(String answer, Operator operator) {
     List<String> lines =
         switch (answer) {
