@@ -230,6 +230,11 @@ final class LoginMethodsIT {
   }
 
   private JsonObject fakeVaultsSecret(Map<String, String> login) {
+    // The bucket has the real cluster's snapshots, so another ID would be blamed for a refused
+    // login.
+    fakeVault.replaceInSealStatus(
+        FakeVault.CLUSTER_ID,
+        cluster.openBao().admin().get("sys/health").body().get("cluster_id").getAsString());
     JsonObject secret = new Gson().toJsonTree(login).getAsJsonObject();
     secret.addProperty("address", fakeVault.address().toString());
     secret.addProperty("ca_cert", SharedCertificates.CA.pem());

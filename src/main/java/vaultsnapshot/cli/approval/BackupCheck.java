@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
@@ -77,9 +78,19 @@ public final class BackupCheck {
               .write("sys/capabilities-self", Json.of("path", PermissionCheck.SNAPSHOT));
       return Collections.disjoint(Json.texts(response, "capabilities"), List.of("root", "read"))
           ? PlanReport.Backup.DENIED
-          : PlanReport.Backup.TAKEN;
+          : checkActiveNode();
     } catch (VaultException unknown) {
       return PlanReport.Backup.UNKNOWN_TOKEN;
+    }
+  }
+
+  /** A standby forwards writes, but only the active node serves a current snapshot. */
+  private PlanReport.Backup checkActiveNode() throws InterruptedException {
+    try {
+      access.vault().until(Deadlines.lookUp()).findActiveNode();
+      return PlanReport.Backup.TAKEN;
+    } catch (VaultException unreachable) {
+      return PlanReport.Backup.NO_ACTIVE_NODE;
     }
   }
 }

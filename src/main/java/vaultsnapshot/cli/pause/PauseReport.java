@@ -56,7 +56,7 @@ public final class PauseReport implements PauseRunner.Listener {
   @Override
   public void keptBackup(Path backup, PauseResult result) {
     context.print(
-        "The CLI backed up the cluster before the recovery. If something goes wrong, you can restore that backup, which discards all later writes:"
+        "The CLI backed up the cluster before the recovery. As a last resort, you can restore that backup, which discards all later writes:"
             + CommandRenderer.of(context)
                 .at(plan.target().addressForCommands())
                 .line("restore", backup.toString()));

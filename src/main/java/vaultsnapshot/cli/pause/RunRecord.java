@@ -99,6 +99,10 @@ public final class RunRecord implements AutoCloseable {
     run.add("revert", Json.of("command", command, "directory", directory.toString()));
   }
 
+  public void backupFailed(String message) {
+    run.addProperty("backupError", message);
+  }
+
   public void watch(PlanRunner runner) {
     runners.add(runner);
   }

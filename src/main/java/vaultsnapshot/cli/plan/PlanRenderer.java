@@ -230,6 +230,7 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
       case SKIPPED -> "none, because of --no-backup.";
       case ONLY_OF_PAUSE -> "only the one that a pause always takes, because of --no-backup.";
       case DENIED -> "none, because your token can't read sys/storage/raft/snapshot." + remedy;
+      case NO_ACTIVE_NODE -> "none, because the active node can't be reached from here." + remedy;
       case LIMITED_TOKEN -> "none, because your token has a use limit." + remedy;
       case UNKNOWN_TOKEN -> "none, because your token couldn't be checked." + remedy;
     };

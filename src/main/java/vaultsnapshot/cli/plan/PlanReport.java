@@ -65,7 +65,8 @@ public record PlanReport(
     ONLY_OF_PAUSE,
     DENIED,
     LIMITED_TOKEN,
-    UNKNOWN_TOKEN
+    UNKNOWN_TOKEN,
+    NO_ACTIVE_NODE
   }
 
   public enum Operation {

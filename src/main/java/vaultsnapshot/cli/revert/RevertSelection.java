@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.CliCommand;
 import vaultsnapshot.cli.advice.CommandWords;
+import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.Exclusions;
 import vaultsnapshot.cli.plan.SuggestedUndo;
 import vaultsnapshot.core.text.Printable;
@@ -53,6 +54,17 @@ public record RevertSelection(
             change.access().isPresent()
                 && (change.action() == PlannedChange.Action.CREATE
                     || change.has(SideEffect.WITH_SECRET_IDS)));
+  }
+
+  /**
+   * Returns the recovered mounts for which the run moved another aside. {@code undo} keeps them, so
+   * they block the way back.
+   */
+  List<String> mountsInTheWay() {
+    return changes.stream()
+        .filter(change -> change.has(SideEffect.MOVES_MOUNT_ASIDE))
+        .map(change -> SafeText.word(change.path().typedIn(namespace)))
+        .toList();
   }
 
   List<String> lines() {

@@ -3,6 +3,7 @@ package vaultsnapshot.cli.revert;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.cluster.LiveSnapshots;
 import vaultsnapshot.cli.pause.RunRecord;
@@ -31,6 +32,7 @@ public final class RunBackup {
   private final RevertSelection selection;
   private final RunRecord runRecord;
   private Optional<RunDirectory> directory = Optional.empty();
+  private Optional<String> error = Optional.empty();
 
   public RunBackup(
       CommandContext context,
@@ -91,6 +93,7 @@ public final class RunBackup {
       if (report.takesBackup()) {
         end(selection.only(runner.possiblyWritten()), hasEnded);
       }
+      error.ifPresent(runRecord::backupFailed);
     }
   }
 
@@ -99,7 +102,10 @@ public final class RunBackup {
         report.downtime().isPresent() ? runRecord.backup() : directory.map(RunDirectory::before);
     if (before.isEmpty() || !written.replacesData()) {
       directory.ifPresent(unused ->
-          context.note("This run replaced nothing, so you can delete " + describe(unused) + "."));
+          context.note(
+              "None of the writes that were sent needed the backup, so you can delete "
+                  + describe(unused)
+                  + "."));
       return;
     }
     try {
@@ -108,7 +114,7 @@ public final class RunBackup {
       print(files, before.get(), hasEnded ? takeSecond(files) : Optional.empty(), written);
     } catch (IOException failure) {
       warn(
-          "The written paths couldn't be saved. To revert this run, pass %s to 'undo', with --path for each of them"
+          "The written paths couldn't be saved. To revert this run, pass %s to 'undo', with --path for each of them, and --old-credentials for each password or key that it replaced"
               .formatted(quoted(before.get())),
           failure);
     }
@@ -146,6 +152,7 @@ public final class RunBackup {
             .namingTarget()
             .render(written.command(before, after, files.pathFile()))
             .orElseThrow();
+    List<String> inTheWay = written.mountsInTheWay();
     runRecord.revertWith(command.strip(), files.path());
     context.print(
         "Delete %s once you are sure that this run was right.".formatted(describe(files)));
@@ -154,8 +161,12 @@ public final class RunBackup {
                 ? "Access that this run created stays even if you revert it. "
                 : "")
             + (after.isPresent()
-                ? "To revert this run:"
-                : "To revert this run, and also any later edits at its paths:")
+                ? "To revert this run"
+                : "To revert this run, and also any later edits at its paths")
+            + (inTheWay.isEmpty()
+                ? ":"
+                : ", first move %s to another path, and then run:"
+                    .formatted(String.join(" and ", inTheWay)))
             + command);
   }
 
@@ -168,7 +179,8 @@ public final class RunBackup {
                     quoted(RunDirectory.parent(context)),
                     failure instanceof FileSystemException ? "" : Failures.sentence(failure) + " ",
                     RunDirectory.HOW_TO_MOVE);
-    context.warn("Warning: %s. %s".formatted(consequence, cause));
+    error = Optional.of(consequence + ". " + cause);
+    context.warn("Warning: " + error.get());
   }
 
   private static String describe(RunDirectory files) {

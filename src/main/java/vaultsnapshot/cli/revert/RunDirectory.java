@@ -79,7 +79,7 @@ record RunDirectory(Path path) {
       public void write(byte[] bytes, int offset, int length) throws IOException {
         written += length;
         if (written > maxBytes) {
-          throw new ExplainedException("It would nearly fill the disk. " + HOW_TO_MOVE);
+          throw new ExplainedException("The snapshots would nearly fill the disk. " + HOW_TO_MOVE);
         }
         out.write(bytes, offset, length);
       }

@@ -7,28 +7,37 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.options.SpareKeyOption;
+import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ScriptInput;
 import vaultsnapshot.core.vault.TestVaultClient;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.RefusingPort;
 
 final class ClusterAccessTest {
+  private final PrintStream unused = new PrintStream(OutputStream.nullOutputStream());
+  private final CommandContext context =
+      new CommandContext(
+          Map.of("VAULT_TOKEN", "token"),
+          InputStream.nullInputStream(),
+          unused,
+          unused,
+          false,
+          InstantSource.system());
+
   @Test
   void runStaysWithTheClusterThatItDescribed() throws Exception {
-    PrintStream unused = new PrintStream(OutputStream.nullOutputStream());
-    CommandContext context =
-        new CommandContext(
-            Map.of("VAULT_TOKEN", "token"),
-            InputStream.nullInputStream(),
-            unused,
-            unused,
-            false,
-            InstantSource.system());
+
     try (FakeVault first = FakeVault.start().asSealed();
         FakeVault second = FakeVault.startLeader();
         TestVaultClient vault = TestVaultClient.of(first.address(), second.address());
@@ -43,6 +52,34 @@ final class ClusterAccessTest {
 
       assertThat(access.api().node()).isEqualTo(second.address());
       assertThatThrownBy(access::logIn).hasMessageContaining("belongs to another cluster");
+    }
+  }
+
+  @Test
+  void planPromisesNoBackupThroughATunnelToAStandby() throws Exception {
+    try (RefusingPort leader = new RefusingPort();
+        FakeVault standby = FakeVault.start().asStandbyOf(leader.address());
+        TestVaultClient vault = TestVaultClient.of(standby.address());
+        SnapshotUnsealer unsealer = new SpareKeyOption().unsealer(context)) {
+      standby.answer(
+          "/v1/sys/storage/raft/configuration", FakeVault.error(403, "permission denied"));
+      standby.answer(
+          "/v1/auth/token/lookup-self",
+          FakeVault.json(200, "{\"data\":{\"policies\":[\"root\"]}}"));
+      standby.answer(
+          "/v1/sys/capabilities-self",
+          FakeVault.json(200, "{\"data\":{\"capabilities\":[\"root\"]}}"));
+      ClusterAccess access =
+          new ClusterAccess(
+              context, new ScriptInput(context.in()), vault.client(), unsealer, Optional.empty());
+      PlannedChange overwrite =
+          Difference.of(Difference.State.LOSES_VALUE, List.of())
+              .asChange(new FullPath("kv/a"), Optional.empty(), /* pause= */ false);
+
+      assertThat(
+              new BackupCheck(access, /* isSkipped= */ false)
+                  .forPlan(new Plan(List.of(overwrite), List.of(), List.of(), 0)))
+          .hasValue(PlanReport.Backup.NO_ACTIVE_NODE);
     }
   }
 }

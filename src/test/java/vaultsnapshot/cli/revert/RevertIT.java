@@ -228,6 +228,23 @@ final class RevertIT {
   }
 
   @Test
+  @Tag("openbao-only")
+  void mountThatWasMovedAsideReturnsOnceItsPathIsFree() {
+    vault.enable("again", "kv1");
+    String from = vault.snapshot();
+    vault.delete("sys/mounts/again");
+    vault.enable("again", "kv1");
+    vault.write("again/a", "{'value':'new'}");
+    Result run = vault.undo(from, "--path", "again/");
+
+    assertThat(run.out()).contains("first move again/ to another path");
+    vault.move("again", "unwanted");
+    revert(run, 0);
+
+    assertThat(vault.read("again/a", "value")).isEqualTo("new");
+  }
+
+  @Test
   void pausesBackupBringsAPasswordBack() {
     vault.write("auth/userpass/users/ann", "{'password':'new'}");
     vault.delete("auth/userpass/users/bob");
@@ -375,7 +392,7 @@ final class RevertIT {
   @Test
   void scriptContinuesOnAFullDisk() {
     assertThat(output(overwrite(withFullDiskFor("before.snap"), "kv/a --json"), 0))
-        .contains("The backup failed", "No space left")
+        .contains("backupError", "The backup failed", "No space left")
         .doesNotContain("To revert");
     assertThat(directories()).isEmpty();
     assertThat(values()).containsExactly("old", "new");
