@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.pause;
 
 import java.io.IOException;
+import java.net.URI;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -140,15 +141,23 @@ public final class EndPauseCommand implements Callable<Integer> {
     return "  %s: %s".formatted(Printable.shellWord(step.path()), Printable.line(change));
   }
 
+  /**
+   * Asks the configured addresses directly, because the quota may reject the search for a node too.
+   */
   private boolean isLimited(VaultClient vault) throws IOException, InterruptedException {
-    try {
-      return vault
-              .data(vault.chooseAddress().address(), ClusterLogin.token(context), "")
-              .answerTo(ClientPause.ADDED_LIMIT)
-              .status()
-          == 429;
-    } catch (VaultException unreachable) {
-      return false;
+    for (URI address : vault.addresses()) {
+      try {
+        if (vault
+                .data(address, ClusterLogin.token(context), "")
+                .answerTo(ClientPause.ADDED_LIMIT)
+                .status()
+            == 429) {
+          return true;
+        }
+      } catch (VaultException unreachable) {
+        // Another node may respond.
+      }
     }
+    return false;
   }
 }
