@@ -79,9 +79,8 @@ public record FormerPaths(Map<FullPath, FullPath> moved, Set<String> namespaces)
   }
 
   /**
-   * Returns a change's paths as {@code undo} names them. {@code recover} lists a mount's tune
-   * settings under the mount itself, and both commands list a duplicate entity under the one that
-   * gets its alias.
+   * Returns the paths that a change writes, as {@code undo} names them. {@code recover} lists a
+   * mount's tune settings under the mount itself.
    */
   Stream<FullPath> of(PlannedChange change) {
     FullPath item = ofItem(change);
@@ -89,11 +88,23 @@ public record FormerPaths(Map<FullPath, FullPath> moved, Set<String> namespaces)
     if (item.isFolder() && !change.fields().isEmpty()) {
       paths.add(tuningPath(namespaces, item));
     }
-    FullPath entities =
-        new FullPath(item.text().replaceFirst("(?s)(identity/entity/name/).*", "$1"));
-    change.notes().stream()
-        .filter(note -> note.is(SideEffect.DELETES_LOGIN_ENTITY) || note.is(SideEffect.TAKES_ALIAS))
-        .forEach(note -> paths.add(entities.resolve(note.text(0))));
+    change.notes().forEach(note -> linkedIdentities(item, note).forEach(paths::add));
     return paths.stream();
+  }
+
+  /**
+   * Returns the entities and groups that a change writes, although only its note names them. Vault
+   * stores an entity's membership in the group, and a subgroup's in the subgroup.
+   */
+  private static Stream<FullPath> linkedIdentities(FullPath item, Note note) {
+    FullPath mount =
+        new FullPath(item.text().replaceFirst("(?s)(?<=identity/)(entity|group)/name/.*", ""));
+    FullPath entities = mount.resolve("entity/name/");
+    if (note.is(SideEffect.DELETES_LOGIN_ENTITY) || note.is(SideEffect.TAKES_ALIAS)) {
+      return note.values().stream().map(entities::resolve);
+    }
+    return note.is(entities.contains(item) ? SideEffect.JOINS_GROUPS : SideEffect.REGAINS_SUBGROUPS)
+        ? note.values().stream().map(mount.resolve("group/name/")::resolve)
+        : Stream.empty();
   }
 }

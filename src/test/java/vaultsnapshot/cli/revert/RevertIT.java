@@ -279,6 +279,22 @@ final class RevertIT {
   }
 
   @Test
+  void recoveredEntityLeavesTheGroupThatItRejoined() {
+    vault.identity(
+        "group", "admins", "{'member_entity_ids':'%s'}", vault.identity("entity", "leaver", "{}"));
+    String from = vault.snapshot();
+    vault.delete("identity/entity/name/leaver");
+    vault.write("kv/a", "{'value':'newer'}");
+    Result run = vault.recover(from, "identity/entity/name/leaver", "kv/a", "--overwrite");
+    assertThat(Json.texts(vault.read("identity/group/name/admins"), "member_entity_ids"))
+        .hasSize(1);
+
+    revert(run, 0);
+
+    assertThat(Json.texts(vault.read("identity/group/name/admins"), "member_entity_ids")).isEmpty();
+  }
+
+  @Test
   void writeThatLosesItsCheckAndSetIsNotReverted() {
     put("single", "new");
     try (FaultyConnection connection = new FaultyConnection(vault)) {
