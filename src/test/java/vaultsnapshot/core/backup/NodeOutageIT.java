@@ -18,14 +18,14 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.core.backup.OutageCommands.Outage;
 import vaultsnapshot.core.backup.OutageCommands.Route;
@@ -137,9 +137,8 @@ final class NodeOutageIT {
   }
 
   /** These nodes advertise their real addresses, so a standby leads to the leader. */
-  @ParameterizedTest
-  @EnumSource
-  @EnabledIfSystemProperty(named = "outages", matches = "all")
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("requestedOutages")
   void everyCommandWorksOnEveryRoute(Outage outage) throws Exception {
     try (LocalCluster reachable = LocalCluster.start(3)) {
       reachable.admin().post("sys/mounts/secret", Json.of("type", "kv"));
@@ -329,5 +328,10 @@ final class NodeOutageIT {
       probeNoticedSealedNode =
           client.client().alternatesWithStandbys(TestVaultClient.activeNode(balancer.address()));
     }
+  }
+
+  /** Returns the outages of the whole matrix, which only {@code -Doutages=all} asks for. */
+  static Stream<Outage> requestedOutages() {
+    return Stream.of(Outage.values()).filter(_ -> "all".equals(System.getProperty("outages")));
   }
 }
