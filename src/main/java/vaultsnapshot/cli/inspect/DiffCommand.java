@@ -220,8 +220,7 @@ public final class DiffCommand implements Callable<Integer> {
     }
   }
 
-  private SnapshotDiff compare(OpenSnapshot before, OpenSnapshot after)
-      throws IOException, InterruptedException {
+  private SnapshotDiff compare(OpenSnapshot before, OpenSnapshot after) throws IOException {
     String namespace = scope().namespace();
     if (!namespace.isEmpty() && !before.namespaces().contains(namespace)) {
       after.namespace(context.namespace()); // Throws if the later snapshot lacks the namespace too.
@@ -229,8 +228,7 @@ public final class DiffCommand implements Callable<Integer> {
     return diff(before, after);
   }
 
-  private SnapshotDiff diff(OpenSnapshot before, OpenSnapshot after)
-      throws IOException, InterruptedException {
+  private SnapshotDiff diff(OpenSnapshot before, OpenSnapshot after) throws IOException {
     translations.addAll(TypedPaths.translate(before, context.namespace(), paths));
     return SnapshotDiff.withExpiries(before, after, scope());
   }

@@ -39,6 +39,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * @param seals the seal that encrypted the root key, and the seal that encrypted the checksums
  * @param isAuthentic whether the sealed checksums show that the cluster wrote the archive. It is
  *     false if they name a seal key that isn't available, or isn't known to be the cluster's
+ * @param deletionTimes when the KV secrets expire, once the snapshot was checked for damage
  */
 @SuppressWarnings("ArrayRecordComponent") // Keys are kept in arrays, so that they can be zeroed.
 public record OpenSnapshot(
@@ -52,7 +53,8 @@ public record OpenSnapshot(
     SealKeyUnwrapper unwrapper,
     List<Seal> seals,
     boolean isAuthentic,
-    NamespaceFolders namespaceFolders)
+    NamespaceFolders namespaceFolders,
+    DeletionTimes deletionTimes)
     implements AutoCloseable {
   public static final String CLUSTER = "core/cluster/local/info";
 
@@ -78,7 +80,8 @@ public record OpenSnapshot(
         unwrapper,
         seals,
         isAuthentic,
-        new NamespaceFolders());
+        new NamespaceFolders(),
+        new DeletionTimes());
   }
 
   /**
@@ -201,7 +204,8 @@ public record OpenSnapshot(
         unwrapper,
         seals,
         isAuthentic,
-        namespaceFolders);
+        namespaceFolders,
+        new DeletionTimes());
   }
 
   /** Returns the storage keys in {@link #entries} that begin with {@code prefix}. */

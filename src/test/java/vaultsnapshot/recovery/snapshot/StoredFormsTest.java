@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,7 +66,9 @@ final class StoredFormsTest {
       byte[] changed = intact.clone();
       changed[random.nextInt(changed.length)] = (byte) random.nextInt();
       try {
+        Optional<Instant> deletion = KvMetadata.readDeletionTime(changed);
         KvMetadata metadata = KvMetadata.read("entry", changed);
+        assertThat(deletion.isPresent()).isEqualTo(metadata.hasEnd());
         metadata.readableVersions().forEach(metadata::describe);
         assertThat(metadata.settings().has("max_versions")).isTrue();
       } catch (ExplainedException unknown) {

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 
@@ -53,19 +52,17 @@ public record SnapshotDiff(
   }
 
   /**
-   * Compares two snapshots, and also finds the KV secrets that have expired. That requires
+   * Compares two snapshots, and also finds the KV secrets that have expired. That can require
    * decrypting the metadata of every secret.
    */
   public static SnapshotDiff withExpiries(OpenSnapshot from, OpenSnapshot to, Scope scope)
-      throws IOException, InterruptedException {
+      throws IOException {
     try (Side before = new Side(from);
         Side after = new Side(to)) {
       Comparison comparison = new Comparison(before, after, scope);
+      comparison.run();
       ExpiredSecrets expired = new ExpiredSecrets(before, after, scope);
-      ParallelCalls.run(calls -> {
-        calls.add(() -> expired.findDue(after.takenAt));
-        comparison.run();
-      });
+      expired.findDue(after.takenAt);
       return comparison.result(expired.confirmDue());
     }
   }

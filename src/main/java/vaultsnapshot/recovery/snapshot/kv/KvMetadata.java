@@ -142,6 +142,26 @@ public final class KvMetadata {
     return ProtobufMessage.read(key, content, KvMetadata::new);
   }
 
+  /**
+   * Returns when a secret's newest version was deleted or will expire. It is faster than {@link
+   * #read}, because it parses nothing else.
+   */
+  public static Optional<Instant> readDeletionTime(byte[] content) throws ExplainedException {
+    return ProtobufMessage.read("KV metadata", content, KvMetadata::deletionTime);
+  }
+
+  private static Optional<Instant> deletionTime(ProtobufMessage metadata) {
+    long newest = metadata.number(KeyMetadataField.CURRENT_VERSION);
+    for (ProtobufMessage entry : metadata.messages(KeyMetadataField.VERSIONS)) {
+      if (entry.number(MapEntryField.KEY) == newest) {
+        Instant deletion =
+            instant(entry.message(MapEntryField.VALUE).message(VersionMetadataField.DELETION_TIME));
+        return deletion.equals(Instant.EPOCH) ? Optional.empty() : Optional.of(deletion);
+      }
+    }
+    return Optional.empty();
+  }
+
   /** Returns the secret's path below its mount. */
   public String name() {
     return name;

@@ -1,5 +1,8 @@
 package vaultsnapshot.recovery.snapshot.kv;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.util.Arrays;
 import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.Namespace;
@@ -12,6 +15,8 @@ import vaultsnapshot.recovery.snapshot.Namespace;
  * @param versioned whether the engine is KV v2
  */
 public record KvMount(String path, String storage, boolean versioned) {
+  private static final byte[] NAMESPACES = "namespaces/".getBytes(US_ASCII);
+  private static final byte[] METADATA = "metadata/".getBytes(US_ASCII);
 
   /** Returns the mount as a KV engine, or nothing if it has another type. */
   public static Optional<KvMount> of(Mount engine, Namespace namespace) {
@@ -38,5 +43,25 @@ public record KvMount(String path, String storage, boolean versioned) {
    */
   public String namePrefix() {
     return versioned ? storage + "metadata/" : storage;
+  }
+
+  /**
+   * Returns whether a storage key has the form of KV v2 metadata, {@code
+   * [namespaces/UUID/]logical/UUID/UUID/metadata/NAME}. Other engines can have such keys too. It
+   * reads bytes, because decoding millions of storage keys is slow.
+   */
+  public static boolean mayBeMetadata(byte[] key) {
+    int at = 0;
+    for (int slashes = hasAt(key, 0, NAMESPACES) ? 5 : 3; slashes > 0 && at < key.length; at++) {
+      if (key[at] == '/') {
+        slashes--;
+      }
+    }
+    return hasAt(key, at, METADATA);
+  }
+
+  private static boolean hasAt(byte[] key, int start, byte[] text) {
+    int end = Math.min(key.length, start + text.length);
+    return Arrays.equals(key, start, end, text, 0, text.length);
   }
 }

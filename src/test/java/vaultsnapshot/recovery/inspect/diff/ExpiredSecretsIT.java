@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
@@ -16,12 +17,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Waiting;
 
 final class ExpiredSecretsIT {
+  @AutoClose private static OpenSnapshot onlyKvV2;
   @AutoClose private static OpenSnapshot first;
   @AutoClose private static OpenSnapshot second;
 
@@ -30,16 +33,11 @@ final class ExpiredSecretsIT {
     try (LocalCluster cluster = LocalCluster.start(1)) {
       BaoApi api = cluster.admin();
       for (String mount : List.of("a", "b", "disabled")) {
-        api.post("sys/mounts/" + mount, Json.of("type", "kv-v2"));
-        Waiting.until(
-            "KV v2 responds",
-            Duration.ofSeconds(30),
-            () -> api.statusOf(mount + "/config").equals(Optional.of(200)));
-        for (String ttl : List.of("1h", "2h", "3h", "99h")) {
-          api.post(mount + "/metadata/" + ttl, Json.of("delete_version_after", ttl));
-          api.post(mount + "/data/" + ttl, Json.of("data", Json.of("password", "1")));
-        }
+        enableWithSecrets(api, "", mount, "1h", "2h", "3h", "99h");
       }
+      api.post("sys/namespaces/team", Json.of());
+      enableWithSecrets(api, "team/", "c", "50h");
+      onlyKvV2 = open(cluster, folder.resolve("only-v2.snap"));
       api.post("sys/mounts/v1", Json.of("type", "kv"));
       api.post("v1/app/metadata/db", Json.of("password", "1"));
       first = open(cluster, folder.resolve("first.snap"));
@@ -47,6 +45,22 @@ final class ExpiredSecretsIT {
       api.delete("b/metadata/3h");
       api.delete("sys/mounts/disabled");
       second = open(cluster, folder.resolve("second.snap"));
+    }
+    // As the commands do. The check collects the secrets' deletion times.
+    KnownDamage.inSnapshot(second);
+    KnownDamage.inSnapshot(first, second);
+  }
+
+  private static void enableWithSecrets(BaoApi api, String namespace, String name, String... ttls) {
+    api.post(namespace + "sys/mounts/" + name, Json.of("type", "kv-v2"));
+    String mount = namespace + name;
+    Waiting.until(
+        "KV v2 responds",
+        Duration.ofSeconds(30),
+        () -> api.statusOf(mount + "/config").equals(Optional.of(200)));
+    for (String ttl : ttls) {
+      api.post(mount + "/metadata/" + ttl, Json.of("delete_version_after", ttl));
+      api.post(mount + "/data/" + ttl, Json.of("data", Json.of("password", "1")));
     }
   }
 
@@ -70,5 +84,17 @@ final class ExpiredSecretsIT {
           .map(item -> item.change().path())
           .containsExactlyInAnyOrder(expected.split(" "));
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, true", "4, false", "50, true"})
+  void damageCheckFindsTheDeletionTimesOfEveryNamespace(int hours, boolean expected)
+      throws IOException {
+    Instant time = onlyKvV2.takenAt().plus(Duration.ofHours(hours));
+
+    KnownDamage.inSnapshot(onlyKvV2);
+
+    assertThat(onlyKvV2.deletionTimes().mayHaveAnyBetween(time.minusSeconds(900), time))
+        .isEqualTo(expected);
   }
 }

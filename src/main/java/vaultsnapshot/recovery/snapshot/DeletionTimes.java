@@ -1,0 +1,62 @@
+package vaultsnapshot.recovery.snapshot;
+
+import java.time.Instant;
+import java.util.BitSet;
+
+/**
+ * The minutes in which a snapshot's KV v2 secrets were deleted or will expire. The damage check
+ * collects them while it decrypts the secrets' metadata. If none falls between two snapshots, a
+ * comparison doesn't need to decrypt that metadata again to find expired secrets.
+ *
+ * <p>The set can contain too many minutes, which only costs time, but never too few.
+ */
+public final class DeletionTimes {
+  /** Minutes that are about two years apart share a bit, so that memory use stays constant. */
+  private static final int BITS = 1 << 20;
+
+  private final BitSet minutes = new BitSet();
+  private boolean isComplete;
+
+  public synchronized void add(Instant time) {
+    minutes.set(Math.floorMod(minuteOf(time), BITS));
+  }
+
+  /** Adds every minute, for a secret whose deletion time is unknown. */
+  public synchronized void addUnknown() {
+    minutes.set(0, BITS);
+  }
+
+  /** Adds the times of another snapshot, for the records that the two share. */
+  public synchronized void addAll(DeletionTimes other) {
+    if (other.isComplete) {
+      minutes.or(other.minutes);
+    } else {
+      addUnknown();
+    }
+  }
+
+  /** Declares that the times of all secrets were added. Until then, any time is possible. */
+  public synchronized void markComplete() {
+    isComplete = true;
+  }
+
+  /** Returns whether a secret may have expired between two snapshots with these times. */
+  public synchronized boolean mayHaveAnyBetween(Instant from, Instant to) {
+    if (!isComplete) {
+      return true;
+    }
+    long first = minuteOf(from);
+    // Include the next minute, because a snapshot's time is rounded.
+    long last = Math.min(minuteOf(to) + 1, first + BITS);
+    for (long minute = first; minute <= last; minute++) {
+      if (minutes.get(Math.floorMod(minute, BITS))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static long minuteOf(Instant time) {
+    return Math.floorDiv(time.getEpochSecond(), 60);
+  }
+}
