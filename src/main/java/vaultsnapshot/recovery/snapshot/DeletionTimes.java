@@ -4,9 +4,11 @@ import java.time.Instant;
 import java.util.BitSet;
 
 /**
- * The minutes in which a snapshot's KV v2 secrets were deleted or will expire. The damage check
- * collects them while it decrypts the secrets' metadata. If none falls between two snapshots, a
- * comparison doesn't need to decrypt that metadata again to find expired secrets.
+ * The minutes in which the newest versions of a snapshot's KV v2 secrets were deleted or expire.
+ *
+ * <p>Vault writes nothing when a secret expires, so finding expired secrets requires decrypting all
+ * KV metadata. {@code RecordCheck} does that anyway, and fills this set. If none of its minutes
+ * falls between two snapshots, their comparison doesn't decrypt the metadata again.
  *
  * <p>The set can contain too many minutes, which only costs time, but never too few.
  */
@@ -26,7 +28,10 @@ public final class DeletionTimes {
     minutes.set(0, BITS);
   }
 
-  /** Adds the times of another snapshot, for the records that the two share. */
+  /**
+   * Adds all times of a snapshot whose check has ended. A check needs them if it skips the records
+   * that are identical in that snapshot.
+   */
   public synchronized void addAll(DeletionTimes other) {
     if (other.isComplete) {
       minutes.or(other.minutes);
@@ -40,13 +45,13 @@ public final class DeletionTimes {
     isComplete = true;
   }
 
-  /** Returns whether a secret may have expired between two snapshots with these times. */
+  /** Returns whether a secret may have expired after {@code from}, and by {@code to}. */
   public synchronized boolean mayHaveAnyBetween(Instant from, Instant to) {
     if (!isComplete) {
       return true;
     }
     long first = minuteOf(from);
-    // Include the next minute, because a snapshot's time is rounded.
+    // Include the next minute, because KvMetadata counts a secret as expired one second early.
     long last = Math.min(minuteOf(to) + 1, first + BITS);
     for (long minute = first; minute <= last; minute++) {
       if (minutes.get(Math.floorMod(minute, BITS))) {
