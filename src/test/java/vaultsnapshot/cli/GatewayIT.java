@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.stream.Stream;
 import mockwebserver3.MockResponse;
 import okio.Buffer;
 import org.junit.jupiter.api.AfterEach;
@@ -304,13 +303,11 @@ final class GatewayIT {
     return cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
   }
 
-  /** Returns all output, and deletes the files that the command leaves in the project's folder. */
+  /** Returns all output. */
   private String succeed(List<String> answers, String... arguments) {
     Result result = new CommandRunner(variables).answer(answers, arguments);
     String output = result.out() + result.err();
-    PrintedCommand.backupIn(output).stream()
-        .flatMap(backup -> Stream.of(backup, backup.replaceFirst("snap$", "json")))
-        .forEach(file -> Path.of(file).toFile().delete());
+
     assertThat(result.exitCode()).as(output).isZero();
     assertThat(output).doesNotContain(PASSWORD);
     return output;

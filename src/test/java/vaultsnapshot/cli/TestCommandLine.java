@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -18,9 +19,14 @@ import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.recovery.restore.Stage;
 import vaultsnapshot.support.fakes.NoAws;
 import vaultsnapshot.support.servers.StateHome;
+import vaultsnapshot.support.servers.WorkFolder;
 
 /** Runs commands in the test's JVM and keeps the output of the last one. */
 public final class TestCommandLine {
+  /** The space tests that printed commands quote the backups' paths. */
+  static final Path SHARED_DIRECTORY = WorkFolder.temporary("commands").folder("working directory");
+
+  private Path workingDirectory = SHARED_DIRECTORY;
   private final Map<String, String> variables = new HashMap<>(NoAws.VARIABLES);
   private boolean terminal;
   private Consumer<String> listener = _ -> {};
@@ -50,6 +56,12 @@ public final class TestCommandLine {
     TestCommandLine cli = new TestCommandLine(variables);
     cli.terminal = true;
     return cli;
+  }
+
+  /** Sets where commands save their backups. Relative arguments still refer to the project. */
+  public TestCommandLine in(Path directory) {
+    workingDirectory = directory;
+    return this;
   }
 
   /** Runs an action on the command's thread whenever it prints this text. */
@@ -86,12 +98,13 @@ public final class TestCommandLine {
     err.reset();
     return new Commands(
             new CommandContext(
-                variables,
-                input,
-                new SafeOutput(out),
-                new SafeOutput(err),
-                terminal,
-                InstantSource.system()))
+                    variables,
+                    input,
+                    new SafeOutput(out),
+                    new SafeOutput(err),
+                    terminal,
+                    InstantSource.system())
+                .withWorkingDirectory(workingDirectory))
         .run(arguments);
   }
 

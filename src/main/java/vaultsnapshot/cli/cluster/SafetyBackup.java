@@ -98,7 +98,7 @@ public record SafetyBackup(CommandContext context, Optional<StorageSettings> fol
 
   /** Creates an empty file for a backup in the working directory. */
   public static Path createFile(CommandContext context) throws IOException {
-    return createFile(Path.of("").toAbsolutePath(), context.clock().instant());
+    return createFile(context.workingDirectory(), context.clock().instant());
   }
 
   static Path createFile(Path folder, Instant now) throws IOException {

@@ -25,6 +25,8 @@ import vaultsnapshot.recovery.snapshot.seal.SealAccess;
  * The environment variables, streams and clock of a command.
  *
  * @param terminal whether a user can answer questions and watch the progress
+ * @param workingDirectory the absolute path of the directory in which a restore or a pause saves
+ *     its backup
  */
 public record CommandContext(
     Map<String, String> variables,
@@ -37,7 +39,8 @@ public record CommandContext(
     Layout.Streams layouts,
     LoginToken loginToken,
     AwsProfileChoice aws,
-    StatusLine status) {
+    StatusLine status,
+    Path workingDirectory) {
   public static final String DRY_RUN = "This was a dry run. Nothing was changed.";
 
   /** Creates a context that ignores a samconfig.toml in the current directory. */
@@ -71,7 +74,8 @@ public record CommandContext(
         Layout.Streams.PLAIN,
         new LoginToken(variables),
         new AwsProfileChoice(variables),
-        new StatusLine(err));
+        new StatusLine(err),
+        Path.of("").toAbsolutePath());
   }
 
   /** Prints a line of the command's result. */
@@ -169,9 +173,36 @@ public record CommandContext(
     return confirms(question, "yes or no. To confirm without a prompt, add --yes");
   }
 
+  public CommandContext withWorkingDirectory(Path directory) {
+    return new CommandContext(
+        variables,
+        in,
+        out,
+        err,
+        terminal,
+        clock,
+        cluster,
+        layouts,
+        loginToken,
+        aws,
+        status,
+        directory);
+  }
+
   public CommandContext with(InputStream input) {
     return new CommandContext(
-        variables, input, out, err, terminal, clock, cluster, layouts, loginToken, aws, status);
+        variables,
+        input,
+        out,
+        err,
+        terminal,
+        clock,
+        cluster,
+        layouts,
+        loginToken,
+        aws,
+        status,
+        workingDirectory);
   }
 
   /**
@@ -190,7 +221,8 @@ public record CommandContext(
         new Layout.Streams(layouts.err(), layouts.err(), true),
         loginToken,
         aws,
-        status);
+        status,
+        workingDirectory);
   }
 
   /**
@@ -204,12 +236,34 @@ public record CommandContext(
   /** Returns a copy of this context with another standard output. */
   public CommandContext with(PrintStream output) {
     return new CommandContext(
-        variables, in, output, err, terminal, clock, cluster, layouts, loginToken, aws, status);
+        variables,
+        in,
+        output,
+        err,
+        terminal,
+        clock,
+        cluster,
+        layouts,
+        loginToken,
+        aws,
+        status,
+        workingDirectory);
   }
 
   public CommandContext with(Layout.Streams other) {
     return new CommandContext(
-        variables, in, out, err, terminal, clock, cluster, other, loginToken, aws, status);
+        variables,
+        in,
+        out,
+        err,
+        terminal,
+        clock,
+        cluster,
+        other,
+        loginToken,
+        aws,
+        status,
+        workingDirectory);
   }
 
   /** Returns a copy of this context that redacts these secrets on standard error. */
@@ -225,7 +279,8 @@ public record CommandContext(
         layouts,
         loginToken,
         aws,
-        status);
+        status,
+        workingDirectory);
   }
 
   /** Returns a copy of this context that prints nothing to standard error. */
@@ -241,7 +296,8 @@ public record CommandContext(
         layouts,
         loginToken,
         aws,
-        status);
+        status,
+        workingDirectory);
   }
 
   /**

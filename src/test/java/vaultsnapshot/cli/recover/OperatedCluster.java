@@ -6,7 +6,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +35,7 @@ public final class OperatedCluster implements AutoCloseable {
   private final LocalCluster cluster;
   private final WorkFolder folder = WorkFolder.temporary("operator");
   private final Map<String, String> variables = new HashMap<>();
-  private final List<String> pauseBackups = new ArrayList<>();
+
   private int snapshots;
 
   public OperatedCluster(int nodes) {
@@ -266,15 +265,10 @@ public final class OperatedCluster implements AutoCloseable {
     return Stream.concat(first.stream(), Stream.of(rest)).toArray(String[]::new);
   }
 
-  /**
-   * A pause leaves its backup in the working directory, which is the project's. {@link #close}
-   * deletes it.
-   */
   public Result run(TestCommandLine cli, List<String> answers, String... arguments) {
+    cli.in(folder.folder("working directory"));
     int exitCode = cli.run(Stream.concat(keys().stream(), answers.stream()).toList(), arguments);
-    PrintedCommand.backupIn(cli.out() + cli.err()).stream()
-        .flatMap(backup -> Stream.of(backup, backup.replaceFirst("snap$", "json")))
-        .forEach(pauseBackups::add);
+
     return new Result(exitCode, cli.out(), cli.err());
   }
 
@@ -293,7 +287,7 @@ public final class OperatedCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    pauseBackups.forEach(file -> Path.of(file).toFile().delete());
+
     cluster.close();
     folder.close();
   }

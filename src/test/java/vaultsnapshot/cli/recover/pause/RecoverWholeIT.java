@@ -109,18 +109,13 @@ final class RecoverWholeIT {
   }
 
   @AfterEach
-  void pauseHasEnded() throws IOException {
-    deleteBackup(cli.out() + cli.err());
+  void pauseHasEnded() {
+    assertBackupExists(cli.out() + cli.err());
     assertOwnLimits();
   }
 
-  /** A pause leaves its backup and its record in the working directory, which is the project's. */
-  private static void deleteBackup(String printed) throws IOException {
-    Optional<String> backup = PrintedCommand.backupIn(printed);
-    if (backup.isPresent()) {
-      Files.delete(Path.of(backup.get()));
-      Files.deleteIfExists(Path.of(backup.get().replaceFirst("snap$", "json")));
-    }
+  private static void assertBackupExists(String printed) {
+    PrintedCommand.backupIn(printed).ifPresent(backup -> assertThat(Path.of(backup)).exists());
   }
 
   private static void assertOwnLimits() {
@@ -505,7 +500,7 @@ final class RecoverWholeIT {
           new CommandRunner(variables(bucket))
               .answer(answers, "recover", "auth/userpass/", "--confirm", "127.0.0.1");
 
-      deleteBackup(result.out());
+      assertBackupExists(result.out());
 
       assertThat(result.exitCode()).as(result.err()).isZero();
       assertThat(result.err()).contains("auth/userpass/ is empty in this snapshot.");
@@ -560,7 +555,7 @@ final class RecoverWholeIT {
                 "--confirm",
                 "127.0.0.1");
 
-    deleteBackup(result.out());
+    assertBackupExists(result.out());
 
     output(result, 0);
     assertThat(annCanLogIn()).isTrue();
