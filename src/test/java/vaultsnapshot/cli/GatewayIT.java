@@ -196,6 +196,18 @@ final class GatewayIT {
   }
 
   @Test
+  void secretIsRecoveredAlthoughTheGatewayDropsTheLeaderRequest() {
+    admin.post("secret/picky", Json.of("password", "first"));
+    String snapshot = snapshot();
+    admin.post("secret/picky", Json.of("password", "second"));
+    variables.put("VAULT_ADDR", GATEWAY.address("/picky").toString());
+
+    succeed(keys(), "recover", "secret/picky", "--snapshot", snapshot, "--overwrite", "--yes");
+
+    assertThat(admin.get("secret/picky").data()).isEqualTo(Json.of("password", "first"));
+  }
+
+  @Test
   void authMethodIsRecoveredInAPause() {
     admin.post("sys/auth/people", Json.of("type", "userpass"));
     admin.post("auth/people/users/ann", Json.of("password", "first"));

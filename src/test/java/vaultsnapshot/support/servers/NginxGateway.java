@@ -14,8 +14,8 @@ import okhttp3.tls.HeldCertificate;
 
 /**
  * A real nginx before a cluster. It demands a header, and has the active node at {@code /vault} and
- * all nodes in turn at {@code /any}. At {@code /small}, it limits request bodies. Another program
- * has the rest of the host.
+ * all nodes in turn at {@code /any}. At {@code /small}, it limits request bodies, and at {@code
+ * /picky} it drops {@code sys/leader}. Another program has the rest of the host.
  */
 public final class NginxGateway implements AutoCloseable {
   public static final String HEADER = "CF-Access-Client-Secret";
@@ -72,6 +72,8 @@ public final class NginxGateway implements AutoCloseable {
         if ($http_cf_access_client_secret != "%3$s") { return 403; }
         location /vault/ { proxy_pass %4$s/; }
         location /small/ { client_max_body_size 4k; proxy_pass %4$s/; }
+        location /picky/ { proxy_pass %4$s/; }
+        location = /picky/v1/sys/leader { return 444; }
         location /any/ { proxy_pass https://nodes/; }
         location / {
           access_log other-program.log;

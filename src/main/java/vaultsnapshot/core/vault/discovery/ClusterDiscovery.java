@@ -1,5 +1,6 @@
 package vaultsnapshot.core.vault.discovery;
 
+import java.io.InterruptedIOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.vault.http.HttpTransport;
 import vaultsnapshot.core.vault.http.RequestSender;
@@ -74,7 +76,7 @@ public final class ClusterDiscovery {
    * @throws VaultException.NoLeader if it seems to have none
    */
   public ActiveNode findOrDiagnose() throws VaultException, InterruptedException {
-    readStatuses(addresses);
+    readStatuses(withinReach(addresses));
     searchFurther();
     requireSignOfLeader();
     // A standby reaches a leader, which may have been elected during the search.
@@ -91,6 +93,7 @@ public final class ClusterDiscovery {
    */
   public ServingAddress chooseAddress() throws VaultException, InterruptedException {
     readStatuses(addresses);
+    addresses.stream().filter(this::hasTimedOut).forEach(transport::postpone);
     requireSingleCluster();
     for (URI address : nodes.isEmpty() ? addresses : addresses.subList(0, 1)) {
       Optional<ServingAddress> unsealed = withoutRaftStatus(address);
@@ -120,7 +123,7 @@ public final class ClusterDiscovery {
   private Optional<ServingAddress> withoutRaftStatus(URI address) throws InterruptedException {
     VaultException failure = failures.get(address);
     if (failure == null
-        || failure.getCause() != null
+        || hasTimedOut(address)
         || failure instanceof VaultException.CannotServe
         || failure instanceof VaultException.NoTarget) {
       return Optional.empty();
@@ -201,6 +204,12 @@ public final class ClusterDiscovery {
                 nodes.isEmpty()
                     ? "A load balancer or tunnel seems to have no healthy node. Check its targets. "
                     : ""));
+  }
+
+  private boolean hasTimedOut(URI address) {
+    VaultException failure = failures.get(address);
+    return failure != null
+        && Failures.chain(failure).stream().anyMatch(InterruptedIOException.class::isInstance);
   }
 
   private boolean hasFailure(Class<? extends VaultException> type) {

@@ -85,6 +85,7 @@ public final class HttpTransport implements Closeable {
   /** For each address that was tried, whether it has ever responded. */
   private final Map<URI, Boolean> responded = new ConcurrentHashMap<>();
 
+  private final Set<URI> postponed = ConcurrentHashMap.newKeySet();
   private final Set<URI> vaultAddresses = ConcurrentHashMap.newKeySet();
 
   /**
@@ -193,10 +194,16 @@ public final class HttpTransport implements Closeable {
   /**
    * Returns whether this is an address that a node advertised, and that was tried but has never
    * responded. Callers avoid such an address, because behind a firewall each try takes a full
-   * timeout. Always returns false for a configured address.
+   * timeout. Returns false for a configured address, unless it was postponed.
    */
   public boolean isOutOfReach(URI address) {
-    return !settings.addresses().contains(address) && !responded.getOrDefault(address, true);
+    return (postponed.contains(address) || !settings.addresses().contains(address))
+        && !responded.getOrDefault(address, true);
+  }
+
+  /** Lets searches ask a configured address last, until it responds. Backups never do this. */
+  public void postpone(URI address) {
+    postponed.add(address);
   }
 
   boolean hasResponded(URI address) {
