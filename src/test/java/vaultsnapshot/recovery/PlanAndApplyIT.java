@@ -88,7 +88,7 @@ final class PlanAndApplyIT {
         CurrentClusterReader reader = new CurrentClusterReader(connection)) {
       Incident incident =
           new Incident(
-              before, reader.readWithAnyToken().snapshot(), "", true, TimeWindow.UNLIMITED);
+              before, reader.readWithAnyToken().snapshot(), "", true, TimeWindow.UNLIMITED, false);
       UndoRun.Inputs inputs =
           new UndoRun.Inputs(incident, false, false, connection, reader, _ -> Map.of());
 

@@ -50,8 +50,9 @@ public final class PathList {
    * The paths in a file.
    *
    * @param ofRun the paths that an earlier run listed for its own revert, which may match no change
+   * @param isAllOfRun whether the file has no other paths
    */
-  public record Content(List<WantedPath> paths, Set<String> ofRun) {}
+  public record Content(List<WantedPath> paths, Set<String> ofRun, boolean isAllOfRun) {}
 
   public static List<WantedPath> read(Path file) throws InvalidInputException {
     return readContent(file).paths();
@@ -78,7 +79,8 @@ public final class PathList {
           marked.isEmpty()
               ? Set.of()
               : parse(marked).stream().map(WantedPath::path).collect(Collectors.toSet());
-      return new Content(asTyped(all), ofRun);
+      return new Content(
+          asTyped(all), ofRun, all.stream().map(WantedPath::path).allMatch(ofRun::contains));
     } catch (InvalidInputException invalid) {
       throw invalid;
     } catch (IOException unreadable) {

@@ -14,8 +14,6 @@ import vaultsnapshot.cli.plan.Line;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.ResultRenderer;
 import vaultsnapshot.cli.plan.SavedPlan;
-import vaultsnapshot.cli.revert.FormerPaths;
-import vaultsnapshot.cli.revert.RevertSelection;
 import vaultsnapshot.cli.revert.RunBackup;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Layout;
@@ -184,9 +182,7 @@ public record PlanExecution(
     }
     RunBackup backup =
         backupFor(
-            prompt.report(),
-            FormerPaths.in(
-                prompt.run().plan(), new SnapshotMounts(prompt.run().planned().source())));
+            prompt.report(), Optional.of(new SnapshotMounts(prompt.run().planned().source())));
     if (!backup.begin(isOnTerminal)) {
       return finish(prompt.report(), RunResult.of(Status.CANCELLED));
     }
@@ -209,7 +205,7 @@ public record PlanExecution(
    */
   public RunResult apply(WritePlan writes, PlanReport report)
       throws IOException, InterruptedException {
-    RunBackup backup = backupFor(report, FormerPaths.UNMOVED);
+    RunBackup backup = backupFor(report, Optional.empty());
     PlanRunner runner = new PlanRunner(writes, Polling.REAL_TIME, _ -> {});
     return finish(
         report,
@@ -218,18 +214,20 @@ public record PlanExecution(
             : RunResult.of(Status.CANCELLED));
   }
 
-  private RunBackup backupFor(PlanReport report, FormerPaths formerPaths) {
+  private RunBackup backupFor(PlanReport report, Optional<SnapshotMounts> source) {
     return new RunBackup(
-        context(),
-        access,
-        report,
-        new RevertSelection(context().namespace(), report.plan().changes(), formerPaths),
-        runRecord);
+        context(), access, report, source, runRecord, /* mayWriteFiles= */ !options.noBackup());
   }
 
   private RunResult write(PreparedRun run, PlanReport report, RunBackup backup)
       throws IOException, InterruptedException {
-    PauseWriter pause = run.planned().pause().map(this::pauseRunner).orElse(PauseWriter.NONE);
+    Optional<PausePlan> paused = run.planned().pause();
+    Optional<PauseReport> pauseReport =
+        paused.map(plan -> new PauseReport(context(), plan, runRecord));
+    PauseWriter pause =
+        paused
+            .map(plan -> pauseRunner(plan, pauseReport.orElseThrow(), backup))
+            .orElse(PauseWriter.NONE);
     run.planned().deleteClusterSnapshot();
     PlanRunner runner =
         new PlanRunner(
@@ -238,17 +236,23 @@ public record PlanExecution(
             run.file().count("Writing", Optional.of(run.plan().changes().size())));
     runRecord.watch(runner);
     try {
-      return run.conclude(
-          backup.apply(
-              runner,
-              () -> {
-                try {
-                  return runner.run(pause);
-                } finally {
-                  run.file().endCount();
-                }
-              }));
+      RunResult result =
+          run.conclude(
+              backup.apply(
+                  runner,
+                  () -> {
+                    try {
+                      return runner.run(pause);
+                    } finally {
+                      run.file().endCount();
+                    }
+                  }));
+      if (runner.result().status() != Status.COMPLETE) {
+        pauseReport.ifPresent(PauseReport::offerLastResort);
+      }
+      return result;
     } catch (IOException | InterruptedException | RuntimeException stopped) {
+      pauseReport.ifPresent(PauseReport::offerLastResort);
       finish(report, runner.result().unfinished());
       if (!runRecord.hasSentWrites()) {
         context().note(StageTexts.effect(Effect.UNCHANGED));
@@ -257,9 +261,12 @@ public record PlanExecution(
     }
   }
 
-  private PauseWriter pauseRunner(PausePlan plan) {
-    PauseReport report = new PauseReport(context(), plan, runRecord);
-    return new PauseRunner(access, pauseOptions.applyTo(plan), report::createBackupFile, report);
+  private PauseWriter pauseRunner(PausePlan plan, PauseReport report, RunBackup backup) {
+    return new PauseRunner(
+        access,
+        pauseOptions.applyTo(plan),
+        () -> report.createBackupFile(backup::beginPause),
+        report);
   }
 
   private static RunResult unwritten(ApprovalPrompt prompt, List<Skip> unresolved) {

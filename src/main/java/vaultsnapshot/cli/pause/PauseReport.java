@@ -2,6 +2,8 @@ package vaultsnapshot.cli.pause;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.BiPredicate;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.cluster.SafetyBackup;
 import vaultsnapshot.cli.cluster.StageTexts;
@@ -21,16 +23,44 @@ public final class PauseReport implements PauseRunner.Listener {
   private final PausePlan plan;
   private final RunRecord runRecord;
 
+  /**
+   * Whether the user has the advice to restore the backup in a file, so that only a failure prints
+   * it.
+   */
+  private boolean isLastResortSaved;
+
+  private Optional<Path> unofferedBackup = Optional.empty();
+
   public PauseReport(CommandContext context, PausePlan plan, RunRecord runRecord) {
     this.context = context;
     this.plan = plan;
     this.runRecord = runRecord;
   }
 
-  public Path createBackupFile() throws IOException {
+  /**
+   * Creates the file for the pause's backup.
+   *
+   * @param saveAdvice receives the file and the advice to restore it, and returns whether it saved
+   *     that advice
+   */
+  public Path createBackupFile(BiPredicate<Path, String> saveAdvice) throws IOException {
     Path backup = SafetyBackup.createFile(context);
     runRecord.keepBeside(backup);
+    isLastResortSaved = saveAdvice.test(backup, lastResort(backup));
     return backup;
+  }
+
+  /** Says how to restore the pause's backup, unless there is none, or that was already said. */
+  public void offerLastResort() {
+    unofferedBackup.map(this::lastResort).ifPresent(context::print);
+    unofferedBackup = Optional.empty();
+  }
+
+  private String lastResort(Path backup) {
+    return "The CLI backed up the cluster before the recovery. As a last resort, you can restore that backup, which discards all later writes:"
+        + CommandRenderer.of(context)
+            .at(plan.target().addressForCommands())
+            .line("restore", backup.toString());
   }
 
   @Override
@@ -55,11 +85,10 @@ public final class PauseReport implements PauseRunner.Listener {
 
   @Override
   public void keptBackup(Path backup, PauseResult result) {
-    context.print(
-        "The CLI backed up the cluster before the recovery. As a last resort, you can restore that backup, which discards all later writes:"
-            + CommandRenderer.of(context)
-                .at(plan.target().addressForCommands())
-                .line("restore", backup.toString()));
+    unofferedBackup = Optional.of(backup);
+    if (!isLastResortSaved || result.failure().isPresent()) {
+      offerLastResort();
+    }
     if (result.failure().isPresent()) {
       context.note(StageTexts.effect(result.effect()));
     }
@@ -81,6 +110,7 @@ public final class PauseReport implements PauseRunner.Listener {
 
   @Override
   public void stoppedEarly() {
+    offerLastResort();
     PauseTexts.unfinished(plan).forEach(context::note);
     context.note(
         "This command stopped before it finished. Once the cluster responds, run it again to complete the remaining steps.");

@@ -90,11 +90,6 @@ public final class RunRecord implements AutoCloseable {
     return run.has("startedAt");
   }
 
-  /** Returns the backup that the current plan's pause has kept. */
-  public Optional<Path> backup() {
-    return Json.text(run, "backup").map(Path::of);
-  }
-
   public void revertWith(String command, Path directory) {
     run.add("revert", Json.of("command", command, "directory", directory.toString()));
   }

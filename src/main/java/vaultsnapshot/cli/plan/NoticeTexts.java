@@ -23,6 +23,8 @@ final class NoticeTexts {
     return switch (code) {
       case WIDER_THAN_REQUESTED ->
           "This plan covers more time than you asked for, because 'undo' can only work between snapshots. It may revert intended changes too. Review every path, and use --exclude for changes that you want to keep.\nThe plan marks KV v2 changes made outside your time range, but can't tell when other items changed. A value that no snapshot captured can't be recovered.";
+      case REVERTS_RUN ->
+          "This plan reverts an earlier run. It keeps what that run created, and passwords that were set since.";
       case SERVER_UPGRADED ->
           "The server was upgraded from %s to %s in this period, so the plan may list changes that the upgrade itself made. Use --exclude to keep those changes."
               .formatted(

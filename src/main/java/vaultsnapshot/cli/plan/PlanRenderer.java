@@ -62,7 +62,7 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
         Section.unfolded(new Sections(report).ofPlan(_ -> true), layout),
         notices(caveats),
         oldCredentials(caveats),
-        totals());
+        totals(caveats));
   }
 
   /**
@@ -86,7 +86,8 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
         && Line.height(complete(), layout) <= height) {
       return complete();
     }
-    List<Line> footer = join(notices(Caveats.BRIEF), oldCredentials(Caveats.BRIEF), totals());
+    List<Line> footer =
+        join(notices(Caveats.BRIEF), oldCredentials(Caveats.BRIEF), totals(Caveats.BRIEF));
     int room = height - Line.height(join(header(), footer), layout);
     return join(
         header(),
@@ -186,7 +187,7 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
         .toList();
   }
 
-  private List<Line> totals() {
+  private List<Line> totals(Caveats caveats) {
     Plan plan = report.plan();
     List<String> counts =
         new ArrayList<>(plan.changes().isEmpty() ? List.of("no changes") : List.of());
@@ -206,12 +207,26 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
                 : "");
     return join(
         Line.wrap("", text + overlappingRisks(), Colour.BOLD, layout),
-        backup(),
+        backup(caveats),
         report.downtime().map(this::downtime).orElse(List.of()));
   }
 
-  /** Returns the line that says whether a backup comes first, if the plan needs one. */
+  /** Returns the lines that say whether a backup comes first, and what it can't revert. */
   public List<Line> backup() {
+    return backup(Caveats.BRIEF);
+  }
+
+  private List<Line> backup(Caveats caveats) {
+    List<String> limits =
+        report.takesBackup() ? RevertLimit.describe(report, caveats != Caveats.BRIEF) : List.of();
+    return join(
+        backupLine(),
+        limits.stream()
+            .flatMap(text -> Line.wrap("", text, Colour.YELLOW, layout).stream())
+            .toList());
+  }
+
+  private List<Line> backupLine() {
     return report
         .backup()
         .map(backup ->

@@ -86,6 +86,11 @@ final class ReasonTexts {
               ? "keeps its current %s. Only if the current credentials are wrong, %s"
                   .formatted(note.unquoted(), withOldCredentials(note))
               : "was rotated, and keeps its new key versions so that recent data stays readable";
+      case METADATA_EDITED_AFTER_RUN ->
+          "its metadata was edited after the run, so it keeps its current " + note.unquoted();
+      case KEPT_SIGNING_KEYS_AFTER_RUN ->
+          "keeps its current signing keys, which may be newer than the run. To replace them anyway, "
+              + note.recover(Flag.OVERWRITE, Flag.OLD_CREDENTIALS);
       case KEPT_SIGNING_KEYS ->
           "keeps its current signing keys, because the old ones may have leaked. To trust the old keys again, "
               + withOldCredentials(note);

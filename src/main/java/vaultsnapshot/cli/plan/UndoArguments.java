@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.plan;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -14,6 +15,8 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  *
  * @param paths the paths given with {@code --path}
  * @param lines the paths listed in the {@code --paths} file
+ * @param revertsRun true if an earlier run listed all of those paths. Otherwise absent, so that the
+ *     MACs of older plans stay valid
  */
 public record UndoArguments(
     List<String> paths,
@@ -21,7 +24,8 @@ public record UndoArguments(
     List<String> exclude,
     List<String> oldCredentials,
     boolean exact,
-    TimeWindow window) {
+    TimeWindow window,
+    Optional<Boolean> revertsRun) {
 
   public UndoArguments excluding(FullPath path) {
     return new UndoArguments(
@@ -30,7 +34,8 @@ public record UndoArguments(
         Stream.concat(exclude.stream(), Stream.of(path.text())).toList(),
         oldCredentials,
         exact,
-        window);
+        window,
+        revertsRun);
   }
 
   /**

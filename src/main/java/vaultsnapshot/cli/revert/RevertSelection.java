@@ -26,7 +26,7 @@ public record RevertSelection(
     String namespace, List<PlannedChange> changes, FormerPaths formerPaths) {
   /**
    * Ends each line of the run's {@code --paths} file. {@code undo} accepts that such a path matches
-   * no change.
+   * no change, and reverts a run if all lines have it.
    */
   public static final String MARK = "  # written or attempted";
 
@@ -46,14 +46,6 @@ public record RevertSelection(
 
   boolean replacesData() {
     return new Plan(changes, List.of(), List.of(), 0).replacesData();
-  }
-
-  boolean createsAccess() {
-    return changes.stream()
-        .anyMatch(change ->
-            change.access().isPresent()
-                && (change.action() == PlannedChange.Action.CREATE
-                    || change.has(SideEffect.WITH_SECRET_IDS)));
   }
 
   /**

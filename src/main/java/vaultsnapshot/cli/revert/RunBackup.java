@@ -2,9 +2,20 @@ package vaultsnapshot.cli.revert;
 
 import java.io.IOException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.advice.CliCommand;
 import vaultsnapshot.cli.cluster.LiveSnapshots;
 import vaultsnapshot.cli.pause.RunRecord;
 import vaultsnapshot.cli.plan.PlanReport;
@@ -17,34 +28,61 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.pause.ClusterConnection;
 import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /**
- * Takes a snapshot before a plan's first write and another after its last, and prints the {@code
- * undo} command that reverts what lies between them. With only the first snapshot, that command
- * couldn't tell the run's writes from a colleague's later edits.
+ * Takes a snapshot before a plan's first write and another after its last, and says how to revert
+ * what lies between them. With only the first snapshot, {@code undo} couldn't tell the run's writes
+ * from a colleague's later edits.
  *
- * <p>No failure here changes the run's result.
+ * <p>The instructions are saved before the first write, because the process or its terminal may not
+ * survive. No failure here changes the run's result.
  */
 public final class RunBackup {
+  /** Ctrl-C leaves a command 25 seconds for all of its cleanup. */
+  private static final int SECONDS_AFTER_STOP = 10;
+
   private final CommandContext context;
   private final ClusterConnection cluster;
   private final PlanReport report;
   private final RevertSelection selection;
+  private final ManualRevert manual;
   private final RunRecord runRecord;
+  private final boolean mayWriteFiles;
+  private final Instant started;
   private Optional<RunDirectory> directory = Optional.empty();
+  private Optional<Path> before = Optional.empty();
+  private Optional<String> lastResort = Optional.empty();
   private Optional<String> error = Optional.empty();
 
+  /**
+   * Prepares the backup for an approved plan.
+   *
+   * @param source the mounts of the snapshot that the plan recovers from, if it was decrypted
+   * @param mayWriteFiles false with {@code --no-backup}
+   */
   public RunBackup(
       CommandContext context,
       ClusterConnection cluster,
       PlanReport report,
-      RevertSelection selection,
-      RunRecord runRecord) {
+      Optional<SnapshotMounts> source,
+      RunRecord runRecord,
+      boolean mayWriteFiles) {
     this.context = context;
     this.cluster = cluster;
     this.report = report;
-    this.selection = selection;
+    this.selection =
+        new RevertSelection(
+            context.namespace(),
+            report.plan().changes(),
+            source
+                .map(mounts -> FormerPaths.in(report.plan(), mounts))
+                .orElse(FormerPaths.UNMOVED));
+    this.manual = new ManualRevert(report, source);
     this.runRecord = runRecord;
+    this.mayWriteFiles = mayWriteFiles;
+    this.started = context.clock().instant().truncatedTo(ChronoUnit.MILLIS);
   }
 
   /**
@@ -55,29 +93,67 @@ public final class RunBackup {
    *     further question
    */
   public boolean begin(boolean mayAsk) throws IOException, InterruptedException {
-    if (!report.takesBackup() || report.downtime().isPresent()) {
+    if (report.downtime().isPresent()) {
       return true;
     }
+    if (report.takesBackup()
+        && !takeFirst()
+        && mayAsk
+        && !context.confirms("Apply without a backup?")) {
+      return false;
+    }
+    savePlanned();
+    return true;
+  }
+
+  /**
+   * Makes a pause's backup the first snapshot. Returns whether the instructions were saved.
+   *
+   * @param howToRestore the advice to restore that backup as a last resort
+   */
+  public boolean beginPause(Path backup, String howToRestore) {
+    before = Optional.of(backup).filter(_ -> report.takesBackup());
+    lastResort = Optional.of(howToRestore);
+    return savePlanned();
+  }
+
+  private boolean takeFirst() throws IOException, InterruptedException {
     try {
-      RunDirectory created = RunDirectory.create(context);
-      context.note("Backing up the cluster to " + quoted(created.path()));
-      try {
-        // List the planned paths now, in case the process is killed or the disk fills up.
-        created.writePaths(selection.lines());
-        download(created, created.before());
-        directory = Optional.of(created);
-      } finally {
-        if (directory.isEmpty()) {
-          created.delete();
-        }
-      }
-      return true;
+      RunDirectory files = directory();
+      context.note("Backing up the cluster to " + quoted(files.path()));
+      download(files, files.before());
+      before = Optional.of(files.before());
     } catch (IOException failure) {
       if (Thread.currentThread().isInterrupted()) {
         throw failure;
       }
       warn("The backup failed, so this run can't be reverted", failure);
-      return !mayAsk || context.confirms("Apply without a backup?");
+    } finally {
+      if (before.isEmpty()) {
+        deleteDirectory();
+      }
+    }
+    return before.isPresent();
+  }
+
+  /** Saves the instructions for the whole plan, except to delete what it may never create. */
+  private boolean savePlanned() {
+    try {
+      RevertStep first =
+          before.isPresent() ? undo(selection, Optional.empty()) : manual.rollbacks(_ -> true);
+      if (first.commands().isEmpty() && manual.deletions(_ -> true).commands().isEmpty()) {
+        return false;
+      }
+      if (before.isPresent()) {
+        savePaths(selection);
+      }
+      return save(
+          new RevertInstructions(List.of(first), manual.otherAccess(_ -> true, _ -> false)),
+          List.of(
+              "This was saved before the first write. The run may have applied only part of its plan."));
+    } catch (IOException unwritable) {
+      // The end of the run tries again, and reports the failure.
+      return false;
     }
   }
 
@@ -87,42 +163,77 @@ public final class RunBackup {
     boolean hasEnded = false;
     try {
       RunResult result = writes.run();
-      hasEnded = true;
+      hasEnded = !Thread.currentThread().isInterrupted();
       return result;
     } finally {
-      if (report.takesBackup()) {
-        end(selection.only(runner.possiblyWritten()), hasEnded);
-      }
+      end(runner, hasEnded);
       error.ifPresent(runRecord::backupFailed);
     }
   }
 
-  private void end(RevertSelection written, boolean hasEnded) {
-    Optional<Path> before =
-        report.downtime().isPresent() ? runRecord.backup() : directory.map(RunDirectory::before);
+  private void end(PlanRunner runner, boolean hasEnded) {
+    Set<FullPath> sent = runner.possiblyWritten();
+    Set<FullPath> confirmed =
+        runner.result().written().stream().filter(sent::contains).collect(Collectors.toSet());
+    RevertInstructions instructions =
+        new RevertInstructions(
+            List.of(
+                finishBackup(selection.only(sent), hasEnded)
+                    .orElseGet(() -> manual.rollbacks(confirmed::contains)),
+                manual.deletions(confirmed::contains)),
+            manual.otherAccess(sent::contains, confirmed::contains));
+    boolean isSaved = instructions.hasCommands() && save(instructions, List.of());
+    instructions.forTerminal(isSaved).forEach(context::print);
+    if (!instructions.hasCommands() && error.isEmpty()) {
+      directory.ifPresent(files -> files.instructions().toFile().delete());
+      // A write that Vault refused in part may still need the snapshot.
+      if (!runner.hasSentWrites()
+          || directory.filter(files -> Files.exists(files.before())).isEmpty()) {
+        deleteDirectory();
+      }
+    }
+    directory.ifPresent(files ->
+        context.print(
+            isSaved
+                ? "This is saved in %s. Delete that directory (%s) once you are sure that this run was right."
+                    .formatted(quoted(files.instructions()), Amounts.size(files.sizeBytes()))
+                : "Delete %s (%s) once you are sure that this run was right."
+                    .formatted(quoted(files.path()), Amounts.size(files.sizeBytes()))));
+  }
+
+  /**
+   * Takes the second snapshot, and returns the {@code undo} command, if the run needs one and has
+   * its files.
+   */
+  private Optional<RevertStep> finishBackup(RevertSelection written, boolean hasEnded) {
     if (before.isEmpty() || !written.replacesData()) {
-      directory.ifPresent(unused ->
-          context.note(
-              "None of the writes that were sent needed the backup, so you can delete "
-                  + describe(unused)
-                  + "."));
-      return;
+      return Optional.empty();
     }
     try {
-      RunDirectory files = directory.isPresent() ? directory.get() : RunDirectory.create(context);
-      files.writePaths(written.lines());
-      print(files, before.get(), hasEnded ? takeSecond(files) : Optional.empty(), written);
+      savePaths(written);
+      RevertStep step = undo(written, takeSecond(directory(), hasEnded));
+      runRecord.revertWith(step.commands().getFirst().strip(), directory().path());
+      return Optional.of(step);
     } catch (IOException failure) {
       warn(
           "The written paths couldn't be saved. To revert this run, pass %s to 'undo', with --path for each of them, and --old-credentials for each password or key that it replaced"
               .formatted(quoted(before.get())),
           failure);
+      return Optional.empty();
     }
   }
 
-  private Optional<Path> takeSecond(RunDirectory files) {
+  private Optional<Path> takeSecond(RunDirectory files, boolean hasEnded) {
+    // After a pause has stopped, the cluster may still be applying its restore.
+    if (!hasEnded && report.downtime().isPresent()) {
+      return Optional.empty();
+    }
     try {
-      download(files, files.after());
+      if (hasEnded) {
+        download(files, files.after());
+      } else {
+        downloadAfterStop(files);
+      }
       return Optional.of(files.after());
     } catch (IOException failure) {
       warn("The snapshot after the writes failed", failure);
@@ -131,6 +242,29 @@ public final class RunBackup {
     }
     files.after().toFile().delete();
     return Optional.empty();
+  }
+
+  private void downloadAfterStop(RunDirectory files) throws IOException, InterruptedException {
+    FutureTask<Path> download =
+        new FutureTask<>(() -> {
+          download(files, files.after());
+          return files.after();
+        });
+    boolean wasInterrupted = Thread.interrupted();
+    Thread.startVirtualThread(download);
+    try {
+      download.get(SECONDS_AFTER_STOP, TimeUnit.SECONDS);
+    } catch (ExecutionException failure) {
+      throw failure.getCause() instanceof IOException cause ? cause : new IOException(failure);
+    } catch (TimeoutException slow) {
+      throw new ExplainedException(
+          "It took longer than %d seconds".formatted(SECONDS_AFTER_STOP), slow);
+    } finally {
+      download.cancel(true);
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
   }
 
   private void download(RunDirectory files, Path file) throws IOException, InterruptedException {
@@ -143,31 +277,61 @@ public final class RunBackup {
             : "Backing up after the writes");
   }
 
-  private void print(
-      RunDirectory files, Path before, Optional<Path> after, RevertSelection written) {
-    String command =
-        report
-            .suggestions()
-            .commands()
-            .namingTarget()
-            .render(written.command(before, after, files.pathFile()))
-            .orElseThrow();
+  private RevertStep undo(RevertSelection written, Optional<Path> after) throws IOException {
+    CliCommand command = written.command(before.orElseThrow(), after, directory().pathFile());
     List<String> inTheWay = written.mountsInTheWay();
-    runRecord.revertWith(command.strip(), files.path());
-    context.print(
-        "Delete %s once you are sure that this run was right.".formatted(describe(files)));
-    context.print(
-        (written.createsAccess()
-                ? "Access that this run created stays even if you revert it. "
-                : "")
-            + (after.isPresent()
-                ? "To revert this run"
-                : "To revert this run, and also any later edits at its paths")
+    return new RevertStep(
+        RevertInstructions.TO_REVERT
+            + (after.isPresent() ? "" : ", and also any later edits at its paths")
             + (inTheWay.isEmpty()
                 ? ":"
                 : ", first move %s to another path, and then run:"
-                    .formatted(String.join(" and ", inTheWay)))
-            + command);
+                    .formatted(String.join(" and ", inTheWay))),
+        List.of(report.suggestions().commands().namingTarget().render(command).orElseThrow()));
+  }
+
+  private void savePaths(RevertSelection written) throws IOException {
+    directory().write(directory().pathFile(), String.join("\n", written.lines()));
+  }
+
+  /** Returns whether the file was written. Otherwise, the terminal gets all of its commands. */
+  private boolean save(RevertInstructions instructions, List<String> caveats) {
+    if (!mayWriteFiles) {
+      return false;
+    }
+    String header =
+        RevertInstructions.CLUSTER
+            + Printable.line(report.cluster().id())
+            + "\n"
+            + RevertInstructions.STARTED
+            + started;
+    try {
+      directory()
+          .write(
+              directory().instructions(),
+              Stream.of(
+                      List.of(header),
+                      caveats,
+                      instructions.forFile(),
+                      lastResort.stream().toList())
+                  .flatMap(List::stream)
+                  .collect(Collectors.joining("\n\n")));
+      return true;
+    } catch (IOException unwritable) {
+      return false;
+    }
+  }
+
+  private RunDirectory directory() throws IOException {
+    if (directory.isEmpty()) {
+      directory = Optional.of(RunDirectory.create(context));
+    }
+    return directory.get();
+  }
+
+  private void deleteDirectory() {
+    directory.ifPresent(RunDirectory::delete);
+    directory = Optional.empty();
   }
 
   private void warn(String consequence, IOException failure) {
@@ -181,10 +345,6 @@ public final class RunBackup {
                     RunDirectory.HOW_TO_MOVE);
     error = Optional.of(consequence + ". " + cause);
     context.warn("Warning: " + error.get());
-  }
-
-  private static String describe(RunDirectory files) {
-    return "%s (%s)".formatted(quoted(files.path()), Amounts.size(files.sizeBytes()));
   }
 
   private static String quoted(Path path) {

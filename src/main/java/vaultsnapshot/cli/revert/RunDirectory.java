@@ -6,16 +6,19 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.cluster.SafetyBackup;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.ExplainedException;
 
-/** The private directory that holds one run's snapshots and its list of paths. */
+/**
+ * The private directory that holds one run's snapshots, its list of paths, and how to revert it.
+ */
 record RunDirectory(Path path) {
+  static final String INSTRUCTIONS = "revert.txt";
   static final String HOW_TO_MOVE = "To use another directory, set XDG_STATE_HOME.";
 
   /**
@@ -56,9 +59,18 @@ record RunDirectory(Path path) {
     return path.resolve("paths");
   }
 
-  void writePaths(List<String> lines) throws IOException {
-    try (OutputStream out = openPrivate(pathFile())) {
-      out.write((String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8));
+  Path instructions() {
+    return path.resolve(INSTRUCTIONS);
+  }
+
+  /** Replaces a file atomically, so that a full disk leaves its earlier content. */
+  void write(Path file, String text) throws IOException {
+    Path temporary = Files.createTempFile(path, ".", ".tmp");
+    try {
+      Files.write(temporary, (text + "\n").getBytes(StandardCharsets.UTF_8));
+      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(temporary);
     }
   }
 
@@ -94,11 +106,13 @@ record RunDirectory(Path path) {
   }
 
   long sizeBytes() {
-    return Stream.of(before(), after(), pathFile()).mapToLong(file -> file.toFile().length()).sum();
+    return Stream.of(before(), after(), pathFile(), instructions())
+        .mapToLong(file -> file.toFile().length())
+        .sum();
   }
 
-  /** Removes what a failed first snapshot has left. */
+  /** Removes the directory of a run that has nothing to revert, or whose first snapshot failed. */
   void delete() {
-    Stream.of(before(), pathFile(), path).forEach(file -> file.toFile().delete());
+    Stream.of(before(), pathFile(), instructions(), path).forEach(file -> file.toFile().delete());
   }
 }

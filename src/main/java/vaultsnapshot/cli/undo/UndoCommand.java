@@ -31,6 +31,7 @@ import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
 import vaultsnapshot.cli.plan.SavedPlan;
 import vaultsnapshot.cli.plan.UndoArguments;
+import vaultsnapshot.cli.revert.RevertSelection;
 import vaultsnapshot.cli.selection.FutureTime;
 import vaultsnapshot.cli.selection.RelativeTime;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
@@ -78,7 +79,7 @@ public final class UndoCommand implements Callable<Integer> {
 
   private final CommandContext context;
   private final ScriptInput input;
-  private PathList.Content listed = new PathList.Content(List.of(), Set.of());
+  private PathList.Content listed = new PathList.Content(List.of(), Set.of(), false);
 
   @Parameters(
       index = "0",
@@ -258,6 +259,11 @@ public final class UndoCommand implements Callable<Integer> {
     if (pathFile.isPresent() && lines.isEmpty()) {
       throw new InvalidInputException("--paths", "the file has no path");
     }
+    if (!listed.ofRun().isEmpty() && !listed.isAllOfRun()) {
+      context.warn(
+          "Warning: The --paths file has lines that the run didn't write, so this is an ordinary undo, in which --old-credentials also replaces newer passwords. To revert the run, keep only the lines that end with '%s'."
+              .formatted(RevertSelection.MARK.strip()));
+    }
     // Check FROM now, so that a mistake is reported before the user enters the unseal keys.
     FutureTime.refuseAsStart(context, "FROM", from);
     return new UndoArguments(
@@ -266,7 +272,8 @@ public final class UndoCommand implements Callable<Integer> {
         complete(excluded),
         complete(oldCredentials),
         exact,
-        new TimeWindow(TimeConverter.timeOfDay(from), to.flatMap(TimeConverter::timeOfDay)));
+        new TimeWindow(TimeConverter.timeOfDay(from), to.flatMap(TimeConverter::timeOfDay)),
+        listed.isAllOfRun() ? Optional.of(true) : Optional.empty());
   }
 
   private Interaction interaction() {

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.FormerVersion;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
@@ -41,7 +42,8 @@ public record Difference(
     List<Note> remarks,
     List<Note> lost,
     List<Note> problems,
-    Set<Mark> marks) {
+    Set<Mark> marks,
+    Optional<FormerVersion> formerVersion) {
 
   public static final Difference MISSING = of(State.MISSING, List.of());
   public static final Difference SAME = of(State.SAME, List.of());
@@ -103,7 +105,14 @@ public record Difference(
 
   public static Difference of(State state, List<Note> remarks) {
     return new Difference(
-        state, 0, List.of(), List.copyOf(remarks), List.of(), List.of(), Set.of());
+        state,
+        0,
+        List.of(),
+        List.copyOf(remarks),
+        List.of(),
+        List.of(),
+        Set.of(),
+        Optional.empty());
   }
 
   public static Difference ofFields(State whenDifferent, List<FieldDiff> fields) {
@@ -130,19 +139,22 @@ public record Difference(
             remarks,
             lost,
             problems,
-            marks);
+            marks,
+            formerVersion);
   }
 
   public Difference losing(List<Note> parts) {
-    return new Difference(state, seen, fields, remarks, join(lost, parts), problems, marks);
+    return new Difference(
+        state, seen, fields, remarks, join(lost, parts), problems, marks, formerVersion);
   }
 
   public Difference withoutLosses() {
-    return new Difference(state, seen, fields, remarks, List.of(), problems, marks);
+    return new Difference(state, seen, fields, remarks, List.of(), problems, marks, formerVersion);
   }
 
   public Difference failing(List<Note> reasons) {
-    return new Difference(state, seen, fields, remarks, lost, join(problems, reasons), marks);
+    return new Difference(
+        state, seen, fields, remarks, lost, join(problems, reasons), marks, formerVersion);
   }
 
   /**
@@ -154,13 +166,18 @@ public record Difference(
    */
   public Difference plus(State whenDifferent, List<Note> changes) {
     State joined = state == State.SAME && !changes.isEmpty() ? whenDifferent : state;
-    return new Difference(joined, seen, fields, join(remarks, changes), lost, problems, marks);
+    return new Difference(
+        joined, seen, fields, join(remarks, changes), lost, problems, marks, formerVersion);
+  }
+
+  public Difference superseding(Optional<FormerVersion> version) {
+    return new Difference(state, seen, fields, remarks, lost, problems, marks, version);
   }
 
   public Difference marked(Mark mark) {
     Set<Mark> all = EnumSet.of(mark);
     all.addAll(marks);
-    return new Difference(state, seen, fields, remarks, lost, problems, all);
+    return new Difference(state, seen, fields, remarks, lost, problems, all, formerVersion);
   }
 
   /**
@@ -187,7 +204,8 @@ public record Difference(
             join(List.of(SideEffect.RECREATED.note()), remarks),
             lost,
             problems,
-            marks)
+            marks,
+            formerVersion)
         .marked(Mark.CREATED_AGAIN);
   }
 
@@ -203,7 +221,14 @@ public record Difference(
         Stream.of(live).map(StateText::of).collect(Collectors.joining("", seen + " ", ""));
     byte[] hash = Sha256.newDigest().digest(text.getBytes(UTF_8));
     return new Difference(
-        state, ByteBuffer.wrap(hash).getLong(), fields, remarks, lost, problems, marks);
+        state,
+        ByteBuffer.wrap(hash).getLong(),
+        fields,
+        remarks,
+        lost,
+        problems,
+        marks,
+        formerVersion);
   }
 
   /**
@@ -236,6 +261,7 @@ public record Difference(
         pause,
         marks.contains(Mark.REPLACES_HISTORY)
             || (!marks.contains(Mark.KEEPS_HISTORY) && action() != PlannedChange.Action.CREATE),
+        formerVersion,
         WriteTimes.UNKNOWN,
         seen);
   }

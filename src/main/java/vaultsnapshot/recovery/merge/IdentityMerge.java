@@ -33,10 +33,12 @@ public final class IdentityMerge {
 
   private final IdentityDraft draft;
   private final UndoSelection selection;
+  private final UndoMode mode;
 
-  private IdentityMerge(IdentityDraft draft, UndoSelection selection) {
+  private IdentityMerge(IdentityDraft draft, UndoSelection selection, UndoMode mode) {
     this.draft = draft;
     this.selection = selection;
+    this.mode = mode;
   }
 
   /**
@@ -79,7 +81,7 @@ public final class IdentityMerge {
       UndoSelection selection,
       Set<String> returning) {
     if (states.now.hasNamespaceOf(mount)) {
-      new IdentityMerge(draft, selection).run();
+      new IdentityMerge(draft, selection, states.mode).run();
       new MembershipMerge(draft, selection).run();
       new AliasMerge(draft, selection, states, returning).run();
     } else {
@@ -156,7 +158,8 @@ public final class IdentityMerge {
       }
     }
     if (old.hasLostMfaSecretsIn(after) && old.hasLostMfaSecretsIn(now.get())) {
-      mergeMfaSecrets(old);
+      mergeMfaSecrets(
+          old, after.hasLostMfaSecretsIn(now.get()) || now.get().hasLostMfaSecretsIn(after));
     }
   }
 
@@ -171,8 +174,9 @@ public final class IdentityMerge {
         .collect(Collectors.toSet());
   }
 
-  private void mergeMfaSecrets(Identity old) {
-    if (!selection.wantsOldCredentials(draft.refOf(old.id()))) {
+  private void mergeMfaSecrets(Identity old, boolean haveChangedSince) {
+    if (!mode.mayReplaceCredentials(haveChangedSince)
+        || !selection.wantsOldCredentials(draft.refOf(old.id()))) {
       draft.leave(old.id(), MergeSkipReason.KEPT_CREDENTIALS, List.of("MFA secret"));
       return;
     }

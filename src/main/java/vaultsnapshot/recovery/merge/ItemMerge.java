@@ -25,6 +25,7 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
 final class ItemMerge {
   private final ThreeStates states;
   private final UndoSelection selection;
+  private final CredentialRules credentials;
 
   private final Successors successorsThen;
   private final Successors successorsNow;
@@ -38,6 +39,7 @@ final class ItemMerge {
   ItemMerge(ThreeStates states, UndoSelection selection) {
     this.states = states;
     this.selection = selection;
+    this.credentials = new CredentialRules(states.mode, selection);
     this.successorsThen = new Successors(states.from.items(), states.to.items());
     this.successorsNow = new Successors(states.from.items(), states.now.items());
     CaRecords cas = new CaRecords(states.from.items(), states.to.items());
@@ -76,7 +78,7 @@ final class ItemMerge {
     if (to.filter(stored::isSameItemAs).isEmpty()) {
       return states.inMount(mount.get(), item, current -> revertDeletion(item, current, stored));
     }
-    if (isSameSettings(stored, to.get()) && stored.credentialsLostIn(to.get()).isEmpty()) {
+    if (isSameSettings(stored, to.get()) && credentials.lostIn(stored, to.get()).isEmpty()) {
       return Merge.NOTHING;
     }
     return states.inMount(
@@ -148,7 +150,7 @@ final class ItemMerge {
             .map(TransitVersions::oldestStored)
             .orElse(1L);
     boolean isWholeKeyWanted =
-        selection.wantsOldCredentials(item) && !old.credentialsLostIn(to).isEmpty();
+        selection.wantsOldCredentials(item) && !credentials.lostIn(old, to).isEmpty();
     if (isWholeKeyWanted) {
       return revertEdit(item, mount, old, to);
     }
@@ -188,13 +190,13 @@ final class ItemMerge {
     if (CaRecords.isRevokedSince(old, to)) {
       return Merge.leaving(item, MergeSkipReason.REVOKED);
     }
-    boolean touchedCredentials = !old.credentialsLostIn(to).isEmpty();
+    boolean touchedCredentials = !credentials.lostIn(old, to).isEmpty();
     boolean touchedAccount =
         rulesOf(old).accounts().stream()
             .anyMatch(account ->
                 !rulesOf(old).differing(account.others(), old.fields(), to.fields()).isEmpty());
     boolean oldCredentials =
-        selection.wantsOldCredentials(item) && (touchedCredentials || touchedAccount);
+        credentials.reverts(item, to, now.get()) && (touchedCredentials || touchedAccount);
     FieldMerge.Result result =
         old.source().isOfAuthMethod()
             ? FieldMerge.ofLogin(
@@ -205,8 +207,8 @@ final class ItemMerge {
         && !serialsIn(result.fields()).containsAll(serialsIn(now.get().fields()))) {
       return Merge.leaving(item, MergeSkipReason.LIFTS_REVOCATION);
     }
-    List<String> lost = new ArrayList<>(old.credentialsLostIn(now.get()));
-    lost.retainAll(old.credentialsLostIn(to));
+    List<String> lost = new ArrayList<>(credentials.lostIn(old, now.get()));
+    lost.retainAll(credentials.lostIn(old, to));
     if (oldCredentials && !lost.isEmpty() && old.source().type().isKey()) {
       // Revert the whole key instead of merging its fields, because its current settings can refer
       // to versions that the old key lacks.
@@ -227,13 +229,7 @@ final class ItemMerge {
                     now,
                     Optional.of(withFields(old, result.fields())),
                     oldCredentials))
-        .noting(item, keptCredentialsOf(old), oldCredentials ? List.of() : kept);
-  }
-
-  private static MergeSkipReason keptCredentialsOf(StoredItem item) {
-    return item.source().type().form() == RecordType.Form.OIDC_KEY
-        ? MergeSkipReason.KEPT_SIGNING_KEYS
-        : MergeSkipReason.KEPT_CREDENTIALS;
+        .noting(item, credentials.reasonForKeeping(old), oldCredentials ? List.of() : kept);
   }
 
   /**
@@ -265,7 +261,26 @@ final class ItemMerge {
         && CaRecords.isRevokedSince(old, now.get())) {
       return Merge.leaving(item, MergeSkipReason.REVOKED);
     }
+    if (now.isPresent()
+        && !credentials.replacesSuccessor(item, old, successor.orElseThrow(), now.get())) {
+      return keepSuccessor(item, old, now.get());
+    }
     return Merge.writing(new Revert.Item(item, mount, now, Optional.of(old), true));
+  }
+
+  /**
+   * Keeps a successor's settings too: the old ones could grant more to those who hold its
+   * credentials.
+   */
+  private Merge keepSuccessor(ItemRef item, StoredItem old, StoredItem now) {
+    List<String> settings = new ArrayList<>(rulesOf(old).differing(old.fields(), now.fields()));
+    settings.removeAll(rulesOf(old).credentials());
+    return Merge.NOTHING
+        .noting(item, MergeSkipReason.BOUND_TO_PASSWORD, Merge.apiNames(settings))
+        .noting(
+            item,
+            credentials.reasonForKeeping(old),
+            old.source().type().isKey() ? List.of("key material") : credentials.lostIn(old, now));
   }
 
   /**
@@ -281,10 +296,12 @@ final class ItemMerge {
     if (!isSameSettings(old, now)) {
       return Merge.leaving(item, MergeSkipReason.CREATED_AGAIN);
     }
-    List<String> lost = old.credentialsLostIn(now);
-    return selection.wantsOldCredentials(item) && !lost.isEmpty()
+    List<String> lost = credentials.lostIn(old, now);
+    return selection.wantsOldCredentials(item)
+            && states.mode.mayReplaceCredentials(/* wouldLoseNewer= */ true)
+            && !lost.isEmpty()
         ? Merge.writing(new Revert.Item(item, mount, Optional.of(now), Optional.of(old), true))
-        : Merge.NOTHING.noting(item, keptCredentialsOf(old), lost);
+        : Merge.NOTHING.noting(item, credentials.reasonForKeeping(old), lost);
   }
 
   /**

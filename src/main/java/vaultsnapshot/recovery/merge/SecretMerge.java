@@ -50,6 +50,9 @@ final class SecretMerge {
       merge =
           states.inMount(engine, item, current -> revertEdit(item, current, old, to.get(), now));
     }
+    if (to.filter(after -> after.hasExpiredSince(old)).isPresent()) {
+      merge = merge.plus(List.of(new Leftover(item, MergeSkipReason.EXPIRED, List.of())));
+    }
     List<String> destroyed =
         to.map(SecretState::destroyed).orElse(List.of()).stream()
             .filter(number -> Long.parseLong(number) < old.version())
@@ -75,7 +78,7 @@ final class SecretMerge {
         : Merge.leaving(item, MergeSkipReason.CREATED_AGAIN);
   }
 
-  private static Merge revertEdit(
+  private Merge revertEdit(
       ItemRef item,
       NamespacedMount engine,
       SecretState old,
@@ -84,8 +87,27 @@ final class SecretMerge {
     if (now.isEmpty()) {
       return Merge.leaving(item, MergeSkipReason.DELETED_LATER);
     }
+    JsonObject before = old.fields();
+    JsonObject after = to.fields();
+    if (old.hash().isEmpty() || to.hasExpiredSince(old)) {
+      // An added value stays, and so does an expiry.
+      before.remove(FieldMerge.VALUE);
+      after.remove(FieldMerge.VALUE);
+    } else if (states.mode.revertsRun()
+        && to.version() != old.version()
+        && now.get().hasExpiredSince(to)) {
+      // The expiry of the run's own version isn't later work.
+      after.remove(FieldMerge.VALUE);
+    }
     FieldMerge.Result result =
-        FieldMerge.of(SecretState.FIELDS, old.fields(), to.fields(), now.get().fields(), false);
+        FieldMerge.of(SecretState.FIELDS, before, after, now.get().fields(), false);
+    if (states.mode.revertsRun() && old.hash().isEmpty() && !result.conflicts().isEmpty()) {
+      // A conflict would suggest an ordinary undo, to which this secret counts as added.
+      return (result.writes()
+              ? Merge.writing(write(item, engine, old, now.get(), result, false))
+              : Merge.NOTHING)
+          .noting(item, MergeSkipReason.METADATA_EDITED_AFTER_RUN, result.conflicts());
+    }
     String version = Long.toString(old.version());
     if (now.get().destroyed().contains(version)
         && !to.destroyed().contains(version)

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ import vaultsnapshot.recovery.snapshot.items.Fields;
  *     empty for KV v1
  * @param version the number of the newest version; 0 for KV v1
  * @param writtenAt when the newest version was written; empty without a version
- * @param hasEnd whether the newest version has a deletion time, past or scheduled
+ * @param end the newest version's deletion time, past or scheduled
  * @param destroyed the numbers of the destroyed versions
  * @param versionCount how many versions the metadata lists
  */
@@ -37,7 +38,7 @@ public record SecretState(
     JsonObject settings,
     long version,
     String writtenAt,
-    boolean hasEnd,
+    Optional<Instant> end,
     List<String> destroyed,
     int versionCount) {
 
@@ -72,9 +73,22 @@ public record SecretState(
         settings,
         version,
         writtenAt,
-        hasEnd,
+        end,
         destroyed,
         versionCount);
+  }
+
+  public boolean hasEnd() {
+    return end.isPresent();
+  }
+
+  /** Returns whether the earlier state's value is gone only because its scheduled time has come. */
+  boolean hasExpiredSince(SecretState earlier) {
+    return hash.isEmpty()
+        && earlier.hash.isPresent()
+        && hasEnd()
+        && end.equals(earlier.end)
+        && !destroyed.contains(Long.toString(version));
   }
 
   JsonObject fields() {

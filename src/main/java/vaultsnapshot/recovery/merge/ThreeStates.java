@@ -12,12 +12,18 @@ public final class ThreeStates {
   public final ClusterState from;
   public final ClusterState to;
   public final ClusterState now;
+  public final UndoMode mode;
   private final Map<String, MountState> oldByFolder = new HashMap<>();
 
   public ThreeStates(ClusterState from, ClusterState to, ClusterState now) {
+    this(from, to, now, UndoMode.INCIDENT);
+  }
+
+  public ThreeStates(ClusterState from, ClusterState to, ClusterState now, UndoMode mode) {
     this.from = from;
     this.to = to;
     this.now = now;
+    this.mode = mode;
     from.workingMounts().forEach(mount -> oldByFolder.put(mount.folder(), mount));
   }
 

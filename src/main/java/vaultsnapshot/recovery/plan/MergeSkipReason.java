@@ -105,6 +105,11 @@ public enum MergeSkipReason implements Note.Code {
   DAMAGED_IN_CLUSTER(Kind.IMPOSSIBLE),
   /** The item is a CA that was revoked, and revocations are never reverted. */
   REVOKED(Kind.IMPOSSIBLE),
+  /**
+   * A run revived a KV secret and changed its metadata, which was then edited. The details are the
+   * fields that aren't reverted.
+   */
+  METADATA_EDITED_AFTER_RUN(Kind.IMPOSSIBLE),
 
   /**
    * Replaces {@link #EDITED_LATER} for a KV secret whose writes between the two snapshots were all
@@ -118,6 +123,10 @@ public enum MergeSkipReason implements Note.Code {
    * they were rotated out after a leak.
    */
   KEPT_SIGNING_KEYS(Kind.NOTE),
+  /**
+   * The revert of a run keeps an OIDC key's current signing keys, which may be newer than the run.
+   */
+  KEPT_SIGNING_KEYS_AFTER_RUN(Kind.NOTE),
   /**
    * A reference, such as a membership or alias, isn't reverted because its target is excluded or no
    * longer exists. The detail is the target's path.

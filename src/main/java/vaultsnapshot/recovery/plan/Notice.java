@@ -6,6 +6,8 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 /** A caveat about a mount, or about a whole plan or result. */
 public enum Notice implements Note.Code {
   WIDER_THAN_REQUESTED,
+  /** The undo reverts an earlier run, because that run wrote its whole {@code --paths} file. */
+  REVERTS_RUN,
   /**
    * The server was upgraded between the two snapshots. The note's values are the old and the new
    * version.

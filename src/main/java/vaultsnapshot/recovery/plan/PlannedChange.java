@@ -15,6 +15,8 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * @param pause whether the write needs downtime
  * @param replacesData whether the write may replace something of which Vault keeps no copy. A saved
  *     plan doesn't store this
+ * @param formerVersion the KV version that stays readable after the write. A saved plan doesn't
+ *     store this either
  * @param writeTimes the times of the writes that this change reverts
  * @param state a hash of the current values that the write replaces. It has no salt, so never print
  *     it
@@ -27,6 +29,7 @@ public record PlannedChange(
     Optional<AccessChange> access,
     boolean pause,
     boolean replacesData,
+    Optional<FormerVersion> formerVersion,
     WriteTimes writeTimes,
     long state) {
 
@@ -40,7 +43,17 @@ public record PlannedChange(
       boolean pause,
       WriteTimes writeTimes,
       long state) {
-    this(path, action, fields, notes, access, pause, action != Action.CREATE, writeTimes, state);
+    this(
+        path,
+        action,
+        fields,
+        notes,
+        access,
+        pause,
+        action != Action.CREATE,
+        Optional.empty(),
+        writeTimes,
+        state);
   }
 
   public enum Action {
@@ -69,6 +82,10 @@ public record PlannedChange(
         && sideEffects().allMatch(SideEffect::isFollowUp);
   }
 
+  public boolean revivesSecretIds() {
+    return access.filter(change -> !change.secretIds().isEmpty()).isPresent();
+  }
+
   public boolean has(Note.Code code) {
     return notes.stream().anyMatch(note -> note.is(code));
   }
@@ -95,6 +112,7 @@ public record PlannedChange(
             access,
             pause,
             replacesData,
+            formerVersion,
             writeTimes,
             state);
   }
@@ -102,7 +120,8 @@ public record PlannedChange(
   public PlannedChange with(WriteTimes times) {
     return times.equals(writeTimes)
         ? this
-        : new PlannedChange(path, action, fields, notes, access, pause, replacesData, times, state);
+        : new PlannedChange(
+            path, action, fields, notes, access, pause, replacesData, formerVersion, times, state);
   }
 
   /** Merges two writes at one path, such as recreating an item and deleting its replacement. */
@@ -115,6 +134,7 @@ public record PlannedChange(
             access.or(other::access),
             pause || other.pause,
             replacesData || other.replacesData,
+            formerVersion.or(other::formerVersion),
             writeTimes,
             state + other.state)
         .noting(other.notes);

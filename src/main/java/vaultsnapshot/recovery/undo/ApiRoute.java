@@ -15,6 +15,7 @@ import vaultsnapshot.recovery.merge.Revert;
 import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
+import vaultsnapshot.recovery.plan.FormerVersion;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
@@ -85,7 +86,8 @@ final class ApiRoute {
                 : limits.keepsCurrentVersion(() -> ServerVersion.of(fresh.snapshot())));
     if (now.isPresent()) {
       limits.destruction(now.get().versionCount()).ifPresent(remarks::add);
-      if (secret.getsOldValue() && !remarks.contains(SideEffect.LOSES_VALUE.note())) {
+      if (secret.getsOldValue()
+          && (now.get().versionCount() > 1 || !remarks.contains(SideEffect.LOSES_VALUE.note()))) {
         remarks.addAll(
             limits.eviction(
                 now.get().version(),
@@ -114,14 +116,33 @@ final class ApiRoute {
         state == State.MISSING && remarks.isEmpty()
             ? Difference.MISSING
             : Difference.of(state, remarks);
+    Optional<FormerVersion> former = formerVersion(secret, limits);
     return PlannedWrite.simple(
         secret,
         now.map(current ->
                 difference
                     .changing(state, fields)
                     .keepingHistory(keepsHistory)
+                    .superseding(former)
                     .seeing(List.of(current.hash(), current.settings())))
             .orElse(difference));
+  }
+
+  private Optional<FormerVersion> formerVersion(Revert.KvSecret secret, SecretLimits limits)
+      throws IOException, InterruptedException {
+    Optional<SecretState> now =
+        secret
+            .expected()
+            .filter(state -> state.version() > 0 && state.hash().isPresent() && !state.hasEnd());
+    return secret.getsOldValue()
+            && now.isPresent()
+            && limits.keepsCurrentVersion(() -> ServerVersion.of(fresh.snapshot()))
+        ? Optional.of(
+            new FormerVersion(
+                secret.namespace(),
+                secret.mount().path().resolve(now.get().name()),
+                now.get().version()))
+        : Optional.empty();
   }
 
   Map<String, JsonObject> engineSettings() {

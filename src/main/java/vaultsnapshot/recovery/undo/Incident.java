@@ -28,6 +28,7 @@ import vaultsnapshot.recovery.merge.Leftover;
 import vaultsnapshot.recovery.merge.Merge;
 import vaultsnapshot.recovery.merge.MountState;
 import vaultsnapshot.recovery.merge.ThreeStates;
+import vaultsnapshot.recovery.merge.UndoMode;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.pause.PauseDamage;
@@ -60,6 +61,7 @@ public final class Incident {
   private final RecordNames names;
   private final Scope scope;
   private final boolean endsNow;
+  private final UndoMode mode;
   private final List<ChangedItem> changes;
   private final List<UnreadableItems.Unreadable> unreadable;
   private final TouchedItems touched;
@@ -77,9 +79,15 @@ public final class Incident {
    *     are ignored
    * @param endsNow whether the later snapshot was just taken from the running cluster
    * @param window the incident's start and end times, as the user specified them
+   * @param isRun whether the incident is a run of {@code recover} or {@code undo}
    */
   public Incident(
-      OpenSnapshot from, OpenSnapshot to, String namespace, boolean endsNow, TimeWindow window)
+      OpenSnapshot from,
+      OpenSnapshot to,
+      String namespace,
+      boolean endsNow,
+      TimeWindow window,
+      boolean isRun)
       throws IOException, InterruptedException {
     from.namespace(namespace); // Throws if the namespace doesn't exist.
     if (to.takenAt().isBefore(from.takenAt())) {
@@ -88,6 +96,7 @@ public final class Incident {
           "The snapshots are in the wrong order: FROM was taken after TO. Specify the snapshot from before the incident first");
     }
     this.endsNow = endsNow;
+    this.mode = UndoMode.of(isRun, endsNow);
     this.older = new SnapshotMounts(from);
     this.names = new RecordNames(from);
     this.scope = new Scope(FullPath.prefixOf(namespace), "");
@@ -109,11 +118,17 @@ public final class Incident {
       // Added items aren't reverted, so they aren't tracked. Added entities and groups are the
       // exception, because they may have replaced one that the incident deleted.
       boolean isIdentity = item.source().type().form() == RecordType.Form.IDENTITIES;
-      if ((item.change().kind() != Change.Kind.ADDED || isIdentity)
+      // A secret that a run revived counts as added, but may have lost its metadata.
+      boolean isSecretOfRun =
+          mode.revertsRun() && item.source().type().form() == RecordType.Form.KV_METADATA;
+      if ((item.change().kind() != Change.Kind.ADDED || isIdentity || isSecretOfRun)
           && item.change().subject() != Change.Subject.LOCKED_NAMESPACE
           && item.change().subject() != Change.Subject.EXPIRED_SECRET) {
         touched.add(item.source(), item.ids());
       }
+    }
+    if (mode.revertsRun()) {
+      touched.addHiddenCredentials();
     }
     this.before = touched.readFrom(older, Map.of());
     SnapshotMounts second = new SnapshotMounts(to);
@@ -126,6 +141,15 @@ public final class Incident {
       throw new ExplainedException(
           "At least one of the snapshots comes from another cluster. 'undo' works only in the snapshots' own cluster. Check VAULT_ADDR and the snapshots you specified.");
     }
+  }
+
+  UndoMode mode() {
+    return mode;
+  }
+
+  /** Returns when the snapshot from after the incident was taken. */
+  public Instant end() {
+    return end;
   }
 
   public SnapshotMounts older() {
@@ -203,7 +227,8 @@ public final class Incident {
     // secret must exist after the incident or in the running cluster.
     Predicate<String> needsValue =
         id -> after.secrets().containsKey(id) || now.secrets().containsKey(id);
-    return new ThreeStates(old.withSecrets(touched.readSecrets(older, needsValue)), after, now);
+    return new ThreeStates(
+        old.withSecrets(touched.readSecrets(older, needsValue)), after, now, mode);
   }
 
   /**

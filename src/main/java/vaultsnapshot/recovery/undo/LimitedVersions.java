@@ -196,7 +196,7 @@ final class LimitedVersions {
                       .filter(since::isBefore)
                       .orElse(since);
               shortenedLifetime(own, engine)
-                  .map(lifetime -> secret.endsAfter(lifetime, oldest))
+                  .map(lifetime -> secret.endsAfter(lifetime, afterRun(item, oldest)))
                   .filter(ends -> !ends.isEmpty())
                   .ifPresent(ends ->
                       kept.add(new Revert.KeptVersions(item, current, secret.name(), ends)));
@@ -208,6 +208,16 @@ final class LimitedVersions {
               }
             });
     return new Merge(kept, findInFirstSnapshot(gaps));
+  }
+
+  /** Moves a time past the version that a run wrote, which its revert must never undelete. */
+  private Instant afterRun(ItemRef item, Instant time) {
+    return Optional.ofNullable(states.to.secrets().get(item.id()))
+        .filter(written ->
+            states.mode.revertsRun() && selection.wants(item) && !written.writtenAt().isEmpty())
+        .map(written -> Instant.parse(written.writtenAt()))
+        .filter(time::isBefore)
+        .orElse(time);
   }
 
   private static Optional<Duration> shortenedLifetime(Limits own, Limits engine) {

@@ -88,7 +88,7 @@ final class SecretReader {
                           Json.of(),
                           0,
                           "",
-                          false,
+                          Optional.empty(),
                           List.of(),
                           0)
                       .withValue(parse(content.read())));
@@ -136,7 +136,7 @@ final class SecretReader {
         sharedSettings.computeIfAbsent(secret.settings(), settings -> settings),
         secret.currentVersion(),
         secret.createdTime(secret.currentVersion()),
-        secret.hasEnd(),
+        secret.end(),
         secret.destroyedVersions().stream().map(String::valueOf).toList(),
         secret.readableVersions().size() + secret.destroyedVersions().size());
   }

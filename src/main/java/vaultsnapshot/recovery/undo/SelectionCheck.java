@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -25,13 +26,22 @@ import vaultsnapshot.recovery.write.MountItem;
 public final class SelectionCheck {
   private SelectionCheck() {}
 
-  public static void require(UndoSelection selection, Incident incident) throws IOException {
+  /**
+   * Fails if a path matches no change.
+   *
+   * @param mayBeUnchanged tests whether a line of {@code --paths} is exempt. In the revert of a
+   *     run, the other options may name such a path too
+   */
+  public static void require(
+      UndoSelection typed, Predicate<FullPath> mayBeUnchanged, Incident incident)
+      throws IOException {
+    UndoSelection selection = typed.withoutLines(mayBeUnchanged);
     if (Stream.of(
             selection.paths(), selection.lines(), selection.excluded(), selection.oldCredentials())
         .allMatch(Set::isEmpty)) {
       return;
     }
-    Set<FullPath> changed = new HashSet<>();
+    Set<FullPath> changed = new HashSet<>(incident.mode().revertsRun() ? typed.lines() : Set.of());
     for (ChangedItem item : incident.changes()) {
       item.paths().forEach(path -> changed.add(new FullPath(path)));
       if (item.change().subject() == Change.Subject.LOCKED_NAMESPACE) {

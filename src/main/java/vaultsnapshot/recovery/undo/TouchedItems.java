@@ -2,10 +2,12 @@ package vaultsnapshot.recovery.undo;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -25,6 +27,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.items.StalePasswords;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /**
@@ -72,6 +75,25 @@ final class TouchedItems {
   void addQuotas() {
     hasQuotas = true;
     itemFolders.add("sys/" + Quotas.FOLDER);
+  }
+
+  /**
+   * Adds all static roles, OIDC keys and entities, because {@code diff} doesn't list a replaced
+   * password, signing key or MFA secret of those.
+   */
+  void addHiddenCredentials() throws IOException {
+    List<String> folders = new ArrayList<>();
+    for (NamespacedMount mount : older.all()) {
+      String folder = older.folderOf(mount);
+      if (StalePasswords.hasStaticRoles(mount.entry())) {
+        folders.add(folder + StalePasswords.STATIC_ROLES);
+      } else if (mount.entry().rootType().equals("identity")) {
+        folders.add(folder + "oidc_tokens/named_keys/");
+        identityFolders.add(folder);
+      }
+    }
+    StoredItem.find(older.snapshot(), olderNames, folders, (_, _) -> true)
+        .forEach((id, item) -> add(item.source(), Set.of(id)));
   }
 
   void add(RecordName source, Set<String> ids) {

@@ -34,12 +34,14 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.write.LiveRights;
 import vaultsnapshot.recovery.write.Obstacles;
@@ -283,10 +285,24 @@ public final class UndoPlanner {
       if (reasons.isEmpty()) {
         reasons = references.refusals().getOrDefault(item.id(), List.of());
       }
+      if (reasons.isEmpty() && states.mode.revertsRun()) {
+        reasons = findOccupiedMounts(write.inPause());
+      }
       if (!reasons.isEmpty()) {
         refusals.put(item.id(), new Skip(item.path(), Skip.Category.FAILED, reasons));
       }
     }
     return refusals;
+  }
+
+  /** A mount that a run recovered stays in place, and must not block the rest of its revert. */
+  private List<Note> findOccupiedMounts(PauseContent content) throws IOException {
+    List<Note> reasons = new ArrayList<>();
+    for (NamespacedMount mount : content.mounts()) {
+      MountConflicts.find(cluster.mounts(), mount, content.movedAside().keySet())
+          .obstacles()
+          .forEach(obstacle -> reasons.add(Problem.ERROR.note(obstacle)));
+    }
+    return reasons;
   }
 }

@@ -97,7 +97,11 @@ public final class UndoRun implements PlannedRun<UndoRun> {
                 writes.plan().changes().isEmpty()
                     ? List.of()
                     : findNotices(inputs, selection, writes))
-            .withNotices(revokedTokens(inputs.incident()));
+            .withNotices(revokedTokens(inputs.incident()))
+            .withNotices(
+                inputs.incident().mode().revertsRun()
+                    ? List.of(Notice.REVERTS_RUN.note())
+                    : List.of());
     return new UndoRun(inputs, selection, cluster, writes, plan);
   }
 
@@ -206,7 +210,9 @@ public final class UndoRun implements PlannedRun<UndoRun> {
     }
     try {
       SelectionCheck.require(
-          new UndoSelection(selection.namespace(), Set.of(), Set.of(), paths, Set.of(), Set.of()),
+          new UndoSelection(
+              selection.namespace(), Set.of(), selection.lines(), paths, Set.of(), Set.of()),
+          _ -> true,
           inputs.incident());
       return true;
     } catch (InvalidInputException unknownPath) {
@@ -215,11 +221,12 @@ public final class UndoRun implements PlannedRun<UndoRun> {
   }
 
   /**
-   * Validates a different selection, and returns a new plan for it. Paths that were taken out of
-   * this plan, by the user or by a saved plan, are left out of the new one too.
+   * Validates a different selection with the same {@code --paths}, and returns a new plan for it.
+   * Paths that were taken out of this plan, by the user or by a saved plan, are left out of the new
+   * one too.
    */
   public UndoRun selecting(UndoSelection other) throws IOException, InterruptedException {
-    SelectionCheck.require(other.withoutLines(selection.lines()::contains), inputs.incident());
+    SelectionCheck.require(other, _ -> true, inputs.incident());
     return planFor(inputs, other.withholding(selection.withheld()));
   }
 

@@ -55,6 +55,7 @@ record SampleValues(List<String> names) {
               "account-kept",
               "edited-later",
               "edited-beside",
+              "metadata-edited-after-run",
               "bound-to-password",
               "bound-to-settings",
               "kept-credentials" ->

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -43,7 +44,14 @@ final class SavedPlanTest {
   private Path save(Plan plan) throws IOException {
     Path file = directory.resolve("plan.json");
     UndoArguments request =
-        new UndoArguments(List.of(), List.of(), List.of(), List.of(), false, TimeWindow.UNLIMITED);
+        new UndoArguments(
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            false,
+            TimeWindow.UNLIMITED,
+            Optional.empty());
     SavedPlan.write(
         file, report(Operation.UNDO, plan), RecordJson.tree(request), MACS, SamplePlans.NOW);
     return file;

@@ -159,7 +159,8 @@ final class SuggestionRoundTripTest {
             texts(paths(0)),
             texts(paths(0)),
             random.nextBoolean(),
-            TimeWindow.UNLIMITED),
+            TimeWindow.UNLIMITED,
+            Optional.empty()),
         pick(List.of("2026-11-22T13:40Z", "my file.snap")),
         pick(List.of(Optional.empty(), Optional.of("2026-11-22T13:45Z"))),
         Exclusions.of(Set.copyOf(paths(0)), Set.of()));

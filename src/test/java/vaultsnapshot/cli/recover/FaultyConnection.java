@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.recover;
 
+import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,6 +35,10 @@ public final class FaultyConnection implements AutoCloseable {
             vault.cluster().leader().address(),
             ca.sslContext(),
             ca.sslContext(ca.serverCertificate()));
+  }
+
+  public URI address() {
+    return proxy.address();
   }
 
   public TestCommandLine cli() {

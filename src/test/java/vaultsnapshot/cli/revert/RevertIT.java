@@ -1,22 +1,28 @@
 package vaultsnapshot.cli.revert;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
 import com.google.gson.JsonElement;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -29,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.PastedVaultCommands;
 import vaultsnapshot.cli.PrintedCommand;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.recover.Buckets;
@@ -38,9 +45,12 @@ import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
+import vaultsnapshot.recovery.restore.Stage;
 import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.TcpListener;
+import vaultsnapshot.support.servers.Waiting;
 
 /**
  * Confirms a wrong plan, and reverts it. The snapshot has the value "old", and the cluster has
@@ -114,7 +124,7 @@ final class RevertIT {
     return vault.recover(cli, snapshot, (arguments + " --overwrite").split(" "));
   }
 
-  private static PrintedCommand commandOf(Result run) {
+  static PrintedCommand commandOf(Result run) {
     String text = run.out() + run.err();
     assertThat(text).contains("To revert this run");
     return PrintedCommand.allIn(text.substring(text.indexOf("To revert this run"))).getFirst();
@@ -129,6 +139,18 @@ final class RevertIT {
         .flatMap(Stream::of)
         .map(file -> file.toPath())
         .toList();
+  }
+
+  private String instructions() {
+    return contentOf(directories().getFirst().resolve("revert.txt").toFile());
+  }
+
+  private static boolean logsIn(String user, String password) {
+    return vault
+        .admin()
+        .withToken("")
+        .call("POST", "auth/userpass/login/" + user, Optional.of(Json.of("password", password)))
+        .isSuccess();
   }
 
   private TestCommandLine withFullDiskFor(String name) {
@@ -162,7 +184,7 @@ final class RevertIT {
     assertThat(commandOf(run).variables())
         .isEqualTo(Map.of("VAULT_ADDR", variables.get("VAULT_ADDR"), "VAULT_NAMESPACE", "root"));
     assertThat(commandOf(run).arguments()).hasSize(5);
-    for (String name : List.of("", "before.snap", "after.snap", "paths")) {
+    for (String name : List.of("", "before.snap", "after.snap", "paths", "revert.txt")) {
       assertThat(
               PosixFilePermissions.toString(
                   Files.getPosixFilePermissions(directories().getFirst().resolve(name))))
@@ -181,7 +203,8 @@ final class RevertIT {
                 vault.undo(new TestCommandLine(variables), snapshot, "--path", "secret/history"),
                 0))
         .doesNotContain("Backup:");
-    assertThat(directories()).isEmpty();
+    assertThat(directories())
+        .allSatisfy(run -> assertThat(run.toFile().list()).containsExactly("revert.txt"));
   }
 
   @Test
@@ -245,11 +268,14 @@ final class RevertIT {
   }
 
   @Test
-  void pausesBackupBringsAPasswordBack() {
+  void pausesBackupBringsAPasswordBack() throws Exception {
     vault.write("auth/userpass/users/ann", "{'password':'new'}");
     vault.delete("auth/userpass/users/bob");
+    TestCommandLine cli = new TestCommandLine(variables);
+    List<String> early = new ArrayList<>();
+    cli.when(Stage.SENDING, () -> early.add(instructions()));
     Result run =
-        overwrite("auth/userpass/users/ann auth/userpass/users/bob --old-credentials --json");
+        overwrite(cli, "auth/userpass/users/ann auth/userpass/users/bob --old-credentials --json");
 
     revert(run, 0);
 
@@ -258,7 +284,17 @@ final class RevertIT {
     assertThat(Json.text(JsonPlan.of(run, 0).result(), "backup"))
         .hasValue(commandOf(run).arguments().get(1));
     assertThat(commandOf(run).arguments()).doesNotContain("auth/userpass/users/bob");
-    assertThat(run.err()).contains("Access that this run created stays");
+    assertThat(early.getFirst())
+        .contains("To revert this run", "last resort")
+        .doesNotContain("vault delete");
+    assertThat(instructions()).contains("last resort");
+    assertThat(run.err())
+        .containsSubsequence("To revert this run", "vault delete", "Delete that directory")
+        .doesNotContain("last resort");
+    assertThat(logsIn("bob", "old")).isTrue();
+    PastedVaultCommands.run(run.err(), variables);
+    assertThat(logsIn("bob", "old")).isFalse();
+    assertThat(logsIn("ann", "new")).isTrue();
   }
 
   @Test
@@ -316,7 +352,7 @@ final class RevertIT {
           .contains("kv/typo");
       revert(run, 0);
       Files.writeString(file, "kv/typo\n", StandardOpenOption.APPEND);
-      assertThat(revert(run, 2)).contains("kv/typo");
+      assertThat(revert(run, 2)).contains("kv/typo", "this is an ordinary undo");
     }
     assertThat(values()).containsOnly("new");
   }
@@ -329,7 +365,7 @@ final class RevertIT {
       Result run = overwrite(connection.cli(), "kv/a");
       Thread.interrupted();
       connection.afterEachWrite(_ -> {});
-      assertThat(output(run, 3)).contains("also any later edits");
+      assertThat(output(run, 3)).contains("To revert this run:");
       revert(run, 0);
     }
     assertThat(values()).containsOnly("new");
@@ -473,5 +509,156 @@ final class RevertIT {
         .doesNotContain("stays in its history");
     revert(run, 0);
     assertThat(get("held")).isEqualTo("new");
+  }
+
+  @Test
+  void instructionsFromBeforeTheFirstWriteRevertTheRun() {
+    List<String> early = new ArrayList<>();
+    try (FaultyConnection connection = new FaultyConnection(vault)) {
+      variables.put("VAULT_ADDR", connection.address().toString());
+      connection.beforeWrite("kv/a", () -> early.add(instructions()));
+      Result run = overwrite("kv/a");
+
+      output(
+          vault.paste(PrintedCommand.allIn(early.getFirst()).getFirst(), "--confirm=127.0.0.1"), 0);
+
+      assertThat(values()).containsOnly("new");
+      assertThat(PrintedCommand.allIn(instructions())).containsExactly(commandOf(run));
+    }
+  }
+
+  @Test
+  void undoThatFindsNothingPointsToTheRun() {
+    vault.write("kv/only", "{'value':'old'}");
+    String from = vault.snapshot();
+    vault.write("kv/only", "{'value':'in no snapshot'}");
+    output(vault.recover(new TestCommandLine(variables), from, "kv/only", "--overwrite"), 0);
+
+    String undo = output(vault.undo(new TestCommandLine(variables), from), 0);
+    assertThat(undo).contains("There is nothing to undo", "was the mistake");
+    assertThat(vault.read("kv/only", "value")).isEqualTo("old");
+    Path plan = home.resolve("plan.json");
+    output(vault.paste(PrintedCommand.allIn(undo).getFirst(), "--out=" + plan), 0);
+
+    assertThat(output(vault.undo(new TestCommandLine(variables), "--plan=" + plan), 0))
+        .contains("This plan reverts an earlier run")
+        .doesNotContain("was the mistake");
+    assertThat(vault.read("kv/only", "value")).isEqualTo("in no snapshot");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"recover, saved", "undo, saved", "recover, no-backup", "undo, unwritable"})
+  void overwrittenVersionsAreRolledBack(String command, String file) throws Exception {
+    String prefix = command + "-" + file + "/";
+    List<String> names = Stream.of("a", "b", "c", "it's%20$HOME").map(prefix::concat).toList();
+    List<String> all =
+        Stream.concat(names.stream(), Stream.of(prefix + "deleted", prefix + "raced")).toList();
+    all.forEach(name -> put(name, "old"));
+    String from = vault.snapshot();
+    all.forEach(name -> put(name, "new"));
+    vault.delete("secret/data/" + prefix + "deleted");
+    String option = file.equals("no-backup") ? "--no-backup" : "--all";
+    variables.put("XDG_STATE_HOME", file.equals("unwritable") ? snapshot : "");
+    try (FaultyConnection connection = new FaultyConnection(vault)) {
+      connection.beforeWrite(
+          "secret/data/" + prefix + "raced", () -> put(prefix + "raced", "colleague"));
+      variables.put("VAULT_ADDR", connection.address().toString());
+      TestCommandLine cli = new TestCommandLine(variables);
+
+      String run =
+          output(
+              command.equals("undo")
+                  ? vault.undo(cli, from, option)
+                  : vault.recover(cli, from, "secret/" + prefix, "--overwrite", option),
+              3);
+
+      assertThat(names).map(RevertIT::get).containsOnly("old");
+      assertThat(PastedVaultCommands.in(run)).hasSize(file.equals("saved") ? 3 : 4);
+      PastedVaultCommands.run(file.equals("saved") ? instructions() : run, variables);
+    }
+    assertThat(names).map(RevertIT::get).containsOnly("new");
+    assertThat(get(prefix + "raced")).isEqualTo("colleague");
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void commandsNameTheNamespaceAndDeleteOnlyLogins() throws Exception {
+    vault.write("sys/namespaces/team", "{}");
+    vault.write("team/sys/auth/k8s", "{'type':'kubernetes'}");
+
+    vault.write(
+        "team/auth/k8s/role/app",
+        "{'bound_service_account_names':'a','bound_service_account_namespaces':'b'}");
+    vault.write("team/sys/policies/acl/denials", "{'policy':'# none yet'}");
+    String from = vault.snapshot();
+    vault.delete("team/auth/k8s/role/app", "team/sys/policies/acl/denials");
+    variables.put("VAULT_NAMESPACE", "team");
+
+    String run = output(vault.undo(new TestCommandLine(variables), from), 0);
+    PastedVaultCommands.run(run, variables);
+
+    assertThat(run).contains("lift a denial: sys/policies/acl/denials\n");
+    assertThat(vault.has("team/auth/k8s/role/app")).isFalse();
+    assertThat(vault.has("team/sys/policies/acl/denials")).isTrue();
+  }
+
+  @Test
+  void credentialsStayWithoutTheSecondSnapshotOrTheOption() throws IOException {
+    vault.enable("auth/approle", "approle");
+    Consumer<String> setCredentials =
+        value -> {
+          vault.write("auth/userpass/users/kim", "{'password':'%s'}", value);
+          vault.delete("auth/approle/role/app");
+          vault.write("auth/approle/role/app", "{'role_id':'%s'}", value);
+        };
+    setCredentials.accept("before");
+    String[] run = vault.around(() -> setCredentials.accept("after"));
+    Path paths =
+        Files.writeString(
+            home.resolve("paths"),
+            "~ auth/userpass/users/kim  # written or attempted\n~ auth/approle/role/app  # written or attempted\n");
+
+    for (String either : List.of(run[1], "--old-credentials=auth/")) {
+      assertThat(output(vault.undo(run[0], either, "--paths=" + paths), 0))
+          .contains("The passwords or keys of 2 items weren't reverted");
+    }
+
+    assertThat(logsIn("kim", "after")).isTrue();
+    assertThat(vault.read("auth/approle/role/app/role-id", "role_id")).isEqualTo("after");
+  }
+
+  @Test
+  void undoOfMetadataRevivesNoExpiredVersion() {
+    vault.write("secret/metadata/expiring", "{'delete_version_after':'4s'}");
+    put("expiring", "old");
+    String from = vault.snapshot();
+    Instant expired = Instant.now().plusSeconds(5);
+    vault.write("secret/metadata/expiring", "{'custom_metadata':{'owner':'wrong'}}");
+    Waiting.until(
+        "the version has expired", Duration.ofMinutes(1), () -> Instant.now().isAfter(expired));
+
+    output(vault.undo(from), 0);
+
+    assertThat(vault.read("secret/metadata/expiring").toString()).doesNotContain("wrong");
+    assertThat(vault.read("secret/metadata/expiring", "current_version")).isEqualTo("1");
+    assertThat(vault.has("secret/data/expiring")).isFalse();
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void hungNodeIsAwaitedOnce() {
+    AtomicInteger connections = new AtomicInteger();
+    try (TcpListener hung = TcpListener.onLoopback()) {
+      hung.start(socket -> {
+        connections.incrementAndGet();
+        socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+      });
+      variables.put(
+          "VAULT_ADDR",
+          "https://127.0.0.1:%d,%s".formatted(hung.port(), variables.get("VAULT_ADDR")));
+
+      assertThat(output(overwrite("kv/a"), 0)).contains("To revert this run:");
+    }
+    assertThat(connections).hasValue(1);
   }
 }

@@ -187,7 +187,7 @@ final class SampleState {
         settings,
         Long.parseLong(version),
         "time of " + version,
-        words.contains("ends"),
+        Optional.of(Instant.ofEpochSecond(words.hashCode())).filter(_ -> words.contains("ends")),
         marked(words, "destroyed:"),
         0);
   }

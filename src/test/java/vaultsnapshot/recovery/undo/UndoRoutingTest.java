@@ -37,7 +37,7 @@ final class UndoRoutingTest {
   @Test
   void recordedIncidentPausesOnlyForWhatTheApiCannotWriteExactly() throws Exception {
     ThreeStates states =
-        new Incident(before, after, "", true, TimeWindow.UNLIMITED)
+        new Incident(before, after, "", true, TimeWindow.UNLIMITED, false)
             .with(fresh, new RateLimits(Json.of(), Map.of()));
 
     assertThat(route(states))

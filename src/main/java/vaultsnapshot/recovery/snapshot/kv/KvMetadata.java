@@ -231,9 +231,12 @@ public final class KvMetadata {
    * {@code delete_version_after}.
    */
   public boolean hasEnd() {
-    return version(currentVersion)
-        .filter(newest -> !newest.deletion().equals(Instant.EPOCH))
-        .isPresent();
+    return end().isPresent();
+  }
+
+  /** Returns the newest version's deletion time, past or scheduled. */
+  public Optional<Instant> end() {
+    return version(currentVersion).map(Version::deletion).filter(Instant.EPOCH::isBefore);
   }
 
   /**

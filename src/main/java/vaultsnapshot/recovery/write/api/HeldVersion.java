@@ -108,6 +108,7 @@ public final class HeldVersion {
         Difference.of(State.DIFFERENT, secret.versions().evictionBy(secret.currentLimits()))
             .plus(State.DIFFERENT, List.of(secret.keptVersion(secret.currentLimits())))
             .keepingHistory(secret.keepsCurrentVersion(secret.currentLimits()))
+            .superseding(secret.formerVersion(secret.currentLimits()))
             .plus(State.DIFFERENT, laterWrites())
             .changing(
                 State.DIFFERENT,

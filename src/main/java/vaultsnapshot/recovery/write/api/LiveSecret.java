@@ -17,10 +17,12 @@ import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
+import vaultsnapshot.recovery.plan.FormerVersion;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
@@ -134,6 +136,18 @@ public final class LiveSecret {
     return keepsCurrentVersion(limits)
         ? SideEffect.KEEPS_VERSION.note(versions.current())
         : SideEffect.KEEPS_VERSION.note(versions.current(), "uncertain");
+  }
+
+  Optional<FormerVersion> formerVersion(SecretLimits limits)
+      throws IOException, InterruptedException {
+    long number = versions.current();
+    return !versions.isDestroyed(number)
+            && versions.deletionTime(number).isEmpty()
+            && keepsCurrentVersion(limits)
+        ? Optional.of(
+            new FormerVersion(
+                engine.api().namespace(), new FullPath(engine.fullPath() + name), number))
+        : Optional.empty();
   }
 
   Difference undeletion() {
@@ -268,7 +282,7 @@ public final class LiveSecret {
     if (named && engine.isVersioned() && versions.current() == 0 && number > 1) {
       effects.add(SideEffect.RENUMBERED.note(number));
     }
-    if (value.isEmpty() || !limits.keepsOneVersion()) {
+    if (value.isEmpty() || !limits.keepsOneVersion() || versions.count() > 1) {
       effects.addAll(versions.evictionBy(limits));
     }
     if (value.isEmpty()) {
@@ -281,6 +295,7 @@ public final class LiveSecret {
     return Difference.of(state, effects)
         .changing(state, FieldDiffs.ofSecret(entries.asMap(), wanted.data().asMap(), this::isSame))
         .changing(state, settings)
+        .superseding(losesValue ? Optional.empty() : formerVersion(limits))
         .seeing(value.get());
   }
 

@@ -11,12 +11,14 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.ClusterKeys;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalCluster;
@@ -27,7 +29,8 @@ import vaultsnapshot.support.servers.Waiting;
 /**
  * Applies the plans in {@code saved-plans}, which version 0.3.0 saved for a throwaway cluster.
  * Those in {@code 0.4} are the same plans from version 0.4.0. Between them, they have every kind of
- * state that a MAC covers. Never regenerate them.
+ * state that a MAC covers. {@code 0.8} has the directory of a run of version 0.8.0, and its saved
+ * revert. Never regenerate them.
  */
 final class ReleasedPlansIT {
   private static final Path FIXTURES =
@@ -86,6 +89,38 @@ final class ReleasedPlansIT {
 
   @Nested
   final class Applied {
+    @Test
+    void runOfAnOlderVersionIsRevertedByTheCurrentRules() throws IOException {
+      Path run = FIXTURES.resolve("0.8");
+      BaoApi root = vault.admin().withToken(keys.rootToken());
+      vault.restore(run + "/after.snap", root);
+      assertThat(apply("0.8/revert", "--dry-run").changes()).hasSize(3);
+      root.post("auth/mistaken/users/bob", Json.of("password", "later"));
+      TestCommandLine cli = vault.withToken(keys.rootToken());
+
+      int exitCode =
+          cli.run(
+              keys.unsealKeys(),
+              "undo",
+              run + "/before.snap",
+              run + "/after.snap",
+              "--old-credentials=auth/mistaken/users/ann",
+              "--old-credentials=auth/mistaken/users/bob",
+              "--paths=" + run + "/paths",
+              "--confirm=127.0.0.1");
+
+      assertThat(exitCode).as(cli.err()).isZero();
+      assertThat(cli.out()).contains("keeps its current password");
+      assertThat(vault.logIn("auth/mistaken/login/ann", "{'password':'new'}").has("client_token"))
+          .isTrue();
+      assertThat(vault.logIn("auth/mistaken/login/bob", "{'password':'later'}").has("client_token"))
+          .isTrue();
+      assertThat(root.get("mistaken/data/ann").data().get("data"))
+          .isEqualTo(Json.of("value", "new"));
+      assertThat(root.get("mistaken/metadata/bob").data().get("custom_metadata"))
+          .isEqualTo(Json.of("state", "retired"));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"recover", "0.4/recover"})
     void planWritesAllItsChangesOnce(String name) throws IOException {

@@ -1,0 +1,34 @@
+package vaultsnapshot.cli.advice;
+
+import java.util.Optional;
+import vaultsnapshot.core.vault.UrlPaths;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Renders {@code vault} commands that write without asking. Their options name the cluster and the
+ * namespace, and so override the variables of any shell.
+ *
+ * @param address a single address, because {@code vault} accepts no list
+ */
+public record VaultCommands(String address) {
+  public Optional<String> rollback(String namespace, FullPath secret, long version) {
+    return line("kv rollback -version=" + version, namespace, secret);
+  }
+
+  public Optional<String> delete(String namespace, FullPath item) {
+    return line("delete", namespace, item);
+  }
+
+  /** Returns nothing if {@code vault} would take the path for another, or for an option. */
+  private Optional<String> line(String command, String namespace, FullPath item) {
+    return Optional.of(item.typedIn(namespace))
+        .filter(path -> UrlPaths.worksInCommand(path) && !path.matches("(?sU)[-\\s].*|.*\\s"))
+        .map(path ->
+            "\n  vault %s -address=%s -namespace=%s %s"
+                .formatted(
+                    command,
+                    SafeText.word(address),
+                    SafeText.word(namespace),
+                    SafeText.word(path)));
+  }
+}

@@ -1,0 +1,109 @@
+package vaultsnapshot.cli.revert;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.config.TextDecoder;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Printable;
+
+/**
+ * Reminds the user of their own runs in an undo's period. If a run replaced a value that no
+ * scheduled snapshot has, the undo finds nothing to revert, and the run's backup has the only copy.
+ *
+ * <p>The files are only quoted. Their snapshots are never used unless the user pastes the command.
+ */
+public final class EarlierRuns {
+  private static final int MAX_SHOWN = 3;
+  private static final int MAX_BYTES = 1 << 20;
+
+  /** A snapshot's time is rounded to seconds. */
+  private static final Duration ROUNDING = Duration.ofMillis(500);
+
+  /**
+   * Matches only a whole command: without its {@code --paths}, it would revert others' work too.
+   */
+  private static final Pattern COMMAND =
+      Pattern.compile(
+          "(?m)^" + RevertInstructions.TO_REVERT + "(.*:)\\h*\\R\\h+(.* --paths \\S.*)\\R");
+
+  private EarlierRuns() {}
+
+  private record Run(String clusterId, Instant started, String advice) {}
+
+  /** Returns a paragraph for each of the latest runs on this cluster between two snapshots. */
+  public static List<String> between(
+      CommandContext context, String clusterId, Instant from, Instant to) {
+    return between(RunDirectory.parent(context), clusterId, from, to);
+  }
+
+  static List<String> between(Path parent, String clusterId, Instant from, Instant to) {
+    List<String> all =
+        Stream.ofNullable(parent.toFile().listFiles())
+            .flatMap(Stream::of)
+            .flatMap(
+                directory -> read(new RunDirectory(directory.toPath()).instructions()).stream())
+            .filter(run -> run.clusterId().equals(clusterId))
+            .filter(run ->
+                run.started().isAfter(from.minus(ROUNDING))
+                    && run.started().isBefore(to.plus(ROUNDING)))
+            .sorted(Comparator.comparing(Run::started).reversed())
+            .map(Run::advice)
+            .toList();
+    return all.size() <= MAX_SHOWN
+        ? all
+        : Stream.concat(
+                all.stream().limit(MAX_SHOWN),
+                Stream.of(
+                    "%s has %s from this period."
+                        .formatted(
+                            Printable.shellWord(parent.toString()),
+                            Amounts.count(all.size() - MAX_SHOWN, "earlier run"))))
+            .toList();
+  }
+
+  private static Optional<Run> read(Path file) {
+    if (!Files.isRegularFile(file)) {
+      return Optional.empty();
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      String text = TextDecoder.decode(in.readNBytes(MAX_BYTES));
+      Instant started = Instant.parse(valueOf(RevertInstructions.STARTED, text).orElse(""));
+      Matcher command = COMMAND.matcher(text);
+      String advice =
+          "If your run at %s was the mistake, follow %s instead."
+                  .formatted(
+                      started.truncatedTo(ChronoUnit.SECONDS), Printable.shellWord(file.toString()))
+              + (command.find()
+                  ? " To revert that run%s\n  %s"
+                      .formatted(
+                          Printable.line(command.group(1)),
+                          Printable.line(command.group(2).strip()))
+                  : "");
+      return valueOf(RevertInstructions.CLUSTER, text).map(id -> new Run(id, started, advice));
+    } catch (IOException | DateTimeException unreadable) {
+      // A reminder must not stop the undo.
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<String> valueOf(String label, String text) {
+    return text.lines()
+        .map(String::strip)
+        .filter(line -> line.startsWith(label))
+        .findFirst()
+        .map(line -> line.substring(label.length()));
+  }
+}

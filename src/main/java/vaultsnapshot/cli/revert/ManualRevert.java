@@ -1,0 +1,138 @@
+package vaultsnapshot.cli.revert;
+
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.advice.VaultCommands;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+
+/**
+ * The {@code vault} commands that take back what no {@code undo} does: KV v2 values in a run
+ * without snapshots, and logins that a run created.
+ */
+final class ManualRevert {
+  /**
+   * The API prefix of the users or roles of each type of auth method. Deleting one only ends its
+   * logins. An LDAP user would still log in, without the policies that may deny something.
+   */
+  private static final Map<String, String> LOGINS =
+      Map.of(
+          "userpass",
+          "users/",
+          "approle",
+          "role/",
+          "kubernetes",
+          "role/",
+          "jwt",
+          "role/",
+          "oidc",
+          "role/",
+          "aws",
+          "role/",
+          "azure",
+          "role/",
+          "gcp",
+          "role/",
+          "cert",
+          "certs/");
+
+  private final PlanReport report;
+  private final Optional<SnapshotMounts> source;
+  private final VaultCommands vault;
+
+  /**
+   * The paths of the mounts that the run moves, before and after. They may lead elsewhere by the
+   * time a command is pasted.
+   */
+  private final Set<FullPath> moving = new HashSet<>();
+
+  /**
+   * Prepares the commands for a plan.
+   *
+   * @param source the mounts of the snapshot that the plan recovers from, if it was decrypted
+   */
+  ManualRevert(PlanReport report, Optional<SnapshotMounts> source) {
+    this.report = report;
+    this.source = source;
+    this.vault = new VaultCommands(report.cluster().address());
+    for (PlannedChange change : report.plan().changes()) {
+      change.notes().stream()
+          .filter(note -> note.is(SideEffect.MOVES_MOUNT))
+          .forEach(note -> moving.addAll(List.of(change.path(), note.path(0))));
+    }
+  }
+
+  RevertStep rollbacks(Predicate<FullPath> isWritten) {
+    List<String> commands =
+        changes(isWritten)
+            .flatMap(change -> change.formerVersion().stream())
+            .filter(former -> staysInPlace(former.secret()))
+            .flatMap(former ->
+                vault.rollback(former.namespace(), former.secret(), former.number()).stream())
+            .toList();
+    return new RevertStep(
+        "If this run was a mistake, you can roll back %s. This doesn't ask, and also replaces later writes:"
+            .formatted(Amounts.count(commands.size(), "KV value")),
+        commands);
+  }
+
+  RevertStep deletions(Predicate<FullPath> isWritten) {
+    return new RevertStep(
+        "If this run was a mistake, delete the users and login roles that it created. This doesn't ask, and doesn't revoke their tokens:",
+        changes(isWritten).flatMap(change -> deletion(change).stream()).toList());
+  }
+
+  /**
+   * Returns the paths of the access that the run may have created, and for which there is no
+   * command.
+   */
+  List<String> otherAccess(Predicate<FullPath> mayBeWritten, Predicate<FullPath> isWritten) {
+    return changes(mayBeWritten)
+        .filter(change -> change.access().isPresent())
+        .filter(change ->
+            change.action() == PlannedChange.Action.CREATE || change.has(SideEffect.WHOLE_MOUNT))
+        .filter(change -> !isWritten.test(change.path()) || deletion(change).isEmpty())
+        .map(change -> report.suggestions().commands().path(change.path()))
+        .toList();
+  }
+
+  private Optional<String> deletion(PlannedChange change) {
+    if (change.action() != PlannedChange.Action.CREATE
+        || change.access().isEmpty()
+        || change.has(SideEffect.IN_MOVED_MOUNT)
+        || !staysInPlace(change.path())) {
+      return Optional.empty();
+    }
+    return source
+        .flatMap(mounts -> mounts.owning(change.path().text()))
+        .filter(mount -> isLogin(mount, change.path()))
+        .flatMap(mount -> vault.delete(mount.namespace(), change.path()));
+  }
+
+  private static boolean isLogin(NamespacedMount mount, FullPath path) {
+    String prefix = LOGINS.get(mount.entry().rootType());
+    return mount.entry().isAuthMethod()
+        && prefix != null
+        && path.text().matches(Pattern.quote(mount.pathText() + prefix) + "[^/]+");
+  }
+
+  private boolean staysInPlace(FullPath path) {
+    return Collections.disjoint(moving, path.withFolders());
+  }
+
+  private Stream<PlannedChange> changes(Predicate<FullPath> isWanted) {
+    return report.plan().changes().stream().filter(change -> isWanted.test(change.path()));
+  }
+}

@@ -1,0 +1,72 @@
+package vaultsnapshot.recovery.merge;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+
+/** Decides which credentials an item has lost, and whether the merge brings them back. */
+record CredentialRules(UndoMode mode, UndoSelection selection) {
+  /**
+   * Returns the names of the credentials that a later state lacks. A run never rotates an OIDC key,
+   * so other signing keys are a loss. It does rotate a static role, whose old password no longer
+   * works.
+   */
+  List<String> lostIn(StoredItem old, StoredItem later) {
+    return mode.revertsRun() && isOidcKey(old) && differ(rulesOf(old).credentials(), old, later)
+        ? List.of("keys")
+        : old.credentialsLostIn(later);
+  }
+
+  /** Returns whether an item gets its old credentials instead of its current ones. */
+  boolean reverts(ItemRef item, StoredItem to, StoredItem now) {
+    return selection.wantsOldCredentials(item)
+        && mode.mayReplaceCredentials(wouldLoseNewer(to, now));
+  }
+
+  /** Returns whether an item may replace its successor, and so the successor's credentials. */
+  boolean replacesSuccessor(ItemRef item, StoredItem old, StoredItem successor, StoredItem now) {
+    if (!mode.revertsRun() || lostIn(old, now).isEmpty()) {
+      return true;
+    }
+    // The printed command has no --old-credentials for a key that the run only renamed.
+    return old.source().type().isKey()
+        ? mode.mayReplaceCredentials(/* wouldLoseNewer= */ false)
+        : reverts(item, successor, now);
+  }
+
+  MergeSkipReason reasonForKeeping(StoredItem item) {
+    if (!isOidcKey(item)) {
+      return MergeSkipReason.KEPT_CREDENTIALS;
+    }
+    return mode.revertsRun()
+        ? MergeSkipReason.KEPT_SIGNING_KEYS_AFTER_RUN
+        : MergeSkipReason.KEPT_SIGNING_KEYS;
+  }
+
+  /** A key, such as a transit key, is never lost, because the plan renames it. */
+  private static boolean wouldLoseNewer(StoredItem to, StoredItem now) {
+    Set<String> fields = new HashSet<>(rulesOf(to).credentials());
+    rulesOf(to).accounts().forEach(account -> fields.addAll(account.others()));
+    return !to.source().type().isKey()
+        && (differ(fields, to, now)
+            || !to.credentialsLostIn(now).isEmpty()
+            || !to.secretIdKeys(_ -> true).containsAll(now.secretIdKeys(_ -> true)));
+  }
+
+  private static boolean differ(Collection<String> fields, StoredItem one, StoredItem other) {
+    return !rulesOf(one).differing(fields, one.fields(), other.fields()).isEmpty();
+  }
+
+  private static boolean isOidcKey(StoredItem item) {
+    return item.source().type().form() == RecordType.Form.OIDC_KEY;
+  }
+
+  private static Fields rulesOf(StoredItem item) {
+    return item.source().type().fields();
+  }
+}

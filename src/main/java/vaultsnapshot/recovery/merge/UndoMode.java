@@ -1,0 +1,36 @@
+package vaultsnapshot.recovery.merge;
+
+/**
+ * Whether an undo reverts an incident, or a run of {@code recover} or {@code undo}.
+ *
+ * <p>A run's paths are known exactly. Its revert therefore also compares what {@code diff} hides as
+ * routine, and doesn't take an unchanged path for a typo. Its command was printed before any later
+ * work, so its {@code --old-credentials} is no decision to replace credentials that have changed
+ * since.
+ */
+public enum UndoMode {
+  INCIDENT,
+  RUN,
+  /** Without the snapshot after the run, its credentials can't be told from later ones. */
+  RUN_UNTIL_NOW;
+
+  public static UndoMode of(boolean isRun, boolean endsNow) {
+    if (!isRun) {
+      return INCIDENT;
+    }
+    return endsNow ? RUN_UNTIL_NOW : RUN;
+  }
+
+  public boolean revertsRun() {
+    return this != INCIDENT;
+  }
+
+  /**
+   * Returns whether {@code --old-credentials} may replace an item's current credentials.
+   *
+   * @param wouldLoseNewer whether that would lose credentials from after the second snapshot
+   */
+  boolean mayReplaceCredentials(boolean wouldLoseNewer) {
+    return this == INCIDENT || (this == RUN && !wouldLoseNewer);
+  }
+}
