@@ -78,8 +78,8 @@ final class TouchedItems {
   }
 
   /**
-   * Adds all static roles, OIDC keys and entities, because {@code diff} doesn't list a replaced
-   * password, signing key or MFA secret of those.
+   * Adds all static roles and OIDC keys, because {@code diff} takes their replaced credentials for
+   * a scheduled rotation.
    */
   void addHiddenCredentials() throws IOException {
     List<String> folders = new ArrayList<>();
@@ -89,7 +89,6 @@ final class TouchedItems {
         folders.add(folder + StalePasswords.STATIC_ROLES);
       } else if (mount.entry().rootType().equals("identity")) {
         folders.add(folder + "oidc_tokens/named_keys/");
-        identityFolders.add(folder);
       }
     }
     StoredItem.find(older.snapshot(), olderNames, folders, (_, _) -> true)

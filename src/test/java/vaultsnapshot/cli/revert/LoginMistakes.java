@@ -37,16 +37,14 @@ record LoginMistakes(OperatedCluster vault, String name) {
     return "identity/group/name/" + name;
   }
 
-  private String enable(String type) {
-    String accessor = vault.enable("auth/" + name, type);
+  private void enable(String type) {
+    vault.enable("auth/" + name, type);
     vault.write("sys/auth/" + name + "/tune", "{'user_lockout_config':{'lockout_disable':true}}");
-    return accessor;
   }
 
-  private String user() {
-    String accessor = enable("userpass");
+  private void user() {
+    enable("userpass");
     setPassword("old");
-    return accessor;
   }
 
   private void setPassword(String password) {
@@ -57,30 +55,38 @@ record LoginMistakes(OperatedCluster vault, String name) {
     return vault.admin().withToken("").call("POST", auth(path), Optional.of(body)).isSuccess();
   }
 
-  private List<String> passwords() {
+  private Optional<String> workingPassword() {
     return Stream.of("old", "new", "later")
         .filter(password -> accepts("login/ann", Json.of("password", password)))
-        .toList();
+        .findFirst();
   }
 
   private JsonObject logIn() {
-    return vault.logIn(auth("login/ann"), "{'password':'old'}");
+    return vault.logIn(auth("login"), "{'role_id':'ann'}");
   }
 
   private boolean gets(String policy) {
     return Json.texts(logIn(), "policies").contains(policy);
   }
 
-  private String userWithEntity(String policy) {
+  /** Unlike a user's, a role's login costs no bcrypt. */
+  private void machine() {
+    enable("approle");
+    vault.write(
+        auth("role/app"),
+        "{'role_id':'ann','bind_secret_id':false,'secret_id_bound_cidrs':'127.0.0.0/8'}");
+  }
+
+  private String createEntity(String policy) {
     String id = vault.identity("entity", name, "{'policies':'%s'}", policy);
     vault.alias(id, vault.read("sys/auth/" + name, "accessor"), "ann");
     return id;
   }
 
-  /** Later work that can't conflict: the user gets another policy. */
+  /** Later work that can't conflict: the role gets another policy. */
   private Mistake withLaterPolicy(Mistake mistake) {
     return mistake
-        .laterWork(() -> vault.write(auth("users/ann"), "{'token_policies':'later'}"))
+        .laterWork(() -> vault.write(auth("role/app"), "{'token_policies':'later'}"))
         .check(() -> gets("later"));
   }
 
@@ -90,7 +96,7 @@ record LoginMistakes(OperatedCluster vault, String name) {
         .withOldCredentials()
         .change(() -> setPassword("new"))
         .laterWork(() -> setPassword("later"))
-        .check(this::passwords);
+        .check(this::workingPassword);
   }
 
   Mistake leaver() {
@@ -98,7 +104,7 @@ record LoginMistakes(OperatedCluster vault, String name) {
     return new Mistake(auth("users/ann"))
         .change(() -> vault.delete(auth("users/ann")))
         .laterWork(() -> setPassword("later"))
-        .checkUnlessWarned("created items", this::passwords);
+        .checkUnlessWarned("created items", this::workingPassword);
   }
 
   Mistake emptiedMethod() {
@@ -109,7 +115,7 @@ record LoginMistakes(OperatedCluster vault, String name) {
           enable("userpass");
         })
         .laterWork(() -> setPassword("later"))
-        .checkUnlessWarned("recovered mounts", this::passwords);
+        .checkUnlessWarned("recovered mounts", this::workingPassword);
   }
 
   Mistake movedMethod() {
@@ -120,14 +126,14 @@ record LoginMistakes(OperatedCluster vault, String name) {
         .change(() -> {
           vault.move(auth(""), moved.auth(""));
           vault.write(moved.auth("users/ann"), "{'token_ttl':3600}");
-          sessions.add(moved.logIn());
+          sessions.add(vault.logIn(moved.auth("login/ann"), "{'password':'old'}"));
         })
         .laterWork(() -> setPassword("later"))
         .check(() ->
             vault.has(moved.auth("users/ann"))
                 ? vault.read(moved.auth("users/ann"), "token_ttl")
                 : "none")
-        .check(() -> vault.has(auth("users/ann")) ? passwords() : moved.passwords())
+        .check(() -> vault.has(auth("users/ann")) ? workingPassword() : moved.workingPassword())
         .checkUnlessWarned(
             "revoked leases and tokens",
             () -> vault.mayRead(sessions.getFirst(), "auth/token/lookup-self"));
@@ -203,9 +209,9 @@ record LoginMistakes(OperatedCluster vault, String name) {
   }
 
   Mistake deletedEntity() {
-    user();
+    machine();
     vault.identity(
-        "group", name, "{'policies':'member','member_entity_ids':'%s'}", userWithEntity("old"));
+        "group", name, "{'policies':'member','member_entity_ids':'%s'}", createEntity("old"));
     return withLaterPolicy(new Mistake(entity()))
         .change(() -> vault.delete(entity()))
         .check(() -> logIn().get("entity_id"))
@@ -214,12 +220,12 @@ record LoginMistakes(OperatedCluster vault, String name) {
   }
 
   Mistake recreatedEntity() {
-    user();
-    userWithEntity("old");
+    machine();
+    createEntity("old");
     return withLaterPolicy(new Mistake(entity()))
         .change(() -> {
           vault.delete(entity());
-          userWithEntity("new");
+          createEntity("new");
         })
         .check(() -> logIn().get("entity_id"))
         .check(() -> gets("old"))
@@ -227,8 +233,8 @@ record LoginMistakes(OperatedCluster vault, String name) {
   }
 
   Mistake recreatedGroup() {
-    user();
-    String member = userWithEntity("own");
+    machine();
+    String member = createEntity("own");
     Consumer<String> create =
         policy ->
             vault.identity(
@@ -245,9 +251,9 @@ record LoginMistakes(OperatedCluster vault, String name) {
   }
 
   Mistake deletedParentGroup() {
-    user();
+    machine();
     String subgroup =
-        vault.identity("group", name + "-sub", "{'member_entity_ids':'%s'}", userWithEntity("own"));
+        vault.identity("group", name + "-sub", "{'member_entity_ids':'%s'}", createEntity("own"));
     vault.identity("group", name, "{'policies':'old','member_group_ids':'%s'}", subgroup);
     return withLaterPolicy(new Mistake(group()))
         .change(() -> vault.delete(group()))
@@ -328,8 +334,8 @@ record LoginMistakes(OperatedCluster vault, String name) {
   }
 
   Mistake mfaSecret() {
-    user();
-    String id = userWithEntity("own");
+    machine();
+    String id = createEntity("own");
     String method =
         vault
             .write(
@@ -341,22 +347,19 @@ record LoginMistakes(OperatedCluster vault, String name) {
         "{'mfa_method_ids':'%s','identity_entity_ids':'%s'}",
         method,
         id);
-    List<Authenticator> phones =
-        new ArrayList<>(List.of(new Authenticator(vault.admin(), method, id)));
-    Runnable newPhone =
-        () -> {
-          vault.write(
-              "identity/mfa/method/totp/admin-destroy",
-              "{'method_id':'%s','entity_id':'%s'}",
-              method,
-              id);
-          phones.add(new Authenticator(vault.admin(), method, id));
-        };
+    Authenticator phone = new Authenticator(vault.admin(), method, id);
+    Runnable destroy =
+        () ->
+            vault.write(
+                "identity/mfa/method/totp/admin-destroy",
+                "{'method_id':'%s','entity_id':'%s'}",
+                method,
+                id);
     return new Mistake(entity())
-        .change(newPhone)
-        .laterWork(newPhone)
-        .check(() ->
-            phones.reversed().stream().filter(this::passesMfa).findFirst().map(phones::indexOf));
+        .withOldCredentials()
+        .change(destroy)
+        .laterWork(destroy)
+        .checkUnlessWarned("credentials where there are none now", () -> passesMfa(phone));
   }
 
   private boolean passesMfa(Authenticator phone) {

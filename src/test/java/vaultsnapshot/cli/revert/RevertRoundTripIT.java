@@ -293,8 +293,7 @@ final class RevertRoundTripIT {
       words.addAll(List.of("--overwrite", "--old-credentials", "--exact"));
       return vault.recover(snapshot, words.toArray(String[]::new));
     }
-    // diff doesn't list a replaced MFA secret, so its entity's own path would be refused.
-    words.addAll(List.of(snapshot, "--old-credentials=identity/entity/"));
+    words.add(snapshot);
     trials.stream()
         .filter(trial -> trial.mistake.replacesCredentials)
         .flatMap(trial -> trial.mistake.paths.stream())
