@@ -15,6 +15,7 @@ import vaultsnapshot.cli.approval.Interaction.Question;
 import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.cli.pause.PauseTexts;
 import vaultsnapshot.cli.pause.RunRecord;
+import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.Line;
 import vaultsnapshot.cli.plan.PlanRenderer;
 import vaultsnapshot.cli.plan.PlanReport;
@@ -60,7 +61,8 @@ public final class ApprovalPrompt {
       PauseOptions pauseOptions,
       Interaction interaction,
       RunRecord runRecord,
-      BackupCheck backupCheck) {}
+      BackupCheck backupCheck,
+      List<Hint> hints) {}
 
   ApprovalPrompt(Inputs inputs, PreparedRun run, Collection<FullPath> excluded, OlderOption older)
       throws IOException, InterruptedException {
@@ -82,6 +84,7 @@ public final class ApprovalPrompt {
     return prepared
         .report(downtime)
         .excluding(excluded)
+        .withHints(inputs.hints())
         .with(inputs.backupCheck().forPlan(prepared.plan()));
   }
 

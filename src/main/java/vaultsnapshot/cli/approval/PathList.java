@@ -14,10 +14,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.revert.RevertSelection;
 import vaultsnapshot.cli.terminal.SecretPath;
 import vaultsnapshot.core.config.TextDecoder;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 
@@ -44,6 +46,17 @@ public final class PathList {
 
   private static final Pattern ESCAPE = Pattern.compile("\\\\(?:x(\\p{XDigit}{2})|\\\\)");
 
+  /**
+   * What can follow a path without a sign. After a single space, a word may be part of the path.
+   */
+  private static final Pattern DETAILS = Pattern.compile("(\\h\\h|\\t).*");
+
+  /** What can also follow an unquoted path with a sign. */
+  private static final Pattern LABEL = Pattern.compile("\\h(#.*|(\\[pause]|\\.\\.\\.)(\\h.*)?)");
+
+  private static final String ABOUT_PLUS =
+      "In the output of 'diff', + means added. If the lines came from a plan, change + to -";
+
   private PathList() {}
 
   /**
@@ -51,14 +64,23 @@ public final class PathList {
    *
    * @param ofRun the paths that an earlier run listed for its own revert, which may match no change
    * @param isAllOfRun whether the file has no other paths
+   * @param addedLines the number of lines that were skipped because they start with +
    */
-  public record Content(List<WantedPath> paths, Set<String> ofRun, boolean isAllOfRun) {}
+  public record Content(
+      List<WantedPath> paths, Set<String> ofRun, boolean isAllOfRun, long addedLines) {
+    public static final Content NONE = new Content(List.of(), Set.of(), false, 0);
 
-  public static List<WantedPath> read(Path file) throws InvalidInputException {
-    return readContent(file).paths();
+    public List<Hint> hints() {
+      return addedLines == 0
+          ? List.of()
+          : List.of(
+              Hint.ofPlan(
+                  "Ignored %s with + in the --paths file. %s."
+                      .formatted(Amounts.count(addedLines, "line"), ABOUT_PLUS)));
+    }
   }
 
-  public static Content readContent(Path file) throws InvalidInputException {
+  public static Content read(Path file) throws InvalidInputException {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(MAX_BYTES + 1);
       if (bytes.length > MAX_BYTES) {
@@ -80,7 +102,10 @@ public final class PathList {
               ? Set.of()
               : parse(marked).stream().map(WantedPath::path).collect(Collectors.toSet());
       return new Content(
-          asTyped(all), ofRun, all.stream().map(WantedPath::path).allMatch(ofRun::contains));
+          asTyped(all),
+          ofRun,
+          all.stream().map(WantedPath::path).allMatch(ofRun::contains),
+          linesOf(text).stream().filter(PathList::isAdded).count());
     } catch (InvalidInputException invalid) {
       throw invalid;
     } catch (IOException unreadable) {
@@ -107,25 +132,19 @@ public final class PathList {
    */
   public static List<WantedPath> parse(String text) throws InvalidInputException {
     Set<WantedPath> paths = new LinkedHashSet<>();
-    // Strip ANSI color codes, which grep can add.
-    List<String> lines = text.replaceAll("\\e\\[[\\d;]*[mK]", "").lines().toList();
+    List<String> lines = linesOf(text);
     for (int i = 0; i < lines.size(); i++) {
-      String line = lines.get(i).replaceAll("^[\\h\\uFEFF\\u200B]+|[\\h\\u001A\\u200B]+$", "");
+      String line = lines.get(i);
       Matcher sign = SIGN.matcher(line);
       boolean hasSign = sign.lookingAt();
-      if (line.isEmpty() || line.startsWith("#") || (hasSign && sign.group(1).equals("+"))) {
+      if (line.isEmpty() || line.startsWith("#") || isAdded(line)) {
         continue;
       }
       if (line.contains("\uFFFD") || line.contains("\0")) {
         throw invalid(i, "isn't UTF-8. Save the file as UTF-8");
       }
       Matcher path = PATH.matcher(line.substring(hasSign ? sign.end() : 0));
-      // In a line without diff's -, ~ or +, reject text that follows the path after a single space.
-      // It is probably the rest of an unquoted path.
-      if (!path.matches()
-          || (!hasSign
-              && path.group("rest") != null
-              && !path.group("rest").matches("(\\h\\h|\\t).*"))) {
+      if (!path.matches() || mayContinue(path, hasSign)) {
         throw invalid(
             i,
             "is neither a single path nor a line copied from the output of 'vault-snapshot diff'. Correct or remove the line. If a path contains spaces, put it in straight quotes, as in 'secret/my app'");
@@ -143,9 +162,31 @@ public final class PathList {
     if (paths.isEmpty()) {
       throw new InvalidInputException(
           "--paths",
-          "the file lists no paths to recover. List one path per line. If the file is 'diff' output, note that added items (+) are ignored");
+          "the file lists no paths to recover. List one path per line. Lines with + are ignored. "
+              + ABOUT_PLUS);
     }
     return List.copyOf(paths);
+  }
+
+  /** Returns the trimmed lines, without the ANSI color codes that grep can add. */
+  private static List<String> linesOf(String text) {
+    return text.replaceAll("\\e\\[[\\d;]*[mK]", "")
+        .lines()
+        .map(line -> line.replaceAll("^[\\h\\uFEFF\\u200B]+|[\\h\\u001A\\u200B]+$", ""))
+        .toList();
+  }
+
+  private static boolean isAdded(String line) {
+    return line.startsWith("+") && SIGN.matcher(line).lookingAt();
+  }
+
+  /** Returns whether the text after a path may be the rest of a name with spaces. */
+  private static boolean mayContinue(Matcher path, boolean hasSign) {
+    String rest = path.group("rest");
+    if (rest == null || DETAILS.matcher(rest).matches()) {
+      return false;
+    }
+    return !hasSign || (path.group("plain") != null && !LABEL.matcher(rest).matches());
   }
 
   /** Splits an answer at the prompt into paths, which may be quoted as a plan prints them. */

@@ -10,6 +10,7 @@ import vaultsnapshot.cli.approval.Interaction.Question;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.pause.PauseReport;
 import vaultsnapshot.cli.pause.RunRecord;
+import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.Line;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.ResultRenderer;
@@ -38,6 +39,8 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
  * Runs a plan of {@code recover} or {@code undo}: restricts it to the changes in the saved plan if
  * there is one, gets it approved through an {@link ApprovalPrompt}, applies it, and prints the
  * result.
+ *
+ * @param hints what each plan and its result say about the arguments
  */
 public record PlanExecution(
     ClusterAccess access,
@@ -46,6 +49,7 @@ public record PlanExecution(
     Interaction interaction,
     Optional<SavedPlan> saved,
     RunRecord runRecord,
+    List<Hint> hints,
     BackupCheck backupCheck) {
 
   public PlanExecution(
@@ -54,7 +58,8 @@ public record PlanExecution(
       PauseOptions pauseOptions,
       Interaction interaction,
       Optional<SavedPlan> saved,
-      RunRecord runRecord) {
+      RunRecord runRecord,
+      List<Hint> hints) {
     this(
         access,
         options,
@@ -62,6 +67,7 @@ public record PlanExecution(
         interaction,
         saved,
         runRecord,
+        hints,
         new BackupCheck(access, options.noBackup()));
   }
 
@@ -83,7 +89,7 @@ public record PlanExecution(
       throws IOException, InterruptedException {
     return new ApprovalPrompt(
         new ApprovalPrompt.Inputs(
-            context(), options, pauseOptions, interaction, runRecord, backupCheck),
+            context(), options, pauseOptions, interaction, runRecord, backupCheck, hints),
         planned,
         excluded,
         older);
@@ -197,7 +203,7 @@ public record PlanExecution(
   }
 
   public PlanReport withBackup(PlanReport report) throws IOException, InterruptedException {
-    return report.with(backupCheck.forPlan(report.plan()));
+    return report.with(backupCheck.forPlan(report.plan())).withHints(hints);
   }
 
   /**
@@ -314,6 +320,10 @@ public record PlanExecution(
             options.listsAll(context()),
             runRecord.hasSentWrites(),
             repeatsFailures());
+    // Otherwise, the plan has just said this.
+    if (runRecord.hasSentWrites() || options.json()) {
+      hints.forEach(hint -> context().print(hint.text()));
+    }
     Line.print(renderer.summary(), context().out(), layouts.out());
     Line.print(renderer.failures(), context().err(), layouts.err());
     return result;

@@ -2,6 +2,8 @@ package vaultsnapshot.cli.backups;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -137,12 +139,19 @@ public final class ListCommand implements Callable<Integer> {
     for (SnapshotPage.Entry entry : page.entries()) {
       table.row(
           entry.takenAt().toString(),
-          keptUntil(entry).orElse("newer backups"),
+          keptUntil(entry).orElseGet(() -> earliestExpiry(page, entry)),
           Amounts.size(entry.sizeBytes()),
           entry.unverifiedReason().map(DisplayNames::of).orElse("verified"),
           name.apply(entry));
     }
     return table.text();
+  }
+
+  /** The newest snapshots also stay for as long as no newer ones replace them. */
+  private static String earliestExpiry(SnapshotPage page, SnapshotPage.Entry entry) {
+    return Optional.ofNullable(page.earliestExpiry().get(entry.key()))
+        .map(end -> ">= " + LocalDate.ofInstant(end, ZoneOffset.UTC))
+        .orElse("unknown");
   }
 
   private static Optional<String> keptUntil(SnapshotPage.Entry entry) {

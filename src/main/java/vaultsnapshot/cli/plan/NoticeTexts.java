@@ -58,8 +58,11 @@ final class NoticeTexts {
           "No secrets engine was found at %s, so this plan enables one. That is equivalent to:%s"
               .formatted(note.paths(), "\n  " + note.unquoted());
       case DIFFERENT_ENGINE ->
-          "The original secrets engine at %s has been replaced by a new one (or moved where your token can't see it). This plan writes the items to the new engine."
-              .formatted(note.paths());
+          note.suggest().isOtherCluster()
+              ? "This plan writes the items to this cluster's own engine at %s."
+                  .formatted(note.paths())
+              : "The original secrets engine at %s has been replaced by a new one (or moved where your token can't see it). This plan writes the items to the new engine."
+                  .formatted(note.paths());
       case KV_EXPIRY_CHANGED ->
           "Warning: %s differs from the snapshot: its delete_version_after makes recovered secrets expire. If that is a mistake, revert the config, and then recover the secrets again. To revert it, %s"
               .formatted(note.paths(), note.recoverOthers(Flag.OVERWRITE));
@@ -157,7 +160,9 @@ final class NoticeTexts {
 
   private static String recoveredWithout(String lost, NoteText note) {
     String loss = "%s will be recovered without %s.".formatted(note.paths(), lost);
-    return note.suggest().isCopy() || !note.note().values().isEmpty()
+    return note.suggest().isCopy()
+            || note.suggest().isOtherCluster()
+            || !note.note().values().isEmpty()
         ? loss
         : loss
             + "\nA complete recovery needs --whole (brief downtime; works only in the cluster that took the snapshot). The mount must be missing or empty for that, so cancel this plan, and "

@@ -101,7 +101,8 @@ public record PlanFile(
                 header.snapshots().getFirst().location(),
                 Json.object(json, "request").map(request -> commandOf(header, request)),
                 plan.paths().sorted().toList(),
-                /* canPick= */ false));
+                /* canPick= */ false,
+                /* isOtherCluster= */ false));
     Optional<JsonObject> run = json.has("request") ? Optional.empty() : Json.object(json, "result");
     PlanFile file =
         new PlanFile(

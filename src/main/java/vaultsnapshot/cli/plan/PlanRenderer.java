@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.cli.terminal.Layout;
@@ -125,7 +126,16 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
                           ? "now"
                           : Times.full(report.snapshots().getLast().takenAt()));
         };
-    return join(Line.wrap("", text, Colour.NONE, layout), List.of(Line.EMPTY));
+    Stream<String> otherCluster =
+        report.plan().notices().stream()
+            .filter(notice -> notice.is(Notice.OTHER_CLUSTER))
+            .map(notice -> NoteText.ofNotice(report, notice));
+    return join(
+        Line.wrap("", text, Colour.NONE, layout), warnings(otherCluster), List.of(Line.EMPTY));
+  }
+
+  private List<Line> warnings(Stream<String> texts) {
+    return texts.flatMap(text -> Line.wrap("", text, Colour.YELLOW, layout).stream()).toList();
   }
 
   /**
@@ -169,6 +179,7 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
     boolean isBrief = caveats == Caveats.BRIEF;
     int limit = isBrief ? MAX_SAME_NOTICES : Integer.MAX_VALUE;
     return report.plan().notices().stream()
+        .filter(notice -> !notice.is(Notice.OTHER_CLUSTER))
         .filter(notice -> caveats == Caveats.ALL || !isRoutine(notice))
         .collect(
             Collectors.groupingBy(
@@ -206,6 +217,7 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
                 ? " No downtime."
                 : "");
     return join(
+        warnings(report.hints().stream().filter(hint -> hint.item().isEmpty()).map(Hint::text)),
         Line.wrap("", text + overlappingRisks(), Colour.BOLD, layout),
         backup(caveats),
         report.downtime().map(this::downtime).orElse(List.of()));
@@ -219,11 +231,7 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
   private List<Line> backup(Caveats caveats) {
     List<String> limits =
         report.takesBackup() ? RevertLimit.describe(report, caveats != Caveats.BRIEF) : List.of();
-    return join(
-        backupLine(),
-        limits.stream()
-            .flatMap(text -> Line.wrap("", text, Colour.YELLOW, layout).stream())
-            .toList());
+    return join(backupLine(), warnings(limits.stream()));
   }
 
   private List<Line> backupLine() {

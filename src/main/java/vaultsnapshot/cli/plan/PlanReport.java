@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.selection.OpenedSnapshot;
+import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -33,7 +34,14 @@ public record PlanReport(
     Optional<Downtime> downtime,
     List<FullPath> excluded,
     Suggestions suggestions,
-    Optional<Backup> backup) {
+    Optional<Backup> backup,
+    List<Hint> hints) {
+
+  public PlanReport {
+    if (plan.notices().stream().anyMatch(notice -> notice.is(Notice.OTHER_CLUSTER))) {
+      suggestions = suggestions.inOtherCluster();
+    }
+  }
 
   public PlanReport(
       Operation operation,
@@ -55,7 +63,8 @@ public record PlanReport(
         downtime,
         excluded,
         suggestions,
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   /** Whether a run that replaces data backs up the cluster, or why it doesn't. */
@@ -107,7 +116,8 @@ public record PlanReport(
         downtime,
         Stream.concat(excluded.stream(), paths.stream()).distinct().sorted().toList(),
         suggestions,
-        backup);
+        backup,
+        hints);
   }
 
   public PlanReport with(Optional<Backup> planned) {
@@ -121,7 +131,23 @@ public record PlanReport(
         downtime,
         excluded,
         suggestions,
-        planned);
+        planned,
+        hints);
+  }
+
+  public PlanReport withHints(List<Hint> more) {
+    return new PlanReport(
+        operation,
+        cluster,
+        clusterName,
+        snapshots,
+        window,
+        plan,
+        downtime,
+        excluded,
+        suggestions,
+        backup,
+        Stream.concat(hints.stream(), more.stream()).toList());
   }
 
   public boolean takesBackup() {

@@ -6,6 +6,7 @@ import vaultsnapshot.cli.plan.SuggestedCommand.Flag;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.compare.IdOwner;
 import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.snapshot.paths.TypedPaths;
 
 /** The wording for why an item can't be written or won't work, and how to fix it. */
 final class ProblemTexts {
@@ -19,10 +20,12 @@ final class ProblemTexts {
       case ERROR -> note.note().text(0);
       case NOT_IN_SNAPSHOT -> "%s isn't in this snapshot.".formatted(note.ownPath());
       case PATH_SYNTAX ->
-          "Type the path as 'vault-snapshot diff' prints it."
-              + (note.item().isFolder()
-                  ? ""
-                  : " End it with a slash to select everything below it.");
+          TypedPaths.hasWildcard(note.item().text())
+              ? "Wildcards aren't supported. Type each path as 'vault-snapshot diff' prints it, or a parent path with a final slash."
+              : "Type the path as 'vault-snapshot diff' prints it."
+                  + (note.item().isFolder()
+                      ? ""
+                      : " End it with a slash to select everything below it.");
       case SIMILAR_PATHS ->
           "The snapshot has: %s%s"
               .formatted(
@@ -61,8 +64,10 @@ final class ProblemTexts {
           "Nothing is mounted at %s. To recover the mount too, %s"
               .formatted(note.paths(), note.includingOthers());
       case MOUNT_REPLACED ->
-          "This item can't be recovered on its own, because its original mount isn't in this cluster. A new mount at the same path won't work, since it has different internal keys. To recover the entire mount instead, "
-              + note.recoverOthers(Flag.WHOLE);
+          note.suggest().isOtherCluster()
+              ? "This item can only be recovered in the cluster that took the snapshot. Check VAULT_ADDR."
+              : "This item can't be recovered on its own, because its original mount isn't in this cluster. A new mount at the same path won't work, since it has different internal keys. To recover the entire mount instead, "
+                  + note.recoverOthers(Flag.WHOLE);
       case MOUNT_IN_OTHER_NAMESPACE ->
           "This item's mount has moved to another namespace since the snapshot. Move the mount back, then retry.";
       case MOUNT_PATH_TAKEN ->

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -26,7 +27,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * Sorts a plan's changes and skipped items into sections. Each change appears once, in the section
  * for its greatest risk.
  */
-record Sections(PlanReport report) {
+record Sections(PlanReport report, Map<FullPath, Hint> hints) {
 
   /**
    * The most reasons for skipping that get a section of their own, in each category of skipped
@@ -40,6 +41,16 @@ record Sections(PlanReport report) {
     OUTSIDE,
     ACCESS,
     NONE
+  }
+
+  Sections(PlanReport report) {
+    this(
+        report,
+        report.hints().stream()
+            .filter(hint -> hint.item().isPresent())
+            .collect(
+                Collectors.toMap(
+                    hint -> hint.item().orElseThrow(), hint -> hint, (first, _) -> first)));
   }
 
   List<Section> ofPlan(Predicate<FullPath> isShown) {
@@ -217,17 +228,26 @@ record Sections(PlanReport report) {
     change
         .access()
         .ifPresent(access -> notes.addAll(AccessTexts.describe(change.path(), access, true)));
+    hintFor(change.path())
+        .filter(hint -> hint.policy().isEmpty())
+        .map(Hint::text)
+        .ifPresent(notes::add);
     return notes;
   }
 
+  private Optional<Hint> hintFor(FullPath path) {
+    return Optional.ofNullable(hints.get(path));
+  }
+
   private Row row(Skip skip, Supplier<List<String>> notes) {
+    Optional<Hint> hint = hintFor(skip.path()).filter(_ -> skip.category() == Category.CONFLICT);
     return new Row(
         skip.isFailure() ? Marker.FAILURE : Marker.UNTOUCHED,
         typed(skip.path()),
         false,
-        skip.fields(),
+        Stream.concat(skip.fields().stream(), hint.flatMap(Hint::policy).stream()).toList(),
         List.of(),
-        notes);
+        () -> Stream.concat(notes.get().stream(), hint.map(Hint::text).stream()).toList());
   }
 
   private List<String> notesOf(Skip skip, List<FullPath> peers) {

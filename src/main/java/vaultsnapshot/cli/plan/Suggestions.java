@@ -26,17 +26,38 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  *     the paths below it
  * @param canPick whether {@code undo} without times can be suggested. It lets the user pick an
  *     interval, which needs a terminal and snapshots in the S3 bucket
+ * @param isOtherCluster whether another cluster took the snapshot, so that no pause or undo can use
+ *     it
  */
 public record Suggestions(
     CommandRenderer commands,
     String snapshot,
     Optional<SuggestedCommand> run,
     List<FullPath> differing,
-    boolean canPick) {
+    boolean canPick,
+    boolean isOtherCluster) {
+  private static final String ONLY_IN_OWN_CLUSTER =
+      "VAULT_ADDR must point to the cluster that took the snapshot.";
 
   public static Suggestions of(
       CommandRenderer commands, SuggestedCommand run, List<FullPath> differing, boolean canPick) {
-    return new Suggestions(commands, run.snapshot(), Optional.of(run), differing, canPick);
+    return new Suggestions(
+        commands,
+        run.snapshot(),
+        Optional.of(run),
+        differing,
+        canPick,
+        /* isOtherCluster= */ false);
+  }
+
+  Suggestions inOtherCluster() {
+    return new Suggestions(
+        commands, snapshot, run, differing, /* canPick= */ false, /* isOtherCluster= */ true);
+  }
+
+  private boolean cannotWorkHere(Flag... flags) {
+    return isOtherCluster
+        && Stream.of(flags).anyMatch(flag -> flag == Flag.WHOLE || flag == Flag.EXACT);
   }
 
   String path(FullPath path) {
@@ -94,6 +115,9 @@ public record Suggestions(
    *     sentence names them instead
    */
   String recover(Function<SuggestedCommand, Optional<SuggestedCommand>> derive, Flag... flags) {
+    if (cannotWorkHere(flags)) {
+      return ONLY_IN_OWN_CLUSTER;
+    }
     if (isCopy() && !Stream.of(flags).allMatch(Flag.OVERWRITE::equals)) {
       return "you need %sinstead of --to, which writes to the original path."
           .formatted(options(flags));
@@ -124,7 +148,12 @@ public record Suggestions(
    */
   String recoverFrom(String other, List<FullPath> items) {
     return new Suggestions(
-            commands, other, asRecover().map(own -> own.from(other)), differing, canPick)
+            commands,
+            other,
+            asRecover().map(own -> own.from(other)),
+            differing,
+            canPick,
+            isOtherCluster)
         .recoverItems(items);
   }
 
@@ -190,6 +219,9 @@ public record Suggestions(
    * user must pick or supply the time.
    */
   String pickIncident(FullPath folder) {
+    if (isOtherCluster) {
+      return ONLY_IN_OWN_CLUSTER;
+    }
     return commands
         .render(SuggestedUndo.of("", Optional.empty(), List.of(folder)))
         .filter(_ -> canPick)

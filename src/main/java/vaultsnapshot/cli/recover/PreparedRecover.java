@@ -37,28 +37,33 @@ record PreparedRecover(Inputs inputs, RecoverRun planned) implements PreparedRun
       Instant takenAt,
       Optional<String> clusterName,
       boolean hasHistory,
-      DeclinedPlans declined) {}
+      DeclinedPlans declined,
+      LaterEdits laterEdits) {}
 
   @Override
   public PlanReport report(Optional<PlanReport.Downtime> downtime) {
     TemporarySnapshot file = inputs.file();
     return new PlanReport(
-        PlanReport.Operation.RECOVER,
-        inputs.target(),
-        inputs.clusterName(),
-        List.of(new PlanReport.Snapshot(file.location(), file.sha256(), inputs.takenAt())),
-        TimeWindow.UNLIMITED,
-        plan().withNotices(inputs.declined().noticesFor(plan(), file.location(), inputs.takenAt())),
-        downtime,
-        planned.request().selection().excluded().stream().map(FullPath::new).sorted().toList(),
-        Suggestions.of(
-            inputs.access().commands(),
-            SuggestedRecover.of(
-                RecoverArguments.of(planned.details().request()),
-                file.location(),
-                planned.withheld().all()),
-            List.of(),
-            inputs.hasHistory()));
+            PlanReport.Operation.RECOVER,
+            inputs.target(),
+            inputs.clusterName(),
+            List.of(new PlanReport.Snapshot(file.location(), file.sha256(), inputs.takenAt())),
+            TimeWindow.UNLIMITED,
+            plan()
+                .withNotices(
+                    inputs.declined().noticesFor(plan(), file.location(), inputs.takenAt())),
+            downtime,
+            planned.request().selection().excluded().stream().map(FullPath::new).sorted().toList(),
+            Suggestions.of(
+                inputs.access().commands(),
+                SuggestedRecover.of(
+                    RecoverArguments.of(planned.details().request()),
+                    file.location(),
+                    planned.withheld().all()),
+                List.of(),
+                inputs.hasHistory()))
+        .withHints(
+            inputs.laterEdits().hintsFor(plan(), file.location(), inputs.access().commands()));
   }
 
   @Override

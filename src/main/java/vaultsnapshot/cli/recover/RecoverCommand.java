@@ -135,6 +135,7 @@ public final class RecoverCommand implements Callable<Integer> {
   @Spec private @Nullable CommandSpec spec;
 
   private final ScriptInput input;
+  private PathList.Content listed = PathList.Content.NONE;
 
   public RecoverCommand(CommandContext context) {
     this.input = new ScriptInput(context.in());
@@ -163,7 +164,8 @@ public final class RecoverCommand implements Callable<Integer> {
                     pause,
                     planOptions.interaction(context, yes.isGiven(), pause),
                     saved,
-                    runRecord))
+                    runRecord,
+                    listed.hints()))
             ? ExitCode.SUCCESS
             : ExitCode.FAILED;
       } catch (ExplainedException refusal) {
@@ -199,7 +201,8 @@ public final class RecoverCommand implements Callable<Integer> {
         SecretPath.readAll(paths).stream().map(path -> WantedPath.of(path, target)).toList();
     List<WantedPath> all = new ArrayList<>(typed);
     if (pathFile.isPresent()) {
-      for (WantedPath line : PathList.read(pathFile.get())) {
+      listed = PathList.read(pathFile.get());
+      for (WantedPath line : listed.paths()) {
         all.add(line.onlyPlace() ? line : WantedPath.of(line.path(), target));
       }
     }

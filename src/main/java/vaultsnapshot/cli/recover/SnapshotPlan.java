@@ -16,6 +16,7 @@ import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.recover.Origin;
 import vaultsnapshot.recovery.recover.RecoverRun;
@@ -52,6 +53,18 @@ record SnapshotPlan(OpenedSnapshot opened, Origin origin, RecoverRun run) implem
         && plan.unchanged() > 0
         && plan.skipped().isEmpty()
         && plan.notices().isEmpty();
+  }
+
+  /**
+   * Returns whether the plan concerns existing items, at their own paths and in their own cluster.
+   */
+  boolean couldBeUndone() {
+    Plan plan = run.plan();
+    return run.details().selected().stream().noneMatch(WantedPath::isCopy)
+        && plan.notices().stream().noneMatch(notice -> notice.is(Notice.OTHER_CLUSTER))
+        && (run.details().needsOverwrite()
+            || plan.changes().stream()
+                .anyMatch(change -> change.action() == PlannedChange.Action.UPDATE));
   }
 
   List<Note> kvUpgrades() {
@@ -117,7 +130,7 @@ record SnapshotPlan(OpenedSnapshot opened, Origin origin, RecoverRun run) implem
    * Returns whether a KV secret only got new versions with the same value, as from a job that
    * rewrites it every hour.
    */
-  private static boolean isRewrite(Change change, Map<String, List<FieldDiff>> secretFields) {
+  static boolean isRewrite(Change change, Map<String, List<FieldDiff>> secretFields) {
     return List.of().equals(secretFields.get(change.path()))
         && change.fields().stream()
             .allMatch(field ->

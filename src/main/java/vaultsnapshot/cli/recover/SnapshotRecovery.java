@@ -108,10 +108,11 @@ record SnapshotRecovery(
   }
 
   /** Shows a plan, asks for approval, and applies it. */
-  Outcome recover(SnapshotPlan planned, OlderOption older, DeclinedPlans declined)
+  Outcome recover(
+      SnapshotPlan planned, OlderOption older, DeclinedPlans declined, LaterEdits laterEdits)
       throws IOException, InterruptedException {
     PreparedRecover prepared =
-        prepare(planned.with(withOptions(planned.run())), older.isOffered(), declined);
+        prepare(planned.with(withOptions(planned.run())), older.isOffered(), declined, laterEdits);
     RunResult result;
     if (execution.saved().isPresent()) {
       result = execution.run(prepared);
@@ -133,7 +134,7 @@ record SnapshotRecovery(
   Outcome show(SnapshotPlan empty) throws IOException, InterruptedException {
     return new Outcome(
         empty.run(),
-        execution.showOnly(prepare(empty, true, new DeclinedPlans())),
+        execution.showOnly(prepare(empty, true, new DeclinedPlans(), LaterEdits.NONE)),
         RunResult.of(List.of(), empty.run().plan().skipped(), List.of()));
   }
 
@@ -151,7 +152,8 @@ record SnapshotRecovery(
     return new NoteText(PlanReport.Operation.RECOVER, suggestions, notice.path(0), notice).text();
   }
 
-  private PreparedRecover prepare(SnapshotPlan planned, boolean hasHistory, DeclinedPlans declined)
+  private PreparedRecover prepare(
+      SnapshotPlan planned, boolean hasHistory, DeclinedPlans declined, LaterEdits laterEdits)
       throws IOException, InterruptedException {
     OpenedSnapshot opened = planned.opened();
     return new PreparedRecover(
@@ -162,7 +164,8 @@ record SnapshotRecovery(
             opened.takenAt(),
             target.nameIn(opened),
             hasHistory,
-            declined),
+            declined,
+            laterEdits),
         planned.run());
   }
 

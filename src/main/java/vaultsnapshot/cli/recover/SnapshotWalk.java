@@ -34,6 +34,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.InputEndedException;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.RunResult;
@@ -69,6 +70,7 @@ final class SnapshotWalk implements AutoCloseable {
   private Optional<Outcome> outcome = Optional.empty();
   private Optional<AbsentPaths> absentPaths = Optional.empty();
   private OlderOption option;
+  private LaterEdits laterEdits = LaterEdits.NONE;
   private Set<String> namespaces = Set.of();
   private boolean foundKvUpgrade;
 
@@ -189,7 +191,7 @@ final class SnapshotWalk implements AutoCloseable {
 
   private Event review() throws IOException, InterruptedException {
     option = optionAt(plan().opened().file());
-    Outcome result = recovery.recover(plan(), option, declined);
+    Outcome result = recovery.recover(plan(), option, declined, laterEdits);
     outcome = Optional.of(result);
     plan = Optional.of(plan().with(result.run()));
     request = request.with(result.run().request().selection().with(request.selection().paths()));
@@ -277,9 +279,36 @@ final class SnapshotWalk implements AutoCloseable {
 
   private void compareWithDeclined(SnapshotPlan seen) throws IOException, InterruptedException {
     declined.add(seen, plan());
+    laterEdits = findLaterEdits(seen);
     Optional<SnapshotName> requested = option.atChosenTime();
     if (requested.isPresent() && !plan().location().endsWith("/" + requested.get().key())) {
       texts.wentFurtherBack(requested.get(), plan().opened().takenAt());
+    }
+  }
+
+  private LaterEdits findLaterEdits(SnapshotPlan seen) throws IOException, InterruptedException {
+    Optional<String> next = history.run().after(plan().location());
+    if (next.isEmpty() || !plan().couldBeUndone()) {
+      return LaterEdits.NONE;
+    }
+    try {
+      if (seen.location().endsWith("/" + next.get())) {
+        return LaterEdits.between(plan(), seen);
+      }
+      // The newer snapshot's keyring opens this one without another prompt.
+      try (SelectedSnapshot selected = SnapshotSelector.select(context, next.get());
+          OpenedSnapshot opened =
+              OpenedSnapshot.of(
+                  TemporarySnapshot.copy(context, selected),
+                  sealed -> sealed.unsealWith(seen.opened().snapshot()))) {
+        return LaterEdits.between(
+            plan(),
+            recovery.plan(
+                plan().run().request(), plan().run().withheld(), opened, plan().origin()));
+      }
+    } catch (ExplainedException unreadable) {
+      // The plan is still valid without this advice.
+      return LaterEdits.NONE;
     }
   }
 

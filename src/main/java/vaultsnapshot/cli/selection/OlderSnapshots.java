@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.text.Amounts;
 
@@ -35,6 +36,19 @@ public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newest
             .dropWhile(snapshot -> !location.endsWith("/" + snapshot.name().key()))
             .skip(1)
             .toList());
+  }
+
+  /**
+   * Returns the S3 key of the snapshot that follows the one with this S3 URI, as a search counts
+   * them.
+   */
+  public Optional<String> after(String location) {
+    return newestFirst.stream()
+        .map(ListedSnapshot::name)
+        .takeWhile(name -> !location.endsWith("/" + name.key()))
+        .filter(name -> !name.beforeRestore())
+        .reduce((_, older) -> older)
+        .map(SnapshotName::key);
   }
 
   public OlderSnapshots upTo(Instant time) {

@@ -2,19 +2,24 @@ package vaultsnapshot.cli.undo;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import vaultsnapshot.cli.advice.VaultCommands;
 import vaultsnapshot.cli.approval.ClusterAccess;
 import vaultsnapshot.cli.approval.PauseOptions;
 import vaultsnapshot.cli.approval.PreparedRun;
 import vaultsnapshot.cli.plan.Exclusions;
+import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.SuggestedUndo;
 import vaultsnapshot.cli.plan.Suggestions;
 import vaultsnapshot.cli.plan.UndoArguments;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.FormerVersion;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -43,19 +48,44 @@ record PreparedUndo(Inputs inputs, UndoArguments arguments, UndoRun planned)
   @Override
   public PlanReport report(Optional<PlanReport.Downtime> downtime) throws IOException {
     return new PlanReport(
-        PlanReport.Operation.UNDO,
-        inputs.target(),
-        inputs.clusterName(),
-        inputs.snapshots(),
-        arguments.window(),
-        plan(),
-        downtime,
-        planned.selection().excluded().stream().sorted().toList(),
-        Suggestions.of(
-            inputs.access().commands(),
-            SuggestedUndo.of(arguments, inputs.from(), inputs.to(), exclusionsAtPrompt()),
-            planned.differingPaths(),
-            /* canPick= */ false));
+            PlanReport.Operation.UNDO,
+            inputs.target(),
+            inputs.clusterName(),
+            inputs.snapshots(),
+            arguments.window(),
+            plan(),
+            downtime,
+            planned.selection().excluded().stream().sorted().toList(),
+            Suggestions.of(
+                inputs.access().commands(),
+                SuggestedUndo.of(arguments, inputs.from(), inputs.to(), exclusionsAtPrompt()),
+                planned.differingPaths(),
+                /* canPick= */ false))
+        .withHints(hints());
+  }
+
+  private List<Hint> hints() {
+    List<Hint> hints = new ArrayList<>();
+    VaultCommands vault = new VaultCommands(inputs.target().address());
+    for (FormerVersion version : planned.versionsAtStart()) {
+      vault
+          .rollback(version.namespace(), version.secret(), version.number())
+          .ifPresent(command ->
+              hints.add(
+                  Hint.of(
+                      version.secret(),
+                      "Version %d was current at your start time. To get that value instead, exclude this path, and run this, which doesn't ask:%s"
+                          .formatted(version.number(), command))));
+    }
+    planned
+        .conflictingPolicies()
+        .forEach((path, texts) ->
+            hints.add(
+                new Hint(
+                    Optional.of(path),
+                    "To keep the later edit, take these changes back by hand. The incident removed the - lines, and added the + lines:",
+                    Optional.of(new FieldDiff.Document("policy", texts.before(), texts.after())))));
+    return hints;
   }
 
   private Exclusions exclusionsAtPrompt() throws IOException {

@@ -79,7 +79,7 @@ public final class UndoCommand implements Callable<Integer> {
 
   private final CommandContext context;
   private final ScriptInput input;
-  private PathList.Content listed = new PathList.Content(List.of(), Set.of(), false);
+  private PathList.Content listed = PathList.Content.NONE;
 
   @Parameters(
       index = "0",
@@ -168,7 +168,8 @@ public final class UndoCommand implements Callable<Integer> {
           SnapshotUnsealer unsealer = new SpareKeyOption().unsealer(text)) {
         ClusterAccess access = new ClusterAccess(text, input, vault, unsealer, Optional.empty());
         PlanExecution execution =
-            new PlanExecution(access, planOptions, pause, interaction(), saved, runRecord);
+            new PlanExecution(
+                access, planOptions, pause, interaction(), saved, runRecord, listed.hints());
         RunResult result =
             from.isEmpty() ? pickAndUndo(arguments, execution) : undo(arguments, execution);
         return result.status() == RunResult.Status.COMPLETE ? ExitCode.SUCCESS : ExitCode.FAILED;
@@ -253,7 +254,7 @@ public final class UndoCommand implements Callable<Integer> {
           "FROM is missing. Specify a time just before the incident, or a saved plan with --plan FILE");
     }
     if (pathFile.isPresent()) {
-      listed = PathList.readContent(pathFile.get());
+      listed = PathList.read(pathFile.get());
     }
     List<String> lines = listed.paths().stream().map(WantedPath::path).toList();
     if (pathFile.isPresent() && lines.isEmpty()) {

@@ -78,6 +78,16 @@ public final class Retention {
    * @param snapshots all snapshots of the cluster
    */
   public static List<Stay> of(Collection<ListedSnapshot> snapshots, RetentionDays days) {
+    return exceptNewest(snapshots, days, NEWEST_COUNT);
+  }
+
+  /** Returns the shortest period that each snapshot gets, even once it isn't among the newest. */
+  static List<Stay> atLeast(Collection<ListedSnapshot> snapshots, RetentionDays days) {
+    return exceptNewest(snapshots, days, 0);
+  }
+
+  private static List<Stay> exceptNewest(
+      Collection<ListedSnapshot> snapshots, RetentionDays days, int newestCount) {
     List<Stay> stays = new ArrayList<>();
     for (boolean manual : List.of(false, true)) {
       List<ListedSnapshot> oldestFirst =
@@ -87,7 +97,7 @@ public final class Retention {
               .toList();
       for (int i = 0; i < oldestFirst.size(); i++) {
         ListedSnapshot snapshot = oldestFirst.get(i);
-        if (i >= oldestFirst.size() - NEWEST_COUNT) {
+        if (i >= oldestFirst.size() - newestCount) {
           stays.add(new Stay(snapshot, Optional.empty(), Instant.MAX));
         } else if (manual) {
           Stay stay = Stay.forDays(snapshot, Tier.MANUAL, snapshot.storedAt(), days);
@@ -96,7 +106,12 @@ public final class Retention {
           stays.add(snapshot.name().beforeRestore() ? stay.atLeastLongest(days) : stay);
         } else {
           LocalDate dayBefore = i == 0 ? LocalDate.MIN : day(oldestFirst.get(i - 1), 0);
-          stays.add(scheduled(dayBefore, snapshot, oldestFirst.get(i + 1), days));
+          stays.add(
+              scheduled(
+                  dayBefore,
+                  snapshot,
+                  oldestFirst.get(Math.min(i + 1, oldestFirst.size() - 1)),
+                  days));
         }
       }
     }

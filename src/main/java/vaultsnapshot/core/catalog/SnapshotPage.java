@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.annotations.SerializedName;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
@@ -14,8 +15,15 @@ import vaultsnapshot.core.text.RecordJson;
  *
  * @param total the number of snapshots on all pages
  * @param next the S3 key of the next page's first snapshot; absent on the last page
+ * @param earliestExpiry when each snapshot can expire at the earliest, by S3 key, if the retention
+ *     settings are known
  */
-public record SnapshotPage(String cluster, int total, List<Entry> entries, Optional<String> next) {
+public record SnapshotPage(
+    String cluster,
+    int total,
+    List<Entry> entries,
+    Optional<String> next,
+    Map<String, Instant> earliestExpiry) {
 
   /**
    * One snapshot on the page.

@@ -70,7 +70,11 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
     }
     Optional<String> next =
         rest.size() > size ? Optional.of(rest.get(size).name().key()) : Optional.empty();
-    return new SnapshotPage(cluster, all.size(), entries, next);
+    Map<String, Instant> earliestExpiry =
+        days.stream()
+            .flatMap(known -> Retention.atLeast(folder.snapshots(), known).stream())
+            .collect(Collectors.toMap(stay -> stay.name().key(), Stay::end));
+    return new SnapshotPage(cluster, all.size(), entries, next, earliestExpiry);
   }
 
   /**

@@ -41,8 +41,9 @@ public record UndoSelection(
     this(namespace, paths, lines, excluded, oldCredentials, refused, PathsLeftOut.NOTHING);
   }
 
-  public UndoSelection withLines(Set<FullPath> others) {
-    return new UndoSelection(namespace, paths, others, excluded, oldCredentials, refused, withheld);
+  public UndoSelection with(Set<FullPath> otherLines, Set<FullPath> exclusions) {
+    return new UndoSelection(
+        namespace, paths, otherLines, exclusions, oldCredentials, refused, withheld);
   }
 
   public UndoSelection withholding(PathsLeftOut exactPaths) {

@@ -3,8 +3,8 @@ package vaultsnapshot.recovery.plan;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * The KV v2 version that a write supersedes, and to which {@code vault kv rollback} can return.
- * That command refuses a version with a deletion time, even a future one.
+ * An earlier KV v2 version, to which {@code vault kv rollback} can return. That command refuses a
+ * version with a deletion time, even a future one.
  *
  * @param secret the secret's path in the running cluster
  */

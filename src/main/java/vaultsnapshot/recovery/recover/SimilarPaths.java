@@ -23,6 +23,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.paths.ItemPaths;
+import vaultsnapshot.recovery.snapshot.paths.TypedPaths;
 import vaultsnapshot.recovery.snapshot.paths.VaultUrl;
 
 /**
@@ -135,6 +136,12 @@ record SimilarPaths(SnapshotMounts older) {
         explainAsPart(path.path(), items)
             .map(List::of)
             .orElseGet(() -> {
+              if (TypedPaths.hasWildcard(path.path())) {
+                // A similar name would be only one match of the pattern, or none.
+                return Stream.concat(reasons.stream(), Stream.of(Problem.PATH_SYNTAX.note()))
+                    .distinct()
+                    .toList();
+              }
               List<Note> notes = new ArrayList<>(reasons);
               Optional.ofNullable(lists.get(path.path()))
                   .filter(list -> !list.isEmpty() && !items.contains(path.path()))

@@ -41,11 +41,11 @@ final class ReviewedFacts {
           SideEffect.HAS_NO_VERSION);
 
   /**
-   * The notes that need no review, because they only say what the current token can't read, or that
-   * a group regains members that it already had in the snapshot.
+   * The notes that need no review, because they only say what the current token can't read, how to
+   * type a path, or that a group regains members that it already had in the snapshot.
    */
   private static final Set<Note.Code> HARMLESS =
-      Set.of(Omission.UNREADABLE_LIMITS, SideEffect.REGAINS_ALIAS_MEMBERS);
+      Set.of(Omission.UNREADABLE_LIMITS, SideEffect.REGAINS_ALIAS_MEMBERS, Problem.PATH_SYNTAX);
 
   /**
    * The notes whose values aren't compared with the saved plan, because the values are error

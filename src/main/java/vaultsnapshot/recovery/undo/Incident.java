@@ -60,6 +60,8 @@ public final class Incident {
   private final SnapshotMounts older;
   private final RecordNames names;
   private final Scope scope;
+  private final String namespace;
+  private final TimeWindow window;
   private final boolean endsNow;
   private final UndoMode mode;
   private final List<ChangedItem> changes;
@@ -95,6 +97,8 @@ public final class Incident {
           "Invalid arguments",
           "The snapshots are in the wrong order: FROM was taken after TO. Specify the snapshot from before the incident first");
     }
+    this.namespace = namespace;
+    this.window = window;
     this.endsNow = endsNow;
     this.mode = UndoMode.of(isRun, endsNow);
     this.older = new SnapshotMounts(from);
@@ -270,31 +274,12 @@ public final class Incident {
     return hasAny;
   }
 
-  /**
-   * Replaces each line of {@code --paths} that has the new name of a moved or renamed item with the
-   * name that {@code diff} prints. A line that already names a change keeps that meaning, because
-   * two mounts can have swapped paths.
-   */
-  UndoSelection withOriginalNames(UndoSelection selection) {
-    if (selection.lines().isEmpty()) {
-      return selection;
-    }
-    Map<FullPath, FullPath> originals = new HashMap<>();
-    for (ChangedItem item : changes) {
-      FullPath original = FullPath.of(selection.namespace(), item.change().path());
-      if (item.paths().contains(original.text())) {
-        originals.put(original, original);
-        item.paths().stream()
-            .map(FullPath::new)
-            // A mount's tuning also has the mount's path, but is a change of its own.
-            .filter(path -> path.isFolder() == original.isFolder())
-            .forEach(path -> originals.putIfAbsent(path, original));
-      }
-    }
-    return selection.withLines(
-        selection.lines().stream()
-            .map(line -> originals.getOrDefault(line, line))
-            .collect(Collectors.toSet()));
+  NewNames newNames() {
+    return new NewNames(changes, namespace, older, after, mode);
+  }
+
+  TimeWindow window() {
+    return window;
   }
 
   /** Plans the writes that undo this incident in the running cluster. */

@@ -69,8 +69,10 @@ public final class SelectionCheck {
           .filter(path -> item.covers(path.text()))
           .forEach(changed::add);
     }
+    changed.addAll(incident.newNames().ofDeletedItems());
     Set<FullPath> typeable = waysToType(changed.stream());
     require("--path", selection.paths(), typeable, selection, incident);
+    requireNoFolder(selection, changed, typeable);
     require("--paths", selection.lines(), changed, selection, incident);
     require("--old-credentials", selection.oldCredentials(), typeable, selection, incident);
     // --exclude also accepts entities and groups that didn't change themselves. For example,
@@ -78,6 +80,22 @@ public final class SelectionCheck {
     // purpose.
     typeable.addAll(waysToType(incident.identityPaths()));
     require("--exclude", selection.excluded(), typeable, selection, incident);
+  }
+
+  private static void requireNoFolder(
+      UndoSelection selection, Set<FullPath> changed, Set<FullPath> typeable)
+      throws InvalidInputException {
+    Optional<FullPath> folder =
+        selection.lines().stream()
+            .filter(line -> typeable.contains(line) && !changed.contains(line))
+            .sorted()
+            .findFirst();
+    if (folder.isPresent()) {
+      throw new InvalidInputException(
+          "--paths",
+          "a line names one item, but the changes are below %1$s. To revert them all, replace the line with the option --path %1$s"
+              .formatted(Printable.shellWord(folder.get().typedIn(selection.namespace()))));
+    }
   }
 
   private static Set<FullPath> waysToType(Stream<FullPath> paths) {

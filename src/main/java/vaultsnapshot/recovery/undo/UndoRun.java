@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.undo;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.inspect.diff.Change;
+import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.pause.ClusterConnection;
@@ -22,6 +24,8 @@ import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.plan.ComparedPaths;
+import vaultsnapshot.recovery.plan.FormerVersion;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.PathsLeftOut;
@@ -42,6 +46,7 @@ public final class UndoRun implements PlannedRun<UndoRun> {
   private final CurrentCluster cluster;
   private final WritePlan writes;
   private final Plan plan;
+  private final List<FormerVersion> versionsAtStart;
   private Optional<PausePlan> pause = Optional.empty();
   private Optional<List<FullPath>> differing = Optional.empty();
 
@@ -75,18 +80,20 @@ public final class UndoRun implements PlannedRun<UndoRun> {
   }
 
   private UndoRun(
-      Inputs inputs, UndoSelection selection, CurrentCluster cluster, WritePlan writes, Plan plan) {
+      Inputs inputs, UndoSelection selection, CurrentCluster cluster, WritePlan writes, Plan plan)
+      throws IOException {
     this.inputs = inputs;
     this.selection = selection;
     this.cluster = cluster;
     this.writes = writes;
     this.plan = plan;
+    this.versionsAtStart = VersionsAtStart.find(inputs.incident(), plan, cluster.snapshot());
   }
 
   /** Plans the undo of the selected changes against a fresh snapshot of the running cluster. */
   public static UndoRun planFor(Inputs inputs, UndoSelection typed)
       throws IOException, InterruptedException {
-    UndoSelection selection = inputs.incident().withOriginalNames(typed);
+    UndoSelection selection = inputs.incident().newNames().translate(typed);
     CurrentCluster cluster = inputs.reader().readWithAnyToken();
     WritePlan writes = inputs.incident().plan(cluster, selection, inputs.exact());
     Plan plan =
@@ -135,6 +142,30 @@ public final class UndoRun implements PlannedRun<UndoRun> {
 
   public UndoSelection selection() {
     return selection;
+  }
+
+  /**
+   * Returns the KV versions that were current at the user's start time, and that no snapshot has.
+   */
+  public List<FormerVersion> versionsAtStart() {
+    return versionsAtStart;
+  }
+
+  /** Returns how the incident changed each policy that was edited again afterwards. */
+  public Map<FullPath, ChangedItem.PolicyTexts> conflictingPolicies() {
+    Set<FullPath> conflicts =
+        plan.skipped().stream()
+            .filter(skip -> skip.has(MergeSkipReason.EDITED_LATER))
+            .map(Skip::path)
+            .collect(Collectors.toSet());
+    Map<FullPath, ChangedItem.PolicyTexts> policies = new HashMap<>();
+    for (ChangedItem item : inputs.incident().changes()) {
+      FullPath path = FullPath.of(selection.namespace(), item.change().path());
+      item.policy()
+          .filter(texts -> conflicts.contains(path) && !texts.before().equals(texts.after()))
+          .ifPresent(texts -> policies.put(path, texts));
+    }
+    return policies;
   }
 
   public TargetCluster target() {

@@ -29,7 +29,7 @@ final class PathListTest {
         + auth/approle/role/svc5
         ~ 'kv/my app '\tdata
 
-          \u2013\u00a0totp/ engine with 2 entries
+          \u2013\u00a0totp/  engine with 2 entries
         secret/app/db \s
         "secret/a b"
         identity/group/name/dev  members -bob
@@ -54,7 +54,9 @@ final class PathListTest {
             folder.resolve("undo.txt"),
             "- 'kv/müller'\r\n~ kv/b  data\r\n",
             Charset.forName(charset));
-    assertThat(PathList.read(file)).map(WantedPath::path).containsExactly("kv/müller", "kv/b");
+    assertThat(PathList.read(file).paths())
+        .map(WantedPath::path)
+        .containsExactly("kv/müller", "kv/b");
   }
 
   @ParameterizedTest
@@ -63,6 +65,8 @@ final class PathListTest {
       quoteCharacter = '`',
       value = {
         "secret/my app|line 2 is neither",
+        "- kv/app/db old|straight quotes",
+        "~ kv/app/db ...old|straight quotes",
         "3 added, 22 changed, 14 deleted.|line 2 is neither",
         "- \u2018kv/a b\u2019|straight quotes",
         "- 'kv/open|line 2 is neither",
@@ -71,6 +75,21 @@ final class PathListTest {
       })
   void otherLinesAreRefusedWithTheirNumber(String line, String message) {
     assertThatThrownBy(() -> PathList.parse("\n" + line)).hasMessageContaining(message);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "kv/a  data",
+        "kv/a\tdata",
+        "kv/a [pause]",
+        "kv/a [pause]  ttl",
+        "kv/a ...",
+        "kv/a # mine",
+        "'kv/a' data"
+      })
+  void detailsAfterASignedPathAreIgnored(String line) throws Exception {
+    assertThat(PathList.parse("- " + line)).containsExactly(WantedPath.of("kv/a"));
   }
 
   @Test

@@ -3,6 +3,9 @@ package vaultsnapshot.cli.backups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -10,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
 import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.Terminal;
 
@@ -21,14 +25,19 @@ final class ListIT {
     aws.createBucket(bucket);
     aws.s3()
         .putObject(
-            put -> put.bucket(bucket).key("prod/20251224T120000Z.snap"),
+            put ->
+                put.bucket(bucket)
+                    .key("prod/20251224T120000Z.snap")
+                    .metadata(Map.of(ObjectMetadata.RETENTION_DAYS, "2,14,60,400")),
             RequestBody.fromString("snapshot"));
+    Instant stored =
+        aws.s3().listObjectsV2(list -> list.bucket(bucket)).contents().getFirst().lastModified();
     Map<String, String> variables = new HashMap<>(aws.environment());
     variables.putAll(
         Map.of("PATH", System.getenv("PATH"), "SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "prod"));
 
     assertThat(
             new Terminal(folder, variables).run(CommandLineProcess.inShell(aws) + " list", _ -> ""))
-        .contains("KEPT UNTIL", "newer backups");
+        .contains("KEPT UNTIL", ">= " + LocalDate.ofInstant(stored, ZoneOffset.UTC).plusDays(400));
   }
 }

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
@@ -52,6 +53,14 @@ final class Side implements Closeable {
 
   RecordName name() {
     return names.of(reader.key());
+  }
+
+  /** Returns the path that the other snapshot's item would have here, if this one has its mount. */
+  Optional<String> pathOf(RecordName source, String path) {
+    return names.hasUserMount(source.folder()) && path.startsWith(source.mountPath())
+        ? Optional.of(
+            names.of(source.key()).mountPath() + path.substring(source.mountPath().length()))
+        : Optional.empty();
   }
 
   byte[] content() throws IOException {

@@ -240,6 +240,18 @@ public final class KvMetadata {
   }
 
   /**
+   * Returns the version that was written at exactly this time, unless it is destroyed or has a
+   * deletion time.
+   */
+  public Optional<Long> lastingVersionOf(Instant written) {
+    return versions.stream()
+        .filter(version -> version.created().equals(written))
+        .filter(version -> !version.destroyed() && version.deletion().equals(Instant.EPOCH))
+        .map(Version::number)
+        .findFirst();
+  }
+
+  /**
    * Finds the versions that were written after {@code writtenSince} while {@code
    * delete_version_after} was exactly {@code lifetime}, and returns their deletion times by version
    * number. Destroyed versions are left out.

@@ -49,6 +49,7 @@ final class EndpointTable {
           row("gcp", "(?:token|key)/NAME", "roleset/$1"),
           row("identity", "oidc/token/NAME", "oidc/role/$1"),
           row("identity", "oidc/(key|provider)/NAME/.+", "oidc/$1/$2"),
+          row("system", "policy/(.*)", "policies/acl/$1"),
           row("system", "policies/password/NAME/generate", "policies/password/$1"),
           row("auth/(approle|aws|gcp)", "role/NAME/.+", "role/$1"),
           row("auth/(userpass|ldap|okta|radius)", "login/NAME", "users/$1"),

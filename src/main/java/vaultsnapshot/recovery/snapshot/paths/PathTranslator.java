@@ -20,9 +20,14 @@ import vaultsnapshot.recovery.snapshot.paths.Translation.Kind;
  * @param namespace the namespace in which the user types paths
  */
 record PathTranslator(Map<String, String> mountKinds, String namespace, boolean openBao) {
-  private static final Pattern API_URL = Pattern.compile("/v1/(.+)");
+  private static final Pattern API_ROOT = Pattern.compile("/v1(?=/.)");
+
+  /** The request with which {@code vault kv} finds a secret's mount. Its errors quote that URL. */
+  private static final String PREFLIGHT = "internal/ui/mounts/";
+
+  // A gateway can add a prefix.
   private static final Pattern ENGINE_PAGE =
-      Pattern.compile("/ui/vault/secrets(?:-engines)?/(?<mount>[^/]+)/(?<page>.+)");
+      Pattern.compile(".*?/ui/vault/secrets(?:-engines)?/(?<mount>[^/]+)/(?<page>.+)");
 
   // Vault's pages for KV v2 start with kv/. It uses the others for KV v1, and OpenBao for both.
   private static final List<Pattern> PREFIX_PAGES =
@@ -40,8 +45,7 @@ record PathTranslator(Map<String, String> mountKinds, String namespace, boolean 
   Optional<Translation> translate(String typed) {
     Optional<VaultUrl> url = VaultUrl.parse(typed);
     if (url.isPresent()) {
-      return ofApiUrl(url.get().path())
-          .or(() -> ofPage(url.get()))
+      return (url.get().isPage() ? ofPage(url.get()) : ofApiUrl(url.get()))
           .map(meant -> new Translation(typed, new FullPath(meant), Kind.URL));
     }
     String path = FullPath.prefixOf(namespace) + typed;
@@ -51,23 +55,38 @@ record PathTranslator(Map<String, String> mountKinds, String namespace, boolean 
       return Optional.of(new Translation(typed, new FullPath(mount), Kind.SSH_CA));
     }
     // Access logs have a URL's path without its host.
-    String item = mount.isEmpty() ? ofApiUrl("/" + typed).orElse(path) : itemOf(path);
+    String item =
+        mount.isEmpty() && typed.startsWith("v1/")
+            ? VaultUrl.parse("https://host/" + typed).flatMap(this::ofApiUrl).orElse(path)
+            : itemOf(path);
     // Only a final /* has an equivalent. A + segment or a partial name can match unrelated paths.
-    String meant = item.contains("/+/") ? item : item.replaceFirst("/\\*\\z", "/");
+    String meant = item.replaceFirst("/\\*\\z", "/");
     boolean isKvApiPath = meant.equals(mount + name.replaceFirst("^(data|metadata)/", ""));
-    return meant.equals(path)
+    return meant.equals(path) || TypedPaths.hasWildcard(meant)
         ? Optional.empty()
         : Optional.of(
             new Translation(
                 typed, new FullPath(meant), isKvApiPath ? Kind.KV_API_PATH : Kind.ENDPOINT));
   }
 
-  private Optional<String> ofApiUrl(String urlPath) {
+  private Optional<String> ofApiUrl(VaultUrl url) {
     String prefix = FullPath.prefixOf(namespace);
-    // A client sends its namespace either in the path or in a header.
-    return capture(List.of(API_URL), urlPath)
-        .map(path ->
-            path.startsWith(prefix) && mountOf(prefix + path).isEmpty() ? path : prefix + path)
+    List<String> readings =
+        API_ROOT
+            .matcher(url.path())
+            .results()
+            .map(root -> VaultUrl.decode(url.path().substring(root.end() + 1)))
+            .map(path -> url.lists() && !path.endsWith("/") ? path + "/" : path)
+            // A client sends its namespace either in the path or in a header.
+            .map(path ->
+                path.startsWith(prefix) && mountOf(prefix + path).isEmpty() ? path : prefix + path)
+            .toList();
+    // A gateway's prefix can contain /v1/ too.
+    return Stream.concat(
+            readings.stream()
+                .filter(path -> !url.path().startsWith("/v1/") && !mountOf(path).isEmpty()),
+            readings.stream())
+        .findFirst()
         .map(this::itemOf);
   }
 
@@ -98,6 +117,11 @@ record PathTranslator(Map<String, String> mountKinds, String namespace, boolean 
 
   private String itemOf(String path) {
     String mount = mountOf(path);
+    if (kindOf(mount).equals("system") && path.startsWith(mount + PREFLIGHT)) {
+      String secret =
+          mount.replaceFirst("sys/$", "") + path.substring(mount.length() + PREFLIGHT.length());
+      return mountKinds.containsKey(secret + "/") ? secret + "/" : secret;
+    }
     return EndpointTable.itemOf(kindOf(mount), path.substring(mount.length()))
         .map(mount::concat)
         .orElse(path);

@@ -38,6 +38,11 @@ public final class TypedPaths {
     }
   }
 
+  /** Returns whether a path has a policy's wildcard: a + segment or a final *. */
+  public static boolean hasWildcard(String path) {
+    return ("/" + path + "/").contains("/+/") || path.endsWith("*");
+  }
+
   /** Returns the advice for a path at which a command found nothing. */
   public static Optional<String> advice(OpenSnapshot snapshot, String namespace, String typed)
       throws IOException {

@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
  *
  * @param path the still encoded path, with its leading slash
  * @param namespace the UI's {@code namespace} parameter; empty for the root namespace
+ * @param lists whether the query makes it a LIST request
  */
-public record VaultUrl(String host, String path, String namespace) {
+public record VaultUrl(String host, String path, String namespace, boolean lists) {
   /** Accepts one slash after the scheme, because the CLI merges the repeated slashes of a path. */
   private static final Pattern URL =
       Pattern.compile(
@@ -30,7 +31,15 @@ public record VaultUrl(String host, String path, String namespace) {
     String namespace = parameter.find() ? decode(parameter.group(1)).replaceAll("^/+|/+$", "") : "";
     return Optional.of(
         new VaultUrl(
-            url.group("host"), url.group("path"), namespace.equals("root") ? "" : namespace));
+            url.group("host"),
+            url.group("path"),
+            namespace.equals("root") ? "" : namespace,
+            url.group("query").matches("(?is).*[?&]list=(true|1)(&.*)?")));
+  }
+
+  /** Returns whether this is a page of the web UI. A secret's name can look like one. */
+  boolean isPage() {
+    return path.replaceFirst("(?s)/v1/.*", "").contains("/ui/vault/");
   }
 
   /** Decodes percent escapes. As in a browser's address bar, a lone % and a + are literal. */

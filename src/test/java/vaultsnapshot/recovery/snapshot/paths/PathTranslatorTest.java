@@ -69,7 +69,21 @@ final class PathTranslatorTest {
           /v1/transit/decrypt/pii                                    | transit/keys/pii
           secret/data/orders/*                                       | secret/orders/
           secret/+/orders/*                                          | secret/orders/
-          secret/data/+/db/*                                         | secret/+/db/*
+          secret/data/+/db/*                                         | -
+          secret/data/+/a                                            | -
+          secret/data/a/+                                            | -
+          secret/data/orders*                                        | -
+          secret/data/c++/a                                          | secret/c++/a
+          HOST/v1/sys/internal/ui/mounts/secret/a                    | secret/a
+          HOST/v1/sys/internal/ui/mounts/secret/data/a               | secret/data/a
+          HOST/v1/sys/internal/ui/mounts/secret                      | secret/
+          HOST/vault/v1/secret/data/v1/old/a                         | secret/v1/old/a
+          HOST/api/v1/vault/v1/secret/data/a                         | secret/a
+          HOST/v1/unknown/v1/old/a                                   | unknown/v1/old/a
+          HOST/vault/ui/vault/secrets/secret/show/a                  | secret/a
+          HOST/v1/sys/policy/web                                     | sys/policies/acl/web
+          HOST/v1/secret/metadata/app?list=true                      | secret/app/
+          /v1/secret/metadata?list=true                              | secret/
           secret/metadata/*                                          | secret/
           secret/data/data/$1                                        | secret/data/$1
           secret/destroy/db                                          | secret/db

@@ -1,0 +1,76 @@
+package vaultsnapshot.recovery.undo;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import vaultsnapshot.recovery.inspect.diff.ChangedItem;
+import vaultsnapshot.recovery.plan.FormerVersion;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.TimeWindow;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
+
+/**
+ * Finds the KV v2 versions that were current when an incident began, but are newer than its first
+ * snapshot. The undo would write an older value, such as a retired password.
+ */
+final class VersionsAtStart {
+  private VersionsAtStart() {}
+
+  /** Returns the versions that are readable now, and still will be after the plan. */
+  static List<FormerVersion> find(Incident incident, Plan plan, OpenSnapshot fresh)
+      throws IOException {
+    Map<String, PlannedChange> candidates =
+        plan.changes().stream()
+            .filter(change ->
+                lastWriteBefore(incident.window(), change).isPresent()
+                    && !change.replacesData()
+                    && !change.has(SideEffect.IN_MOVED_MOUNT))
+            .collect(Collectors.toMap(change -> change.path().text(), change -> change));
+    Map<String, PlannedChange> byKey = new HashMap<>();
+    for (ChangedItem item : incident.changes()) {
+      if (item.source().type().form() == RecordType.Form.KV_METADATA) {
+        item.paths().stream()
+            .filter(candidates::containsKey)
+            .forEach(path -> byKey.put(item.source().key(), candidates.get(path)));
+      }
+    }
+    List<FormerVersion> found = new ArrayList<>();
+    for (Map.Entry<String, byte[]> record : fresh.getAll(byKey.keySet()).entrySet()) {
+      PlannedChange change = Objects.requireNonNull(byKey.get(record.getKey()));
+      lastWriteBefore(incident.window(), change)
+          .flatMap(KvMetadata.read(record.getKey(), record.getValue())::lastingVersionOf)
+          .filter(number -> !evicts(change, number))
+          .ifPresent(number ->
+              found.add(
+                  new FormerVersion(
+                      incident.older().namespaceOf(change.path().text()), change.path(), number)));
+    }
+    return found;
+  }
+
+  /**
+   * Returns nothing if the incident didn't write the secret, or a later write would be replaced.
+   */
+  private static Optional<Instant> lastWriteBefore(TimeWindow window, PlannedChange change) {
+    List<Instant> times = change.writeTimes().all();
+    return times.isEmpty() || window.excludes(times.getLast())
+        ? Optional.empty()
+        : times.reversed().stream().filter(window::excludes).findFirst();
+  }
+
+  private static boolean evicts(PlannedChange change, long version) {
+    return change.notes().stream()
+        .anyMatch(note ->
+            note.is(SideEffect.EVICTS_VERSIONS) && note.values().contains(Long.toString(version)));
+  }
+}
