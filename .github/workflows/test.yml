@@ -10,6 +10,31 @@ permissions:
   contents: read
 
 jobs:
+  quick:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@dded0888837ed1f317902acf8a20df0ad188d165 # v5.0.0
+        with:
+          distribution: temurin
+          java-version: "25"
+      - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
+        with:
+          python-version: "3.13"
+      - run: ./test --lint
+      - run: ./test
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        if: failure()
+        with:
+          name: quick-reports
+          retention-days: 14
+          path: |
+            target/*-reports
+            target/*.log
+
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
@@ -27,6 +52,14 @@ jobs:
       # The runner has Docker, and its conda installs Vault and PostgreSQL.
       - name: Test
         run: PATH="$PATH:$CONDA/bin" .ci/run
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        if: failure()
+        with:
+          name: test-reports
+          retention-days: 14
+          path: |
+            target/downloaded archive/target/*-reports
+            target/downloaded archive/target/*.log
 
   macos:
     runs-on: macos-15

@@ -50,6 +50,13 @@ def count(folder):
     return total
 
 
+def slowest(folders, limit=10):
+    """Returns the seconds and names of the slowest classes. The time includes waiting for a core."""
+    suites = ((folder, ElementTree.parse(report).getroot()) for folder in folders for report in folder.glob("TEST-*.xml"))
+    return sorted(((float(suite.get("time")), f"{suite.get('name').split('.')[-1]} ({folder.name.split('-')[0]})")
+                   for folder, suite in suites), reverse=True)[:limit]
+
+
 def _result(case):
     name = f"{case.get('classname')}.{case.get('name')}"
     failures = case.findall("failure") + case.findall("error")

@@ -1,14 +1,9 @@
 package vaultsnapshot.cli;
 
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.WRITE;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.net.URI;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +22,6 @@ import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.StateHome;
 import vaultsnapshot.support.servers.Waiting;
-import vaultsnapshot.support.servers.WorkFolder;
 
 /** Runs the packaged command line in its own process. */
 public final class CommandLineProcess {
@@ -35,11 +29,17 @@ public final class CommandLineProcess {
   private static final long TIMEOUT_MINUTES = 5;
 
   private final Path folder;
+  private final StartUpCache cache;
   private final Map<String, String> environment;
 
   /** Creates a runner that keeps the output in files in {@code folder}. */
   public CommandLineProcess(Path folder, Map<String, String> environment) {
+    this(folder, environment, StartUpCache.LARGE);
+  }
+
+  public CommandLineProcess(Path folder, Map<String, String> environment, StartUpCache cache) {
     this.folder = folder;
+    this.cache = cache;
     this.environment = Map.copyOf(environment);
   }
 
@@ -86,33 +86,14 @@ public final class CommandLineProcess {
   }
 
   public Running start(String... arguments) {
-    return startWith("-XX:AOTCache=" + startUpCache(), arguments);
+    return startWith(cache.option(), arguments);
   }
 
   /** Returns a shell's command that starts the jar and trusts this LocalStack. */
   public static String inShell(LocalAws aws) {
-    return java("-XX:AOTCache=" + startUpCache(), aws).stream()
+    return java(StartUpCache.LARGE.option(), aws).stream()
         .map(Printable::shellWord)
         .collect(Collectors.joining(" "));
-  }
-
-  /** The tests start the command hundreds of times. All test processes share one cache. */
-  private static synchronized Path startUpCache() {
-    Path jar = InstalledTools.commandLineJar();
-    Path cache = jar.resolveSibling("cli.aot");
-    try (FileChannel file = FileChannel.open(jar.resolveSibling("cli.aot.lock"), CREATE, WRITE);
-        FileLock _ = file.lock()) {
-      if (cache.toFile().lastModified() < jar.toFile().lastModified()) {
-        try (WorkFolder work = WorkFolder.temporary("cache")) {
-          new CommandLineProcess(work.path(), Map.of("SNAPSHOT_BUCKET", "missing"))
-              .startWith("-XX:AOTCacheOutput=" + cache, "list")
-              .await();
-        }
-      }
-      return cache;
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
   }
 
   private static List<String> java(String cacheOption, LocalAws aws) {
@@ -130,7 +111,7 @@ public final class CommandLineProcess {
         InstalledTools.commandLineJar().toString());
   }
 
-  private Running startWith(String cacheOption, String... arguments) {
+  Running startWith(String cacheOption, String... arguments) {
     LocalAws aws = LocalAws.shared();
     List<String> command = new ArrayList<>();
     if (Machine.isLinux()) {

@@ -9,8 +9,7 @@ import vaultsnapshot.support.servers.LocalCa;
 
 /**
  * Runs commands with LocalStack in the test's JVM, which is much faster than {@link
- * CommandLineProcess}. Use that for signals, other variables of AWS, and commands that write into
- * the current folder.
+ * CommandLineProcess}. Use that for signals, other variables of AWS, and relative file names.
  */
 public record CommandRunner(Map<String, String> variables) {
   static {

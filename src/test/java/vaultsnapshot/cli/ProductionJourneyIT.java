@@ -222,8 +222,7 @@ final class ProductionJourneyIT {
 
   private String run(int exitCode, String... arguments) {
     return output(
-        exitCode,
-        new CommandLineProcess(folder, variables).answer(production.unsealKeys(), arguments));
+        exitCode, new CommandRunner(variables).answer(production.unsealKeys(), arguments));
   }
 
   private static String output(int exitCode, Result result) {

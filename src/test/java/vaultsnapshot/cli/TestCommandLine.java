@@ -24,7 +24,8 @@ import vaultsnapshot.support.servers.WorkFolder;
 /** Runs commands in the test's JVM and keeps the output of the last one. */
 public final class TestCommandLine {
   /** The space tests that printed commands quote the backups' paths. */
-  static final Path SHARED_DIRECTORY = WorkFolder.temporary("commands").folder("working directory");
+  private static final Path SHARED_DIRECTORY =
+      WorkFolder.temporary("commands").folder("working directory");
 
   private Path workingDirectory = SHARED_DIRECTORY;
   private final Map<String, String> variables = new HashMap<>(NoAws.VARIABLES);

@@ -57,8 +57,7 @@ final class MissingPluginIT {
       unregistered =
           operator.confirmed(operator.keys(), "recover", "acme/", "--snapshot", snapshot);
       IdlePlugin.register(admin, "secret", VERSION);
-      recovered =
-          operator.confirmedInProcess(operator.keys(), "recover", "acme/", "--snapshot", snapshot);
+      recovered = operator.confirmed(operator.keys(), "recover", "acme/", "--snapshot", snapshot);
       restored = operator.confirmed(List.of(), "restore", snapshot, "--no-backup");
     }
   }

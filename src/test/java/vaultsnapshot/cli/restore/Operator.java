@@ -41,15 +41,10 @@ record Operator(LocalCluster cluster, Path folder) {
             "VAULT_TOKEN", cluster.keys().rootToken()));
   }
 
-  /** Runs a confirmed command in the test's JVM. It must not take a backup into a file. */
+  /** Runs a confirmed command in the test's JVM. Its backup goes into the folder. */
   Result confirmed(List<String> input, String... arguments) {
-    TestCommandLine cli = new TestCommandLine(variables());
+    TestCommandLine cli = new TestCommandLine(variables()).in(folder);
     return new Result(cli.run(input, withConfirmation(arguments)), cli.out(), cli.err());
-  }
-
-  /** Runs a confirmed command in a process, whose backup goes into the folder. */
-  Result confirmedInProcess(List<String> input, String... arguments) {
-    return new CommandLineProcess(folder, variables()).answer(input, withConfirmation(arguments));
   }
 
   private static String[] withConfirmation(String... arguments) {
@@ -65,7 +60,7 @@ record Operator(LocalCluster cluster, Path folder) {
 
   /** Returns the output of a command that must succeed. */
   String script(List<String> input, String... arguments) {
-    TestCommandLine cli = new TestCommandLine(variables());
+    TestCommandLine cli = new TestCommandLine(variables()).in(folder);
     assertThat(cli.run(input, arguments)).as(() -> cli.out() + cli.err()).isZero();
     return cli.out();
   }

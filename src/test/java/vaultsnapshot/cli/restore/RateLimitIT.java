@@ -128,8 +128,7 @@ final class RateLimitIT {
     answers.add("yes");
 
     Result result =
-        operator.confirmedInProcess(
-            answers, "recover", "slow/", lost.getLast(), "--snapshot", snapshot);
+        operator.confirmed(answers, "recover", "slow/", lost.getLast(), "--snapshot", snapshot);
 
     assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
     assertThat(result.out()).contains("Recovered auth/userpass/users/ann.", "Recovered 9 items.");

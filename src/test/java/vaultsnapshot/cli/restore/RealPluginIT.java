@@ -83,7 +83,7 @@ final class RealPluginIT {
     vault.admin().post("notes/a", Json.of("text", "wrong"));
 
     Result recovered =
-        operator.confirmedInProcess(
+        operator.confirmed(
             operator.keys(), "recover", "notes/a", "--overwrite", "--snapshot", snapshot);
 
     assertThat(recovered.exitCode()).as(recovered.err()).isZero();

@@ -85,7 +85,7 @@ final class RewrittenRestoreIT {
     try (LocalCluster target = LocalCluster.start(3)) {
       new BaoSetup(target.admin()).kv("present").write("data", VALUE);
       Result done =
-          cli(target, Map.of())
+          runner(target, Map.of())
               .answer(
                   keys(original, target), "restore", snapshot, "--copy", "--confirm", "127.0.0.1");
       assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
@@ -101,7 +101,7 @@ final class RewrittenRestoreIT {
       List<String> command = new ArrayList<>(List.of(undo.group(1).split(" ")));
       command.addAll(List.of("--confirm", "127.0.0.1"));
       Result undone =
-          cli(target, Map.of()).answer(keys(target, target), command.toArray(String[]::new));
+          runner(target, Map.of()).answer(keys(target, target), command.toArray(String[]::new));
       assertThat(undone.exitCode()).as(undone.err()).isEqualTo(ExitCode.SUCCESS);
       assertThat(new KvStore(target.admin(), "present").read("data")).isEqualTo(Optional.of(VALUE));
 
@@ -361,7 +361,6 @@ final class RewrittenRestoreIT {
     return lines;
   }
 
-  /** Use it for commands that write no backup into the current folder. */
   private static CommandRunner runner(LocalCluster cluster, Map<String, String> bucket) {
     return new CommandRunner(variables(cluster, bucket));
   }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.StartUpCache;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.lambda.Events;
 import vaultsnapshot.support.servers.BaoApi;
@@ -42,7 +43,9 @@ public final class Demo {
     this.vault = vault;
     this.admin = vault.admin();
     this.cluster = new DemoCluster(vault);
-    this.command = new CommandLineProcess(folder.resolve(""), cluster.userVariables(folder));
+    this.command =
+        new CommandLineProcess(
+            folder.resolve(""), cluster.userVariables(folder), StartUpCache.SMALL);
   }
 
   /** Runs the demo. With {@code --sam-local}, SAM CLI runs the function in Docker. */

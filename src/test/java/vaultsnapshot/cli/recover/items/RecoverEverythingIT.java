@@ -14,8 +14,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.WritingClient;
 import vaultsnapshot.cli.cluster.StageTexts;
@@ -174,7 +174,7 @@ final class RecoverEverythingIT {
   private static Result recover(List<String> answers, String arguments) {
     Map<String, String> variables = new HashMap<>(vault.variables());
     variables.put("VAULT_ADDR", vault.cluster().addresses().getLast().toString());
-    return new CommandLineProcess(vault.file(""), variables)
+    return new CommandRunner(variables)
         .answer(
             answers,
             "recover --snapshot %s --confirm 127.0.0.1 %s".formatted(older, arguments).split(" "));
