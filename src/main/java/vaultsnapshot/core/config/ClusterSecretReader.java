@@ -118,6 +118,9 @@ final class ClusterSecretReader {
     ClusterSecret secret = connection(login(method));
     List<String> unknown = new ArrayList<>();
     for (String key : unused.values()) {
+      if (SecretKeyNames.isRemark(key)) {
+        continue;
+      }
       findMistake(key, method)
           .ifPresentOrElse(
               mistake -> problems.add(show(key), mistake), () -> unknown.add(show(key)));

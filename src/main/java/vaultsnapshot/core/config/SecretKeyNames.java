@@ -30,6 +30,8 @@ final class SecretKeyNames {
           "allowed_hosts",
           "headers");
 
+  private static final List<String> REMARKS = List.of("note", "notes", "comment", "description");
+
   private static final int MAX_EDITS = 2;
 
   /**
@@ -53,6 +55,11 @@ final class SecretKeyNames {
     return key.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "").replaceFirst("^vault", "");
   }
 
+  /** Returns whether the key holds text for people, and so is never a misspelled credential. */
+  static boolean isRemark(String key) {
+    return REMARKS.contains(letters(key));
+  }
+
   static boolean isKnown(String key) {
     return KNOWN.stream().map(SecretKeyNames::letters).anyMatch(letters(key)::equals);
   }
@@ -68,7 +75,9 @@ final class SecretKeyNames {
 
   static boolean isSafeToLog(String key) {
     return key.matches("[A-Za-z_ -]{1,32}")
-        && (COMMON_WORDS.matcher(letters(key)).matches() || similarTo(key).findAny().isPresent());
+        && (isRemark(key)
+            || COMMON_WORDS.matcher(letters(key)).matches()
+            || similarTo(key).findAny().isPresent());
   }
 
   private static boolean isWithin(int edits, String first, String second) {

@@ -111,6 +111,18 @@ final class ClusterSecretTest {
     assertThat(secret.caCertificates()).hasSize(2);
   }
 
+  @ParameterizedTest
+  @CsvSource({"note", "Notes", "comment", "description"})
+  void remarkIsNeverATypo(String key) {
+    for (String login : List.of("'method':'aws'", "'role':'backup'", "'role_id':'r'")) {
+      ClusterSecret secret = read("{%s,'%s':'Ask the platform team'}".formatted(login, key));
+      assertThat(secret.warning().orElseThrow()).contains(key);
+    }
+    assertThat(problems.found()).isEmpty();
+    read("{'method':'cert','%s':'Ask the platform team'}".formatted(key));
+    assertThat(problems.found()).allMatch(problem -> problem.startsWith("client_"));
+  }
+
   @Test
   void problemWithManyKeysIsShort() {
     read(
