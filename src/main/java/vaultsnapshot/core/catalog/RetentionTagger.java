@@ -101,7 +101,7 @@ public final class RetentionTagger {
   private void tagAuditRecords(List<String> oldestFirst) throws IOException, InterruptedException {
     for (int i = oldestFirst.size() - 2; i > 0; i--) {
       String key = oldestFirst.get(i);
-      if (!catalog.bucket().tags(key).isEmpty()) {
+      if (catalog.bucket().tags(key).containsKey(Tier.TAG)) {
         return;
       }
       catalog.bucket().tag(key, Tier.TAG, Tier.HOURLY.tagValue());

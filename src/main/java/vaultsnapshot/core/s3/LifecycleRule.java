@@ -17,6 +17,7 @@ import software.amazon.awssdk.services.s3.model.NoncurrentVersionExpiration;
  * @param prefix the S3 key prefix to which the rule is limited; empty for all keys
  * @param tags the tags that an object must all have for the rule to apply
  * @param expirationDays the age in days at which current versions expire
+ * @param expiresCurrent whether the rule expires current versions, after some days or at a date
  * @param removesVersions whether the rule expires any current or noncurrent versions, either after
  *     some days or at a date
  * @param archives whether the rule moves objects to an archive storage class, in which they can't
@@ -32,6 +33,7 @@ public record LifecycleRule(
     String prefix,
     Map<String, String> tags,
     Optional<Integer> expirationDays,
+    boolean expiresCurrent,
     boolean removesVersions,
     boolean archives,
     Optional<Integer> abortDays,
@@ -43,6 +45,8 @@ public record LifecycleRule(
     Optional<LifecycleRuleAndOperator> and = filter.map(LifecycleRuleFilter::and);
     Optional<LifecycleExpiration> expiration = Optional.ofNullable(rule.expiration());
     Optional<Integer> expirationDays = expiration.map(LifecycleExpiration::days);
+    boolean expiresCurrent =
+        expirationDays.isPresent() || expiration.map(LifecycleExpiration::date).isPresent();
     Map<String, String> tags = new HashMap<>();
     filter.map(LifecycleRuleFilter::tag).ifPresent(tag -> tags.put(tag.key(), tag.value()));
     and.ifPresent(all -> all.tags().forEach(tag -> tags.put(tag.key(), tag.value())));
@@ -55,8 +59,8 @@ public record LifecycleRule(
             .orElse(""),
         tags,
         expirationDays,
-        expirationDays.isPresent()
-            || expiration.map(LifecycleExpiration::date).isPresent()
+        expiresCurrent,
+        expiresCurrent
             || Optional.ofNullable(rule.noncurrentVersionExpiration())
                 .map(NoncurrentVersionExpiration::noncurrentDays)
                 .isPresent(),

@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import vaultsnapshot.core.catalog.Tier;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.config.StorageSettings;
@@ -78,17 +80,23 @@ public record BucketCheck(Bucket bucket) {
             .toList();
     // A rule that deletes only noncurrent versions is dangerous too. A DELETE without a version ID
     // makes the newest snapshot a noncurrent version, which must stay so that you can undelete it.
-    List<String> dangerous =
+    Map<String, List<String>> idsByHarm =
         rules.stream()
             .filter(rule -> rule.removesVersions() || rule.archives())
             .filter(rule -> !rule.tags().containsKey(Tier.TAG))
-            .map(LifecycleRule::id)
-            .toList();
-    if (!dangerous.isEmpty()) {
+            .collect(
+                Collectors.groupingBy(
+                    BucketCheck::harm,
+                    TreeMap::new,
+                    Collectors.mapping(LifecycleRule::id, Collectors.toList())));
+    if (!idsByHarm.isEmpty()) {
+      List<String> reasons = new ArrayList<>();
+      idsByHarm.forEach(
+          (harm, ids) -> reasons.add("The lifecycle rules %s would %s.".formatted(ids, harm)));
       return new Assessment(
           FAILED,
-          "The lifecycle rules %s would delete or archive even your newest snapshots. Restrict these rules to objects with the tag '%s', which the function adds only to snapshots that may expire. Or limit them to a prefix without snapshots."
-              .formatted(dangerous, Tier.TAG));
+          "%s Restrict these rules to objects with the tag '%s', which the function adds only to snapshots that may expire. Or limit them to a prefix without snapshots."
+              .formatted(String.join(" ", reasons), Tier.TAG));
     }
     List<String> differences = differences(rules);
     return differences.isEmpty()
@@ -97,6 +105,21 @@ public record BucketCheck(Bucket bucket) {
             WARNING,
             "The bucket's lifecycle rules need fixing: %s.%s"
                 .formatted(String.join("; ", differences), APPLY));
+  }
+
+  /** Says what a rule that ignores the retention tag would do, worded to follow "would". */
+  private static String harm(LifecycleRule rule) {
+    String tags =
+        rule.tags().entrySet().stream()
+            .map(tag -> tag.getKey() + "=" + tag.getValue())
+            .sorted()
+            .collect(Collectors.joining(" and "));
+    String snapshots =
+        tags.isEmpty() ? "even your newest snapshots" : "any snapshot tagged " + tags;
+    return rule.expiresCurrent() || rule.archives()
+        ? "delete or archive " + snapshots
+        : "expire noncurrent versions, which you need to undelete "
+            + (tags.isEmpty() ? "a snapshot" : snapshots);
   }
 
   private List<String> differences(List<LifecycleRule> rules) {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.backup.BackupFixture;
+import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
@@ -278,6 +279,23 @@ final class RetentionTaggerTest {
     List.of("prod/audit/20261119.log", "prod/audit/20261119T000000Z.json").forEach(this::put);
     backup.run(BackupFixture.scheduled(NOW));
     assertThat(expiring()).isEqualTo(records.subList(1, 3));
+  }
+
+  @Test
+  void auditRecordExpiresDespiteAVirusScannersTag() throws Exception {
+    Bucket s3 = bucket.bucket(FakeBucket.settings("2,14,60,400"));
+    List<String> records =
+        List.of("19700101", "20261119", "20261120", "20261121").stream()
+            .map(day -> "prod/audit/" + day + "T000000Z-000.json")
+            .toList();
+    for (String key : records) {
+      put(key);
+      s3.tag(key, "scan", "clean");
+    }
+    s3.tag(records.get(1), "retention", "kept");
+    backup.run(BackupFixture.scheduled(NOW));
+    assertThat(expiring()).containsExactly(records.get(2));
+    assertThat(bucket.tags(records.get(2))).containsOnlyKeys("retention");
   }
 
   /** They come from a computer with a wrong clock, or were copied. */

@@ -30,6 +30,7 @@ final class LifecycleRuleTest {
             Optional.empty(),
             false,
             false,
+            false,
             Optional.empty(),
             Optional.empty(),
             false);

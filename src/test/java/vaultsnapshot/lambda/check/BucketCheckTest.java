@@ -48,6 +48,21 @@ final class BucketCheckTest {
   }
 
   @Test
+  void eachForeignRuleFailsForItsOwnReason() throws Exception {
+    rules.add(rule("all", "", "", days(30)));
+    rules.add(rule("dated", "", "", "<Expiration><Date>2030-01-01T00:00:00Z</Date></Expiration>"));
+    rules.add(rule("older", "", "", SEVEN_DAYS));
+    rules.add(rule("tagged", "", tag("team", "ops") + tag("env", "dev"), days(30)));
+    rules.add(rule("both", "", tag("team", "ops"), SEVEN_DAYS));
+    assertThat(check("bucket: lifecycle").finding())
+        .contains(
+            "[all, dated] would delete or archive even your newest snapshots.",
+            "[older] would expire noncurrent versions, which you need to undelete a snapshot.",
+            "[tagged] would delete or archive any snapshot tagged env=dev and team=ops.",
+            "[both] would expire noncurrent versions, which you need to undelete any snapshot tagged team=ops.");
+  }
+
+  @Test
   void disabledRulesAndRulesForOtherPrefixesAreIgnored() throws Exception {
     rules.add(rule("other", "production/", "", days(1)));
     rules.add(rule("off", "", "", days(1)).replace("Enabled", "Disabled"));
