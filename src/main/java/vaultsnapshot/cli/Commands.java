@@ -313,6 +313,8 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
         : failure instanceof IOException) {
       String message =
           Failures.message(failure) + CaBundle.adviceFor(failure).map("\n"::concat).orElse("");
+      message +=
+          context.cluster().keyAdviceFor(failure, context.variables()).map("\n"::concat).orElse("");
       context.fail(message);
       onFailure.accept(message);
     } else {

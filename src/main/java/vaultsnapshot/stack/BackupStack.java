@@ -145,6 +145,12 @@ public record BackupStack(
     return outputs.getOrDefault("BucketName", "");
   }
 
+  /** Returns the KMS key that the stack created, or the one in its parameter EncryptionKey. */
+  public Optional<String> kmsKeyArn() {
+    return Optional.of(outputs.getOrDefault("KeyArn", parameter("EncryptionKey")))
+        .filter(key -> key.startsWith("arn:"));
+  }
+
   /** Returns the name of the function that takes backups. */
   public String function() {
     return outputs.getOrDefault("SnapshotFunction", "");

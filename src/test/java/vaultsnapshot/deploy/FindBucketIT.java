@@ -25,6 +25,7 @@ import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.SampleSamConfig;
 import vaultsnapshot.support.fakes.FakeVault;
@@ -150,6 +151,33 @@ final class FindBucketIT {
     assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(refused.err()).contains("SNAPSHOT_BUCKET isn't set", "--cluster NAME");
     assertNoStackWasRead();
+  }
+
+  @Test
+  void uploadThatNeedsTheStacksKeyNamesTheVariableAndItsValue() throws IOException {
+    String key = GuardedCommands.KEY;
+    try (StandInStack stack = new StandInStack(Map.of("EncryptionKey", key))) {
+      logIn();
+      // LocalStack doesn't enforce bucket policies.
+      String denial =
+          "<Error><Code>AccessDenied</Code><Message>User: operator is not authorized to perform: s3:PutObject on resource: snapshot with an explicit deny in a resource-based policy</Message></Error>";
+      cli.guard
+          .proxy()
+          .fault(
+              Integer.MAX_VALUE,
+              request ->
+                  request.getMethod().equals("POST")
+                      && request.getTarget().endsWith("?uploads")
+                      && !key.equals(
+                          request.getHeaders().get("x-amz-server-side-encryption-aws-kms-key-id")),
+              _ -> FakeBucket.error(403, "AccessDenied").newBuilder().body(denial).build());
+      String snapshot = "snapshot --cluster " + stack.name;
+      assertThat(cli.run(snapshot).err()).endsWith("ENCRYPTION_KEY=" + key + "\n");
+      assertThat(cli.run("verify --cluster " + stack.name).err()).doesNotContain("ENCRYPTION_KEY");
+
+      cli.variables.put("ENCRYPTION_KEY", key);
+      assertThat(StatusIT.output(cli.run(snapshot), 0)).contains(stack.name);
+    }
   }
 
   @Test

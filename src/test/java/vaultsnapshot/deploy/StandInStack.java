@@ -44,6 +44,7 @@ final class StandInStack implements AutoCloseable {
         AlarmTopicArn: {Type: String}
         AlarmEmail: {Type: String, Default: ""}
         RestoreTestDays: {Type: Number, Default: 0}
+        EncryptionKey: {Type: String, Default: create}
         ExistingBucketName: {Type: String}
       Resources:
         SnapshotFunctionBackup:

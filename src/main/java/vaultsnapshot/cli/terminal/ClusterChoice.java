@@ -13,9 +13,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.s3.BucketException;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.AwsAccount;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.SamConfig;
@@ -199,6 +203,23 @@ public final class ClusterChoice {
    */
   Map<String, String> forWriting(Map<String, String> variables) {
     return option.isPresent() ? forReading(variables) : variables;
+  }
+
+  /**
+   * Returns the stack's value for ENCRYPTION_KEY, if an upload may have failed because that
+   * variable doesn't have this value.
+   */
+  public Optional<String> keyAdviceFor(Throwable failure, Map<String, String> variables) {
+    boolean mayNeedKey =
+        Failures.chain(failure).stream()
+            .anyMatch(cause -> cause instanceof BucketException s3 && s3.mayNeedKmsKey());
+    String variable = StorageSettings.KEY_VARIABLE;
+    return stack
+        .flatMap(BackupStack::kmsKeyArn)
+        .filter(key -> mayNeedKey && !key.equals(variables.get(variable)))
+        .map(key ->
+            "To upload with the stack's key, set %s=%s"
+                .formatted(variable, Printable.shellWord(key)));
   }
 
   /** Returns the AWS profile of the stack that {@link #findBucket} has found. */

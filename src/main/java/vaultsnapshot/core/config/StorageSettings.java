@@ -26,6 +26,8 @@ public record StorageSettings(
     Optional<String> kmsKeyArn,
     boolean onlyAdministratorsDelete,
     Optional<RetentionDays> retentionDays) {
+  public static final String KEY_VARIABLE = "ENCRYPTION_KEY";
+
   private static final Pattern CLUSTER_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}");
 
   private static final String BUCKET = "SNAPSHOT_BUCKET";
@@ -75,7 +77,7 @@ public record StorageSettings(
         cluster,
         environment.text("SNAPSHOT_PREFIX").map(folder -> folder.replaceFirst("/?$", "/")),
         environment.text("S3_PATH_STYLE").filter("true"::equalsIgnoreCase).isPresent(),
-        environment.text("ENCRYPTION_KEY").filter(key -> key.startsWith("arn:")),
+        environment.text(KEY_VARIABLE).filter(key -> key.startsWith("arn:")),
         environment.text("ONLY_ADMINISTRATORS_DELETE").equals(Optional.of("true")),
         RetentionDays.read(environment));
   }

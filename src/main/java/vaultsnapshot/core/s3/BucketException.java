@@ -2,6 +2,7 @@ package vaultsnapshot.core.s3;
 
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import vaultsnapshot.core.errors.AwsAnswer;
 import vaultsnapshot.core.errors.ExplainedException;
 
 /** A failed request to S3. */
@@ -25,6 +26,12 @@ public class BucketException extends ExplainedException {
 
   static BucketException temporary(String message, Throwable cause) {
     return new BucketException(message, true, cause);
+  }
+
+  /** Returns whether a policy may have rejected an upload for not naming a KMS key. */
+  public boolean mayNeedKmsKey() {
+    return getCause() instanceof AwsServiceException error
+        && S3ErrorHints.deniesUpload(new AwsAnswer(error));
   }
 
   /** Returns the HTTP status of S3's response, or 0 if there was none. */

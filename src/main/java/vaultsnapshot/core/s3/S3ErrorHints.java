@@ -107,6 +107,16 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
     return message.toLowerCase(Locale.ROOT).contains("kms") ? ALLOW_KEY : allowOperation();
   }
 
+  /** Returns whether a Deny statement rejected an upload, as one that requires a KMS key does. */
+  static boolean deniesUpload(AwsAnswer answer) {
+    Matcher denial = DENIAL.matcher(answer.message());
+    return denial.find() && deniesUpload(denial);
+  }
+
+  private static boolean deniesUpload(Matcher denial) {
+    return denial.group("denying") != null && denial.group("action").equals("s3:PutObject");
+  }
+
   private String changePolicy(Matcher denial) {
     // Use the IAM action from S3's message, because it can differ from the operation's usual
     // action.
@@ -118,9 +128,10 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
             ? "A statement in %s denies %s. Change that statement, because an Allow statement can't override it"
                 .formatted(policy(denial.group("denying")), permission)
             : "Allow " + permission + " in " + policy(denial.group("lacking"));
-    if (explicit && action.equals("s3:PutObject")) {
+    if (deniesUpload(denial)) {
       return hint
-          + ". Exception: if the statement only requires an encryption header, leave it, and set EncryptionKey (a stack parameter) to the ARN of the required KMS key";
+          + ". Exception: if the statement only requires an encryption header, leave it, and set EncryptionKey (a stack parameter) to the ARN of the required KMS key. For the CLI's own uploads, put that ARN in the environment variable "
+          + StorageSettings.KEY_VARIABLE;
     }
     return action.equals(S3Operation.LIST.action()) && operation != S3Operation.LIST
         ? "%s%s. If the policy has a condition on s3:prefix, change its operator to StringLikeIfExists"
