@@ -33,6 +33,8 @@ public final class ConnectionErrorMapper {
   private static final String CLIENT_CERTIFICATE =
       "If the listener requires a client certificate, store a trusted one as client_cert and client_key in the Secrets Manager secret (command line: VAULT_CLIENT_CERT, VAULT_CLIENT_KEY)";
 
+  private static final String CHECK_AUDIT_DEVICES =
+      "This address has just responded to a status request, so check whether one of Vault's audit devices is blocked, or an auth method is waiting for another server";
   private static final String CHECK_LOGS =
       "Check the logs of the node and of any load balancer or firewall in front of it";
 
@@ -76,7 +78,20 @@ public final class ConnectionErrorMapper {
     }
     IOException safe = withoutContent(failure);
     String reason = unanswered(settings, address, request.operation(), safe, hasResponded);
+    if (hasResponded && isHangingLogin(request.operation(), safe)) {
+      return VaultException.broken(prefix + reason + ". " + CHECK_AUDIT_DEVICES, true, safe)
+          .withObservation(prefix + reason);
+    }
     return VaultException.broken(prefix + reason, true, safe);
+  }
+
+  /**
+   * Returns whether a login, or the check of a token that replaces it, timed out. Unlike the status
+   * requests just before them, both wait for the audit devices.
+   */
+  private static boolean isHangingLogin(VaultOperation operation, IOException failure) {
+    return (operation == VaultOperation.LOGIN || operation == VaultOperation.LOOK_UP_WRAPPING)
+        && (failure instanceof SocketTimeoutException || failure instanceof BoundedCall.TimedOut);
   }
 
   private static String unanswered(
@@ -124,6 +139,9 @@ public final class ConnectionErrorMapper {
           case CertificateException _ when message.startsWith("No ") ->
               wrongName(settings, address);
           case SSLPeerUnverifiedException _ -> wrongName(settings, address);
+          // The key exchange and the ciphers throw these exceptions too, and no CA fixes them.
+          case GeneralSecurityException _ when ServerTrust.rejectedChain(failure).isEmpty() ->
+              "A cryptographic operation failed in Java " + Runtime.version();
           case GeneralSecurityException _ when message.contains("not a CA certificate") ->
               "The certificate in ca_cert can't sign other certificates, because it lacks CA:TRUE. Create a new CA, or store the server's own certificate as ca_cert in the Secrets Manager secret (command line: VAULT_CACERT)";
           case GeneralSecurityException _ when !settings.caCertificates().isEmpty() ->

@@ -36,7 +36,11 @@ final class StsFailure {
     Throwable cause = failure.getCause();
     return failure.unanswered()
             && (cause instanceof SocketTimeoutException || cause instanceof BoundedCall.TimedOut)
-        ? VaultException.broken(failure.getMessage() + ". " + NO_ROUTE, true, failure)
+        ? VaultException.broken(
+            "%s. %s. If Vault can reach STS, check whether one of its audit devices is blocked"
+                .formatted(failure.observation().orElse(failure.getMessage()), NO_ROUTE),
+            true,
+            failure)
         : failure;
   }
 

@@ -6,8 +6,11 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
+import java.security.NoSuchAlgorithmException;
 import java.util.List;
+import javax.net.ssl.SSLHandshakeException;
 import org.apache.hc.client5.http.ClientProtocolException;
 import org.apache.hc.core5.http.MalformedChunkCodingException;
 import org.junit.jupiter.api.Test;
@@ -25,6 +28,37 @@ final class ConnectionErrorMapperTest {
                 new SocketException("Connection reset"),
                 /* hasResponded= */ false))
         .hasMessageContaining("set VAULT_ADDR to its https:// address");
+  }
+
+  @Test
+  void failedKeyExchangeIsNotBlamedOnTheCa() {
+    IOException failure =
+        new SSLHandshakeException(
+            "Could not derive key", new NoSuchAlgorithmException("Unsupported algorithm: Generic"));
+    assertThat(explain(VaultOperation.HEALTH, failure, /* hasResponded= */ false))
+        .hasMessageContaining("Unsupported algorithm: Generic")
+        .hasMessageNotContaining("certificate");
+  }
+
+  @Test
+  void timeoutNamesAuditDevicesOnlyIfTheAddressHasResponded() {
+    assertThat(
+            explain(VaultOperation.LOGIN, new SocketTimeoutException(), /* hasResponded= */ true))
+        .hasMessageContaining("audit devices");
+    assertThat(
+            explain(VaultOperation.LOGIN, new SocketTimeoutException(), /* hasResponded= */ false))
+        .hasMessageEndingWith("no response within 20 s");
+  }
+
+  private static VaultException explain(
+      VaultOperation operation, IOException failure, boolean hasResponded) {
+    URI address = URI.create("https://vault:8200");
+    return ConnectionErrorMapper.explain(
+        TestVaultClient.settings(address),
+        address,
+        VaultRequest.of(operation),
+        failure,
+        hasResponded);
   }
 
   @Test

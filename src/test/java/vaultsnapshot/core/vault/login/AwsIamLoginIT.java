@@ -203,7 +203,8 @@ final class AwsIamLoginIT {
 
       assertThatThrownBy(() -> vault.until(Instant.now().plusSeconds(1)).login(node, newLogin))
           .is(Explained.TEMPORARY)
-          .hasMessageContaining("Vault probably can't reach AWS STS")
+          .hasMessageContaining("timed out. Vault probably can't reach AWS STS")
+          .hasMessageContaining("audit devices")
           .hasMessageNotContaining("memory");
     }
   }
