@@ -21,6 +21,8 @@ def find_shipped():
     jars = re.findall(r":(?:compile|runtime|provided):(/.*\.jar)", listing.read_text())
     if not jars:
         raise ScriptError(f"The libraries can't be checked, because Maven listed none in {listing}.")
+    # The function also contains the crypto library for ARM, which Maven unpacks without listing it as a dependency.
+    jars += [jar.replace("-linux-x86_64.jar", "-linux-aarch_64.jar") for jar in jars if jar.endswith("-linux-x86_64.jar")]
     return [pathlib.Path(jar) for jar in jars]
 
 

@@ -51,6 +51,18 @@ final class CheckIT {
   }
 
   @Test
+  void missingNativeCryptoIsOnlyANote() {
+    deployment.putSecret(cluster.secret().toString());
+    String withoutLibrary = "-Dcom.amazon.corretto.crypto.provider.useExternalLib=true";
+    try (RunningFunction slow = deployment.with("JAVA_TOOL_OPTIONS", withoutLibrary).start()) {
+      CheckAnswer checks = CheckAnswer.of(slow);
+      assertThat(checks.passed()).isTrue();
+      assertThat(checks.finding("crypto")).contains("isn't active");
+      assertThat(checks.byName().get("crypto").get("result").getAsString()).isEqualTo("note");
+    }
+  }
+
+  @Test
   void wrongLoginIsReportedAndTheBucketIsStillChecked() {
     JsonObject secret = cluster.secret();
     secret.addProperty("secret_id", "0f1e2d3c-0000-4000-8000-000000000000");

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -66,6 +68,13 @@ final class PackageIT {
       assertThat(Collections.list(archive.getEntries()))
           .isNotEmpty()
           .allMatch(entry -> (entry.getUnixMode() & 0777) == (entry.isDirectory() ? 0755 : 0644));
+    }
+  }
+
+  @Test
+  void packageHasThePinnedCryptoLibraryOfEachProcessor() throws Exception {
+    try (FileSystem content = FileSystems.newFileSystem(file)) {
+      CryptoLibraries.assertBothIn(content.getPath("/"));
     }
   }
 

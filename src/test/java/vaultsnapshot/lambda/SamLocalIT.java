@@ -62,6 +62,13 @@ final class SamLocalIT {
   }
 
   @Test
+  void builtFunctionsHaveThePinnedCryptoLibraryOfEachProcessor() throws Exception {
+    for (String function : List.of("SnapshotFunction", "AuditFunction")) {
+      CryptoLibraries.assertBothIn(PROJECT.resolve(".aws-sam/build/" + function));
+    }
+  }
+
+  @Test
   void missingVariablesAreExplained() throws Exception {
     for (String function : List.of("SnapshotFunction", "AuditFunction")) {
       JsonObject answer = SamCli.invoke("sam local invoke " + function, folder);

@@ -273,6 +273,19 @@ final class TemplateTest {
         .contains("more than " + alarmMinutes, "timeout is " + minutes, "TimeoutMinutes");
   }
 
+  @Test
+  void bothFunctionsFollowTheArchitecture() {
+    for (String function : List.of("SnapshotFunction", "AuditFunction")) {
+      assertThat(ExampleStack.with(Map.of()).properties(function).get("Architectures"))
+          .hasToString("[\"x86_64\"]");
+      assertThat(
+              ExampleStack.with(Map.of("Architecture", "arm64"))
+                  .properties(function)
+                  .get("Architectures"))
+          .hasToString("[\"arm64\"]");
+    }
+  }
+
   /** Before an hourly backup ends, the newest snapshot is older than an hour. */
   @ParameterizedTest
   @CsvSource({"15, 1.25", "30, 1.5"})

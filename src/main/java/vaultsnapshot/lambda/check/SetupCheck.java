@@ -1,6 +1,7 @@
 package vaultsnapshot.lambda.check;
 
 import static vaultsnapshot.lambda.check.SetupReport.Result.FAILED;
+import static vaultsnapshot.lambda.check.SetupReport.Result.NOTE;
 import static vaultsnapshot.lambda.check.SetupReport.Result.NOT_TRIED;
 import static vaultsnapshot.lambda.check.SetupReport.Result.PASSED;
 import static vaultsnapshot.lambda.check.SetupReport.Result.WARNING;
@@ -22,6 +23,7 @@ import vaultsnapshot.core.catalog.SharedFolder;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.config.BackupRequest;
 import vaultsnapshot.core.config.ClusterSecret;
+import vaultsnapshot.core.config.NativeCrypto;
 import vaultsnapshot.core.config.StagingMode;
 import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.config.Version;
@@ -82,6 +84,13 @@ public final class SetupCheck {
     markUntried("bucket: look up", "bucket: folder", "bucket: write", "bucket: tags");
     if (dependencies.settings().staging() == StagingMode.TMP) {
       check("/tmp", () -> requireFreeSpace(newest), usable -> usable + " bytes are free.");
+    }
+    if (!NativeCrypto.isActive()) {
+      add(
+          "crypto",
+          NOTE,
+          "The native crypto library isn't active on %s with Java %s, so backups and audits need much more CPU time, and large ones may time out. If you deployed an unmodified package, report this as a bug."
+              .formatted(System.getProperty("os.arch"), Runtime.version()));
     }
     return new SetupReport(run.name().cluster(), Version.NUMBER, checks);
   }

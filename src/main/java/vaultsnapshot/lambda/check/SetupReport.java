@@ -20,6 +20,8 @@ public record SetupReport(String cluster, String toolVersion, List<Check> checks
 
   public enum Result {
     PASSED,
+    /** Information that doesn't affect the exit code of {@code check}. */
+    NOTE,
     /** Backups work, but you should change the setting. */
     WARNING,
     FAILED,

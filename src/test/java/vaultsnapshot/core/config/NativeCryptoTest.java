@@ -2,7 +2,11 @@ package vaultsnapshot.core.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import javax.crypto.Cipher;
+import javax.crypto.KeyAgreement;
+import javax.crypto.Mac;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.support.Machine;
 
@@ -14,5 +18,18 @@ final class NativeCryptoTest {
     assertThat(NativeCrypto.provider()).startsWith("AmazonCorrettoCryptoProvider 2.");
     assertThat(Cipher.getInstance("AES/GCM/NoPadding").getProvider().getName())
         .isEqualTo("AmazonCorrettoCryptoProvider");
+    assertThat(Mac.getInstance("HmacSHA256").getProvider().getName())
+        .isEqualTo("AmazonCorrettoCryptoProvider");
+    assertThat(NativeCrypto.isActive()).isTrue();
+  }
+
+  @Test
+  void keyExchangeReturnsTheSecretThatTlsNeedsOnJava27() throws Exception {
+    NativeCrypto.install();
+    KeyPair keys = KeyPairGenerator.getInstance("EC").generateKeyPair();
+    KeyAgreement exchange = KeyAgreement.getInstance("ECDH");
+    exchange.init(keys.getPrivate());
+    exchange.doPhase(keys.getPublic(), true);
+    assertThat(exchange.generateSecret("Generic").getEncoded()).isNotEmpty();
   }
 }

@@ -23,6 +23,7 @@ import vaultsnapshot.core.backup.BackupException;
 import vaultsnapshot.core.backup.BackupFixture;
 import vaultsnapshot.core.config.BackupRequest;
 import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.fakes.RefusingPort;
@@ -52,6 +53,7 @@ final class SetupCheckTest {
     assertThat(checks.cluster()).isEqualTo("prod");
     assertThat(checks.checks())
         .extracting(SetupReport.Check::name)
+        .filteredOn(name -> Machine.isLinuxOnX86() || !name.equals("crypto"))
         .containsExactly(
             "settings",
             "secret",
