@@ -1,10 +1,12 @@
 package vaultsnapshot.account;
 
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.profiles.ProfileProperty;
 import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
@@ -25,6 +27,7 @@ public final class AwsProfileChoice {
   private final Logins logins;
   private final Map<SessionKey, AwsSession> sessions = new HashMap<>();
   private Optional<ProfileFiles> files = Optional.empty();
+  private Optional<ClockCheck> clockCheck = Optional.empty();
   private volatile Optional<String> typedProfile = Optional.empty();
   private volatile Optional<String> typedRegion = Optional.empty();
 
@@ -39,6 +42,11 @@ public final class AwsProfileChoice {
   public void useOptions(Optional<String> profile, Optional<String> region) {
     typedProfile = profile;
     typedRegion = region;
+  }
+
+  /** Warns once if AWS's time differs from {@code clock}. Call this before the first session. */
+  public synchronized void checkClock(InstantSource clock, Consumer<String> warnings) {
+    clockCheck = Optional.of(new ClockCheck(clock, warnings));
   }
 
   public Optional<String> typedProfile() {
@@ -102,7 +110,12 @@ public final class AwsProfileChoice {
       String profile = requireProfile(chosen);
       ClientSettings settings =
           new ClientSettings(
-              variables, files(), profile, region, CaBundle.find(variables, files(), profile));
+              variables,
+              files(),
+              profile,
+              region,
+              CaBundle.find(variables, files(), profile),
+              clockCheck);
       session =
           new AwsSession(
               settings, chosen.isPresent() ? logins.ofProfile(settings) : logins.ofShell(settings));

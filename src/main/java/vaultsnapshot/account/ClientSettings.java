@@ -21,9 +21,10 @@ record ClientSettings(
     ProfileFiles files,
     String profile,
     String region,
-    Optional<TlsTrustManagersProvider> trust) {
+    Optional<TlsTrustManagersProvider> trust,
+    Optional<ClockCheck> clockCheck) {
   ClientSettings inRegion(String other) {
-    return new ClientSettings(variables, files, profile, other, trust);
+    return new ClientSettings(variables, files, profile, other, trust, clockCheck);
   }
 
   <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C build(
@@ -41,6 +42,7 @@ record ClientSettings(
     if (attempts.isPresent() && given.retryStrategy().isEmpty()) {
       override.retryStrategy(retries -> retries.maxAttempts(attempts.get()));
     }
+    clockCheck.ifPresent(override::addExecutionInterceptor);
     builder.overrideConfiguration(override.build());
     return builder
         .region(Region.of(region))

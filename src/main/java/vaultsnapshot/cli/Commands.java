@@ -276,6 +276,7 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
     if (mayChangeCluster(command)) {
       RedirectedOutput.startKeeping();
     }
+    context.aws().checkClock(context.clock(), context::warn);
     try {
       aws.applyTo(context.aws());
       if (cluster.isPresent()
