@@ -8,6 +8,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,9 +16,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import mockwebserver3.MockResponse;
 import mockwebserver3.MockResponseBody;
 import mockwebserver3.RecordedRequest;
@@ -40,6 +45,7 @@ final class BackupBench {
   private static final int VALUE_BYTES = 1_000;
   private static final long RAFT_INDEX = 135;
 
+  private static final String COMPRESSED = "backup of a compressed snapshot";
   private static final String CURL =
       "curl -sSf --cacert $AWS_CA_BUNDLE -H X-Vault-Token:%s $VAULT_ADDR%s"
           .formatted(FakeVault.TOKEN, FakeVault.SNAPSHOT);
@@ -62,7 +68,9 @@ final class BackupBench {
         FakeVault vault = FakeVault.startLeader()) {
       Path snapshot = folder.resolve("snapshot");
       writeSnapshot(snapshot, megabytes * 1_000_000L);
-      serve(snapshot, vault);
+      Path compressed = folder.resolve("compressed");
+      writeCompressed(compressed, megabytes * 1_000_000L);
+      vault.login("approle/login", login -> true, "");
       Map<String, String> environment = environment(vault.address().toString(), s3, folder);
 
       String aws =
@@ -75,6 +83,7 @@ final class BackupBench {
       runs.put("`curl | aws s3 cp -`", () -> Cost.ofCommand(CURL + " | " + aws, environment));
       runs.put("backup", () -> invoke(thisVersion, environment));
       runs.put("backup with `Staging: tmp`", () -> invoke(thisVersion, throughTmp));
+      runs.put(COMPRESSED, () -> invoke(thisVersion, environment));
       otherVersions.forEach(
           other -> runs.put("backup with another version", () -> invoke(other, environment)));
       List<Candidate> candidates = new ArrayList<>();
@@ -83,8 +92,10 @@ final class BackupBench {
               new Candidate(
                   name,
                   () -> {
+                    Path served = name.equals(COMPRESSED) ? compressed : snapshot;
+                    serve(served, vault);
                     Cost cost = run.measure();
-                    checkUpload(s3, snapshot);
+                    checkUpload(s3, served);
                     return cost;
                   })));
       return Candidate.measure(candidates);
@@ -130,8 +141,35 @@ final class BackupBench {
     }
   }
 
+  /** Writes a snapshot at gzip's default level, as Vault does. OpenBao 2.7 doesn't compress. */
+  private static void writeCompressed(Path file, long sizeBytes) throws IOException {
+    // Like ciphertext, the values must not repeat within gzip's window of 32 KiB.
+    int distinct = 1_000;
+    Random random = new Random(1);
+    List<byte[]> entries = new ArrayList<>();
+    for (int i = 0; i < distinct; i++) {
+      byte[] value = new byte[VALUE_BYTES];
+      random.nextBytes(value);
+      String key =
+          "logical/0f1e2d3c-4b5a-6978-8796-a5b4c3d2e1f0/versions/"
+              + HexFormat.of().formatHex(value, 0, 32);
+      entries.add(SyntheticSnapshot.entry(key.getBytes(StandardCharsets.UTF_8), value));
+    }
+    while (entries.size() < sizeBytes / entries.getFirst().length) {
+      entries.add(entries.get(entries.size() - distinct));
+    }
+    Path stored = file.resolveSibling("stored");
+    try (OutputStream out = Files.newOutputStream(stored)) {
+      SyntheticSnapshot.write(out, entries, RAFT_INDEX);
+    }
+    try (InputStream tar = new GZIPInputStream(Files.newInputStream(stored), 1 << 16);
+        OutputStream out = new GZIPOutputStream(Files.newOutputStream(file), 1 << 16)) {
+      tar.transferTo(out);
+    }
+    Files.delete(stored);
+  }
+
   private static void serve(Path snapshot, FakeVault vault) {
-    vault.login("approle/login", login -> true, "");
     vault.answer(
         FakeVault.SNAPSHOT,
         new MockResponse.Builder()
