@@ -137,6 +137,18 @@ public record BackupStack(
     return state.equals("DELETE_FAILED") ? "Delete the stack again." : "Deploy the stack again.";
   }
 
+  /**
+   * Returns the way out of a failed rollback, which blocks updates but may leave backups working.
+   */
+  public Optional<String> rollbackAdvice() {
+    if (!state.equals("UPDATE_ROLLBACK_FAILED")) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "The stack is in %1$s, so you can't update it. Find the cause with 'aws cloudformation describe-stack-events %2$s --stack-name %3$s'. Fix it, and then run: aws cloudformation continue-update-rollback %2$s --stack-name %3$s"
+            .formatted(state, account.cliOptions(), name));
+  }
+
   public String cluster() {
     return parameter("ClusterName");
   }

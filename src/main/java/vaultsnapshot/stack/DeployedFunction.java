@@ -10,9 +10,12 @@ import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.services.lambda.LambdaClient;
 import software.amazon.awssdk.services.lambda.model.InvokeResponse;
+import software.amazon.awssdk.services.lambda.model.ThrottleReason;
+import software.amazon.awssdk.services.lambda.model.TooManyRequestsException;
 import vaultsnapshot.core.errors.AwsAnswer;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
 
 /**
  * Invokes one of a stack's two Lambda functions: the backup function or the audit function.
@@ -70,7 +73,7 @@ record DeployedFunction(BackupStack stack, String name, Consumer<String> notes) 
         return invokeOnce(detail);
       } catch (ExplainedException failure) {
         if (!isWakingUp(failure) || Instant.now().isAfter(deadline)) {
-          throw failure;
+          throw explainThrottling(failure);
         }
       }
       if (first) {
@@ -80,6 +83,20 @@ record DeployedFunction(BackupStack stack, String name, Consumer<String> notes) 
       }
       Thread.sleep(RETRY_PAUSE);
     }
+  }
+
+  /** Adds the cause if it is reserved concurrency, for which Lambda only says "Rate Exceeded". */
+  private ExplainedException explainThrottling(ExplainedException failure) {
+    if (failure.getCause() instanceof TooManyRequestsException error
+        && (error.reason() == ThrottleReason.RESERVED_FUNCTION_CONCURRENT_INVOCATION_LIMIT_EXCEEDED
+            || error.reason() == ThrottleReason.RESERVED_FUNCTION_INVOCATION_RATE_LIMIT_EXCEEDED)) {
+      return new ExplainedException(
+          "%s The function's reserved concurrency is used up, or is 0, as after Throttle in the Lambda console. Unless that limit is intended, remove it with 'aws lambda delete-function-concurrency %s --function-name %s'."
+              .formatted(
+                  failure.getMessage(), stack.account().cliOptions(), Printable.shellWord(name)),
+          error);
+    }
+    return failure;
   }
 
   private static boolean isWakingUp(ExplainedException failure) {

@@ -93,16 +93,24 @@ final class GuardedCommands implements AutoCloseable {
 
   /** Presents the bucket that {@link StandInStack#withLog} calls AuditFunction as a function. */
   void showAuditFunction() {
+    replaceInResponses("DescribeStackResources", "AWS::S3::Bucket", "AWS::Lambda::Function");
+  }
+
+  /** Presents all stacks in a state that LocalStack doesn't reach. */
+  void showStackState(String state) {
+    replaceInResponses("DescribeStacks", "CREATE_COMPLETE", state);
+  }
+
+  private void replaceInResponses(String action, String text, String replacement) {
     guard
         .proxy()
         .fault(
             Integer.MAX_VALUE,
-            request -> FakeVault.body(request).contains("Action=DescribeStackResources"),
+            request -> FakeVault.body(request).contains("Action=" + action),
             request -> {
-              Buffer resources = new Buffer();
-              guard.proxy().forward(request).getBody().writeTo(resources);
-              return LoopbackServer.text(
-                  200, resources.readUtf8().replace("AWS::S3::Bucket", "AWS::Lambda::Function"));
+              Buffer body = new Buffer();
+              guard.proxy().forward(request).getBody().writeTo(body);
+              return LoopbackServer.text(200, body.readUtf8().replace(text, replacement));
             });
   }
 

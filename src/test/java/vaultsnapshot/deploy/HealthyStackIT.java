@@ -12,7 +12,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.iam.Policies;
 
 /** What status and check say about a healthy stack, and after one change of its rules or alarms. */
@@ -68,6 +70,38 @@ final class HealthyStackIT {
     assertThat(Json.object(json).orElseThrow().toString())
         .startsWith("{\"passed\":true,\"checks\":[{\"check\":")
         .contains("\"healthy\":true");
+  }
+
+  @Test
+  void failedRollbackIsANoteWithTheWayOut() {
+    cli.showStackState("UPDATE_ROLLBACK_FAILED");
+    String command =
+        "aws cloudformation continue-update-rollback --region eu-central-1 --stack-name "
+            + STACK.name;
+    assertThat(check(0)).contains(command).doesNotContain("No problems found");
+    Result status = cli.run("status");
+    assertThat(status.exitCode()).isZero();
+    assertThat(status.err()).contains(command).doesNotContain("clocks differ");
+  }
+
+  @Test
+  void wrongClockOnlyCausesOneWarning() {
+    cli.later = Duration.ofMinutes(-10);
+    Result status = cli.run("status --json");
+    assertThat(Json.object(output(status, 0))).isPresent();
+    assertThat(status.err()).containsOnlyOnce("The clocks differ");
+  }
+
+  @Test
+  void functionsNoteKeepsTheExitCode() {
+    try (GuardedCommands user = new GuardedCommands(Policies.allBut())) {
+      user.answerInvocations(
+          FakeVault.json(
+              200,
+              "{\"passed\": true, \"checks\": [{\"check\": \"crypto\", \"result\": \"note\"}]}"));
+      assertThat(output(user.run("check --cluster " + STACK.name), 0))
+          .containsPattern("note +crypto");
+    }
   }
 
   @Test

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.catalog.TestReceipts;
@@ -69,6 +70,29 @@ final class StackBackupIT {
         .contains("InvalidSubnetIDException", "The function didn't start")
         .doesNotContain("may still be running");
     assertThat(cli.invocations()).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"backup", "check"})
+  void reservedConcurrencyIsNamedIfItIsTheReason(String command) {
+    for (String limit : List.of("ReservedFunction", "")) {
+      String body =
+          "{\"message\": \"Rate Exceeded.\", \"Reason\": \"%sConcurrentInvocationLimitExceeded\"}"
+              .formatted(limit);
+      cli.answerInvocations(
+          1, lambdaError(429, "TooManyRequestsException").newBuilder().body(body).build());
+    }
+    Result reserved = cli.run(command + " --cluster " + STACK.name);
+    assertThat(reserved.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(reserved.err())
+        .contains(
+            "reserved concurrency",
+            "aws lambda delete-function-concurrency --region eu-central-1 --function-name "
+                + StandInStack.FUNCTION)
+        .doesNotContain("may still be running");
+    assertThat(cli.run(command + " --cluster " + STACK.name).err())
+        .contains("Rate Exceeded")
+        .doesNotContain("reserved");
   }
 
   @Test

@@ -180,7 +180,11 @@ final class StandInStack implements AutoCloseable {
 
   /** Stores an object with the name of a scheduled snapshot, and returns its key. */
   String addSnapshot(Instant time) {
-    String key = new SnapshotName(name, time, Optional.empty()).key();
+    return addSnapshot(time, Optional.empty());
+  }
+
+  String addSnapshot(Instant time, Optional<String> label) {
+    String key = new SnapshotName(name, time, label).key();
     LocalAws.shared()
         .s3()
         .putObject(
@@ -206,6 +210,18 @@ final class StandInStack implements AutoCloseable {
       logs.putLogEvents(
           request -> request.logGroupName(group).logStreamName(stream).logEvents(log));
     }
+  }
+
+  /** LocalStack neither enforces the function's resource policy nor publishes this metric. */
+  void addFailedInvocation(String logicalRule, Instant time) {
+    MetricDatum failure =
+        MetricDatum.builder()
+            .metricName("FailedInvocations")
+            .dimensions(Dimension.builder().name("RuleName").value(physicalId(logicalRule)).build())
+            .timestamp(time)
+            .value(1.0)
+            .build();
+    cloudWatch.putMetricData(request -> request.namespace("AWS/Events").metricData(failure));
   }
 
   /** LocalStack makes no metrics from the functions' log lines. */

@@ -267,6 +267,51 @@ final class StatusIT {
   }
 
   @Test
+  void lostPermissionIsNamedIfItIsTheNewestFailure() {
+    try (StandInStack stack = StandInStack.withLog(Map.of());
+        GuardedCommands denied = commands(Policies.allBut("cloudwatch:GetMetricData"))) {
+      stack.addFailedInvocation("SnapshotFunctionBackup", now.minus(Duration.ofHours(6)));
+      stack.addSnapshot(now.minus(Duration.ofHours(5)));
+      stack.addFailedInvocation("AuditFunctionAudit", now.minus(HOUR));
+      assertThat(output(cli.run("status"), 1))
+          .contains("Check the schedule")
+          .doesNotContain("manual");
+
+      stack.addFailedInvocation("SnapshotFunctionBackup", now.minus(HOUR));
+      stack.addSnapshot(now, Optional.of("manual"));
+      String rule =
+          stack
+              .events
+              .describeRule(request -> request.name(stack.physicalId("SnapshotFunctionBackup")))
+              .arn();
+      assertThat(output(cli.run("status"), 1))
+          .contains(
+              "The newer snapshots are manual",
+              "aws lambda add-permission --region eu-central-1 --function-name "
+                  + StandInStack.FUNCTION,
+              "--principal events.amazonaws.com --source-arn " + rule + "\n")
+          .doesNotContain("Check the schedule", "need a 'time'");
+      assertThat(output(denied.run("status"), 1))
+          .contains("overdue, 5 h ago", "Check the schedule");
+
+      stack.addLog(StandInStack.FUNCTION, Instant.now(), List.of(errorLine("sealed")));
+      assertThat(output(cli.run("status"), 1)).contains("sealed").doesNotContain("add-permission");
+    }
+  }
+
+  @Test
+  void ownScheduleWithoutATimeIsExplained() {
+    try (StandInStack stack = new StandInStack(Map.of("Schedule", "none"))) {
+      stack.addSnapshot(now.minus(Duration.ofHours(5)));
+      stack.addFailedInvocation("SnapshotFunctionBackup", now.minus(HOUR));
+      stack.addSnapshot(now, Optional.of("manual"));
+      assertThat(output(cli.run("status"), 1))
+          .contains("overdue, 5 h ago", "The newer snapshots are manual", "need a 'time'")
+          .doesNotContain("add-permission");
+    }
+  }
+
+  @Test
   void copyIsReadFromS3IfTheAuditKnowsNothingOfIt() {
     try (StandInStack _ =
         healthy(Map.of("ReplicaBucketArn", "arn:aws:s3:::replica", "MaxAgeHours", "26"))) {

@@ -73,7 +73,10 @@ final class BucketStatus {
         stack.hasSchedule() && stack.deployedAt().plus(stack.maxAge()).isBefore(now);
     if (snapshots.isEmpty()) {
       return scheduleHadTime
-          ? Health.bad("none", Severity.FAILED, "The bucket has no usable snapshot. " + findCause())
+          ? Health.bad(
+              "none",
+              Severity.FAILED,
+              "The bucket has no usable snapshot. " + findCause(stack.createdAt()))
           : Health.bad(
               NONE_YET, Severity.WARNING, "There is no backup yet. " + backupAdvice("Run: "));
     }
@@ -83,7 +86,9 @@ final class BucketStatus {
     Instant time = newest.scheduledAt();
     if (newest.manual() && scheduleHadTime) {
       return Health.bad(
-              "only by hand", Severity.FAILED, "No scheduled backup has succeeded. " + findCause())
+              "only by hand",
+              Severity.FAILED,
+              "No scheduled backup has succeeded. " + findCause(stack.createdAt()))
           .at(time);
     }
     backupLog.succeededAt(snapshots.getFirst().storedAt());
@@ -96,8 +101,9 @@ final class BucketStatus {
     return Health.bad(
             "overdue",
             excused ? Severity.WARNING : Severity.FAILED,
-            "The last backup is older than MaxAgeHours (%s). %s"
-                .formatted(stack.parameter("MaxAgeHours"), findCause()))
+            "The last backup is older than MaxAgeHours (%s). %s%s"
+                .formatted(
+                    stack.parameter("MaxAgeHours"), explainNewerSnapshots(time), findCause(time)))
         .at(time);
   }
 
@@ -113,8 +119,26 @@ final class BucketStatus {
         .toList();
   }
 
-  private String findCause() {
-    return backupAdvice("Check the schedule. To see why a backup fails, run: ");
+  /** Says why the snapshots after the last scheduled backup don't count, if there are any. */
+  private String explainNewerSnapshots(Instant lastBackup)
+      throws IOException, InterruptedException {
+    if (usable(folder().snapshots()).stream()
+        .noneMatch(snapshot -> snapshot.name().scheduledAt().isAfter(lastBackup))) {
+      return "";
+    }
+    return "The newer snapshots are manual, so they don't count. "
+        + (stack.hasSchedule()
+            ? ""
+            : "Your schedule's events need a 'time' and no label (docs/operate/backup.md). ");
+  }
+
+  private String findCause(Instant lastBackup) {
+    // If the function has logged an error since EventBridge's last failure, that error is the more
+    // likely cause.
+    Instant lastRun = backupLog.findError().map(LoggedError::time).orElse(lastBackup);
+    return new FailedInvocations(stack, now)
+        .explain(lastRun)
+        .orElseGet(() -> backupAdvice("Check the schedule. To see why a backup fails, run: "));
   }
 
   private String backupAdvice(String withoutError) {

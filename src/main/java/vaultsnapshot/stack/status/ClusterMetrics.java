@@ -72,7 +72,12 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
    * Returns a metric's newest data point. It finds the last week with data, and then narrows that
    * down to the day, the hour and the minute.
    */
-  Optional<Point> last(String metric, Instant now) throws ExplainedException {
+  Optional<Point> last(String name, Instant now) throws ExplainedException {
+    return last(metric(name), now);
+  }
+
+  /** Returns the newest data point of a metric in any namespace. */
+  Optional<Point> last(Metric metric, Instant now) throws ExplainedException {
     Instant end = now.truncatedTo(ChronoUnit.DAYS).plus(DAY);
     Instant start = end.minus(Duration.ofDays(KEPT_DAYS));
     Optional<Point> last = Optional.empty();
@@ -94,12 +99,11 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
   /** Returns a point for each period that has data, the oldest first. */
   List<Point> read(String name, Instant start, Instant end, Duration period)
       throws ExplainedException {
-    Metric metric =
-        Metric.builder()
-            .namespace(Metrics.NAMESPACE)
-            .metricName(name)
-            .dimensions(dimension())
-            .build();
+    return read(metric(name), start, end, period);
+  }
+
+  private List<Point> read(Metric metric, Instant start, Instant end, Duration period)
+      throws ExplainedException {
     MetricStat highest =
         MetricStat.builder()
             .metric(metric)
@@ -113,7 +117,7 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
             .endTime(end)
             .build();
     return points(
-        name,
+        metric.metricName(),
         account.call(
             CloudWatchClient.builder(),
             "cloudwatch:GetMetricData",
@@ -143,6 +147,14 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
     }
     points.sort(Comparator.comparing(Point::time));
     return points;
+  }
+
+  private Metric metric(String name) {
+    return Metric.builder()
+        .namespace(Metrics.NAMESPACE)
+        .metricName(name)
+        .dimensions(dimension())
+        .build();
   }
 
   private Dimension dimension() {

@@ -3,12 +3,15 @@ package vaultsnapshot.stack.status;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.stack.StackVersion;
 
 /**
  * The current health of a cluster's backups, with one component for each column that {@code status}
  * shows.
+ *
+ * @param stackNote advice on the CloudFormation stack's own state, which doesn't affect the health
  */
 public record ClusterStatus(
     String cluster,
@@ -20,7 +23,8 @@ public record ClusterStatus(
     Health lastAudit,
     Health copy,
     Health restoreTest,
-    Health alarms) {
+    Health alarms,
+    Optional<String> stackNote) {
 
   /** Returns the status of a cluster whose stack is missing or can't be inspected. */
   public static ClusterStatus unknown(
@@ -36,7 +40,8 @@ public record ClusterStatus(
         unknown,
         unknown,
         unknown,
-        unknown);
+        unknown,
+        Optional.empty());
   }
 
   /**
@@ -54,7 +59,8 @@ public record ClusterStatus(
         lastAudit,
         copy,
         restoreTest,
-        alarms);
+        alarms,
+        stackNote);
   }
 
   /**
@@ -72,7 +78,8 @@ public record ClusterStatus(
         lastAudit,
         copy,
         restoreTest,
-        alarms.withoutStackChecks());
+        alarms.withoutStackChecks(),
+        stackNote);
   }
 
   public List<Health> columns() {
@@ -93,7 +100,8 @@ public record ClusterStatus(
 
   public List<String> notes() {
     Stream<String> unchecked = columns().stream().flatMap(column -> column.notes().stream());
-    return Stream.concat(unchecked, version.advice().stream()).distinct().toList();
+    Stream<String> ofStack = Stream.concat(stackNote.stream(), version.advice().stream());
+    return Stream.concat(unchecked, ofStack).distinct().toList();
   }
 
   public boolean isHealthy() {

@@ -22,8 +22,8 @@ import vaultsnapshot.stack.status.Problem.Severity;
  * rather than the stack's parameters, because people change the rules outside CloudFormation.
  */
 record ScheduleStatus(BackupStack stack) {
-  private static final String RULE = "AWS::Events::Rule";
-  private static final String BACKUP = "SnapshotFunctionBackup";
+  static final String RULE = "AWS::Events::Rule";
+  static final String BACKUP = "SnapshotFunctionBackup";
 
   /**
    * The names to show for the audit function's two EventBridge rules, by their logical IDs. A stack

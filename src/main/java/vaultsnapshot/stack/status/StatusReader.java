@@ -56,7 +56,8 @@ public record StatusReader(
           auditLog.addTo(lastAudit),
           Health.read(stored::copy),
           Health.read(this::restoreTest),
-          alarms);
+          alarms,
+          stack.rollbackAdvice());
     }
   }
 

@@ -1,0 +1,54 @@
+package vaultsnapshot.stack.status;
+
+import java.time.Instant;
+import java.util.Optional;
+import software.amazon.awssdk.arns.Arn;
+import software.amazon.awssdk.services.cloudwatch.model.Dimension;
+import software.amazon.awssdk.services.cloudwatch.model.Metric;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.stack.BackupStack;
+
+/**
+ * Finds scheduled backups that EventBridge couldn't start. They leave nothing in the function's
+ * log, and a manual backup still succeeds.
+ */
+record FailedInvocations(BackupStack stack, Instant now) {
+  /**
+   * Returns the likely cause and its fix, if an invocation is known to have failed after {@code
+   * since}.
+   */
+  Optional<String> explain(Instant since) {
+    if (!stack.hasSchedule()) {
+      return Optional.empty();
+    }
+    try {
+      String rule = stack.resource(ScheduleStatus.RULE, ScheduleStatus.BACKUP);
+      Metric failures =
+          Metric.builder()
+              .namespace("AWS/Events")
+              .metricName("FailedInvocations")
+              .dimensions(Dimension.builder().name("RuleName").value(rule).build())
+              .build();
+      return ClusterMetrics.of(stack)
+          .last(failures, now)
+          .filter(last -> last.value() > 0 && last.time().isAfter(since))
+          .map(last -> advice(rule, last.time()));
+    } catch (ExplainedException unreadable) {
+      // The backup must stay overdue rather than become unknown. The schedule and restore test
+      // columns need the same permissions, and report their lack.
+      return Optional.empty();
+    }
+  }
+
+  private String advice(String rule, Instant time) {
+    Arn ruleArn =
+        Arn.fromString(stack.id()).toBuilder().service("events").resource("rule/" + rule).build();
+    return "EventBridge last failed to invoke the function at %s, probably because it has lost its permission. Unless you have restored the permission since, run: aws lambda add-permission %s --function-name %s --statement-id backup-schedule --action lambda:InvokeFunction --principal events.amazonaws.com --source-arn %s"
+        .formatted(
+            time,
+            stack.account().cliOptions(),
+            Printable.shellWord(stack.function()),
+            Printable.shellWord(ruleArn.toString()));
+  }
+}
