@@ -1,6 +1,5 @@
 package vaultsnapshot.core.backup;
 
-import static vaultsnapshot.core.telemetry.LogField.explanation;
 import static vaultsnapshot.core.telemetry.LogField.field;
 
 import java.io.IOException;
@@ -36,10 +35,12 @@ public final class Backup {
 
   private final RunDependencies dependencies;
   private final Log log;
+  private final BackupWarnings warnings;
 
   public Backup(RunDependencies dependencies) {
     this.dependencies = dependencies;
     this.log = dependencies.log();
+    this.warnings = new BackupWarnings(log);
   }
 
   /**
@@ -60,7 +61,7 @@ public final class Backup {
     Run run = new Run(dependencies, request, deadline, cleanUpDeadline);
     try {
       SnapshotName named = run.oldEvent().orElse(run.name());
-      boolean needsOnlyAReceipt = run.time("lookup", () -> needsOnlyAReceipt(named, run));
+      boolean needsOnlyAReceipt = run.time(BackupStage.LOOKUP, () -> needsOnlyAReceipt(named, run));
       return needsOnlyAReceipt ? useExisting(named, run) : backUp(run);
     } catch (IOException | RuntimeException failure) {
       throw run.failure(failure);
@@ -82,7 +83,8 @@ public final class Backup {
   }
 
   private Receipt backUp(Run run) throws IOException, InterruptedException {
-    Optional<BucketObject> existing = run.time("lookup", () -> run.catalog().find(run.name()));
+    Optional<BucketObject> existing =
+        run.time(BackupStage.LOOKUP, () -> run.catalog().find(run.name()));
     // Lambda retries a failed event with the same request ID. A snapshot with this ID therefore
     // comes from an earlier attempt at this backup, and its cluster needs no check.
     if (existing.flatMap(BucketObject::runId).equals(Optional.of(run.requestId()))) {
@@ -91,9 +93,9 @@ public final class Backup {
     // Find the previous snapshot, because a comparison with it shows whether the cluster was
     // rebuilt.
     Optional<BucketObject> previous =
-        run.time("previous-snapshot", () -> findPreviousSnapshot(run));
+        run.time(BackupStage.PREVIOUS_SNAPSHOT, () -> findPreviousSnapshot(run));
     ClusterSecret secret =
-        run.time("credentials", () -> dependencies.secrets().read(run.deadline()));
+        run.time(BackupStage.CREDENTIALS, () -> dependencies.secrets().read(run.deadline()));
     secret.warning().ifPresent(dependencies.log()::warn);
     try (VaultClient vault = dependencies.connect(secret, run.deadline())) {
       if (existing.isPresent()) {
@@ -105,9 +107,9 @@ public final class Backup {
       } catch (AlreadyCommittedException conflict) {
         return useExistingOfThisCluster(run, conflict.existing(), vault);
       }
-      Receipt receipt = run.time("receipt", () -> new ReceiptWriter(run).write(snapshot));
+      Receipt receipt = run.time(BackupStage.RECEIPT, () -> new ReceiptWriter(run).write(snapshot));
       run.record(Run.Result.WITH_RECEIPT);
-      warnAboutChanges(receipt);
+      warnings.aboutChanges(receipt);
       tagOldSnapshots(run);
       return receipt;
     }
@@ -135,7 +137,7 @@ public final class Backup {
 
   private Receipt useExisting(SnapshotName name, Run run) throws IOException, InterruptedException {
     run.useExisting(name);
-    Receipt receipt = run.time("receipt", () -> new ReceiptWriter(run).findOrRebuild());
+    Receipt receipt = run.time(BackupStage.RECEIPT, () -> new ReceiptWriter(run).findOrRebuild());
     tagOldSnapshots(run);
     return receipt;
   }
@@ -152,11 +154,7 @@ public final class Backup {
       List<ListedSnapshot> snapshots = catalog.list();
       return snapshots.isEmpty() ? Optional.empty() : catalog.find(snapshots.getFirst().name());
     } catch (IOException | RuntimeException failure) {
-      log.warn(
-          "The previous snapshot can't be read, so a change of the cluster isn't noticed.",
-          failure,
-          explanation(
-              "Skipped the check that this backup comes from the same cluster as the last one, because the last snapshot can't be read. Retention isn't affected, because snapshots are compared again before they expire."));
+      warnings.previousSnapshotUnreadable(failure);
       return Optional.empty();
     }
   }
@@ -168,44 +166,16 @@ public final class Backup {
       return;
     }
     if (run.catalog().bucket().settings().retentionDays().isEmpty()) {
-      log.info(
-          "This run lets no scheduled snapshots expire, because RETENTION_DAYS isn't set. Only the function needs it, and gets it from the current template.",
-          explanation(
-              "Skipped tagging old snapshots for expiration. This is normal for the CLI. In Lambda, deploy the current template, which sets RETENTION_DAYS."));
+      warnings.retentionUnknown();
     }
     try {
-      int tagged = run.time("retention", () -> new RetentionTagger(run.catalog()).tagDue());
+      int tagged =
+          run.time(BackupStage.RETENTION, () -> new RetentionTagger(run.catalog()).tagDue());
       if (tagged > 0) {
         log.info("Old snapshots tagged, so that they expire", field("count", tagged));
       }
     } catch (IOException | RuntimeException failure) {
-      log.warn(
-          "Not all old snapshots could be tagged. They are kept until a later backup tags them.",
-          failure,
-          explanation(
-              "The backup is stored, but some old snapshots couldn't be tagged for expiration. S3 keeps them until a later backup succeeds in tagging them."));
-    }
-  }
-
-  private void warnAboutChanges(Receipt receipt) {
-    List<String> unknownContent = receipt.content().unknownContent();
-    if (!unknownContent.isEmpty()) {
-      log.warn(
-          "The snapshot has content that this program doesn't know. Update the program after a Vault upgrade.",
-          explanation(
-              "The backup is stored, but you should upgrade the stack and the CLI, because this release doesn't recognize part of the snapshot."),
-          field("unknownContent", String.join(", ", unknownContent)));
-    }
-    if (receipt.clusterChange().isPresent()) {
-      log.warn(
-          "The cluster has changed. The last snapshot before the change is kept longer. If you didn't rebuild or restore the cluster, check VAULT_ADDR.",
-          explanation(
-              "This snapshot of %s has a different cluster ID or a lower Raft index than the previous one. That is normal after a rebuild or restore. Otherwise, VAULT_ADDR may point to the wrong cluster. If that address is wrong, first delete %s (the new snapshot) and its .json receipt from the bucket, so that nobody restores it. Then correct VAULT_ADDR, and back up again. See \"A snapshot of the wrong cluster\" in docs/operate/backup.md."
-                  .formatted(
-                      receipt.cluster().activeNode().orElse("the cluster"),
-                      receipt.object().key())),
-          field("reason", receipt.clusterChange().get()),
-          field("previousKey", receipt.previousKey().orElse("")));
+      warnings.taggingFailed(failure);
     }
   }
 }

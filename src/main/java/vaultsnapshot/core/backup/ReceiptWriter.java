@@ -83,10 +83,10 @@ record ReceiptWriter(Run run) {
     SnapshotCatalog catalog = run.catalog();
     BucketObject version = catalog.find(run.name()).orElseThrow(() -> deleted());
     LongConsumer progress =
-        run.dependencies().progress().forStage("read-back", version.sizeBytes());
+        run.dependencies().progress().forStage(BackupStage.READ_BACK.label(), version.sizeBytes());
     VerifiedSnapshot snapshot;
     try {
-      snapshot = run.time("read-back", () -> catalog.verify(version, progress));
+      snapshot = run.time(BackupStage.READ_BACK, () -> catalog.verify(version, progress));
     } catch (DamagedArchiveException damaged) {
       run.record(Run.Result.UNUSABLE);
       throw new ExplainedException(

@@ -1,6 +1,5 @@
 package vaultsnapshot.core.backup;
 
-import static vaultsnapshot.core.telemetry.LogField.explanation;
 import static vaultsnapshot.core.telemetry.LogField.field;
 
 import java.io.IOException;
@@ -28,6 +27,7 @@ public final class Run {
 
   private final RunDependencies dependencies;
   private final Log log;
+  private final BackupWarnings warnings;
   private final BackupRequest request;
   private final Instant deadline;
   private final Instant cleanUpDeadline;
@@ -37,11 +37,11 @@ public final class Run {
   private final Retries transferAttempts;
   private Optional<Boolean> tokenRevoked = Optional.empty();
 
-  /** The name of the stage that is running, or of the stage that failed. */
-  private String stage = "start";
+  /** The stage that is running, or the stage that failed. */
+  private BackupStage stage = BackupStage.START;
 
   /** The innermost stage that is running; empty between stages. */
-  private Optional<String> running = Optional.empty();
+  private Optional<BackupStage> running = Optional.empty();
 
   /** What this run has stored in the S3 bucket so far, as an error message reports it. */
   enum Result {
@@ -83,6 +83,7 @@ public final class Run {
       Instant cleanUpDeadline) {
     this.dependencies = dependencies;
     this.log = dependencies.log();
+    this.warnings = new BackupWarnings(log);
     this.request = request;
     this.deadline = deadline;
     this.cleanUpDeadline = cleanUpDeadline;
@@ -168,18 +169,9 @@ public final class Run {
       case RevocationResult.NotNeeded _ -> tokenRevoked = Optional.empty();
       case RevocationResult.Failed failed -> {
         tokenRevoked = Optional.of(false);
-        log.warn(
-            "The token couldn't be revoked and stays valid until its lease ends",
-            explanation(
-                "The backup couldn't revoke its own Vault token, which stays valid until its TTL expires."),
-            field("reason", failed.reason()));
+        warnings.tokenNotRevoked(failed.reason());
       }
-      case RevocationResult.NotRenewed notRenewed ->
-          log.warn(
-              "The Vault token couldn't be renewed. Backups with it stop when it expires",
-              explanation(
-                  "Backups will fail once the Vault token in the Secrets Manager secret expires, because renewing it failed."),
-              field("reason", notRenewed.reason()));
+      case RevocationResult.NotRenewed notRenewed -> warnings.tokenNotRenewed(notRenewed.reason());
     }
   }
 
@@ -196,14 +188,14 @@ public final class Run {
     return new LinkedHashMap<>(durations);
   }
 
-  /** Returns the name of the stage that is running, or of the stage that failed. */
-  String stage() {
+  /** Returns the stage that is running, or the stage that failed. */
+  BackupStage stage() {
     return stage;
   }
 
   /** Runs a stage, logs how long it takes, and returns its result. */
-  <T> T time(String newStage, Task<T> task) throws IOException, InterruptedException {
-    Optional<String> outer = running;
+  <T> T time(BackupStage newStage, Task<T> task) throws IOException, InterruptedException {
+    Optional<BackupStage> outer = running;
     running = Optional.of(newStage);
     stage = newStage;
     Instant start = now();
@@ -215,8 +207,11 @@ public final class Run {
     }
     stage = outer.orElse(newStage);
     Duration duration = Duration.between(start, now());
-    durations.merge(newStage, duration, Duration::plus);
-    log.info("Stage completed", field("stage", newStage), field("durationMs", duration.toMillis()));
+    durations.merge(newStage.label(), duration, Duration::plus);
+    log.info(
+        "Stage completed",
+        field("stage", newStage.label()),
+        field("durationMs", duration.toMillis()));
     return value;
   }
 
@@ -227,7 +222,7 @@ public final class Run {
    */
   public ActiveNode findActiveNode(VaultClient vault) throws IOException, InterruptedException {
     ElectionWait wait = new ElectionWait(dependencies.clock(), dependencies.sleeper());
-    return time("active-node", () -> wait.forBackup(vault, log, deadline));
+    return time(BackupStage.ACTIVE_NODE, () -> wait.forBackup(vault, log, deadline));
   }
 
   /** Returns the deadline for revoking the Vault token, which leaves time to write the receipt. */
@@ -242,14 +237,15 @@ public final class Run {
 
   /** Returns an exception that says what failed and what is stored now. */
   BackupException failure(Exception cause) {
-    return new BackupException(stage, describeResult(), cause);
+    return new BackupException(stage.label(), describeResult(), cause);
   }
 
   /** Returns an exception that says what was interrupted and what is stored now. */
   InterruptedException interruption(InterruptedException cause) {
     InterruptedException explained =
         new InterruptedException(
-            "The backup was interrupted in stage '%s'. %s".formatted(stage, describeResult()));
+            "The backup was interrupted in stage '%s'. %s"
+                .formatted(stage.label(), describeResult()));
     explained.initCause(cause);
     return explained;
   }

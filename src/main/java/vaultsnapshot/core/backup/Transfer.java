@@ -76,7 +76,7 @@ final class Transfer {
         SnapshotUpload upload = startUpload(download)) {
       VerifiedSnapshot snapshot =
           runStage(
-              "transfer",
+              BackupStage.TRANSFER,
               () -> {
                 VerifiedSnapshot verified =
                     ArchiveVerifier.verify(new CopyingInputStream(read(download), upload));
@@ -94,7 +94,7 @@ final class Transfer {
     try (StagedFile file = StagedFile.createIn(run.dependencies().temporaryDirectory())) {
       StagedSnapshot staged = run.attempt(() -> downloadTo(file));
       run.time(
-          "revoke",
+          BackupStage.REVOKE,
           () -> {
             endSession();
             return staged;
@@ -107,12 +107,12 @@ final class Transfer {
     file.clear();
     Download download = startDownload();
     try (download) {
-      runStage("download", () -> read(download).transferTo(file), download.body()::abort);
+      runStage(BackupStage.DOWNLOAD, () -> read(download).transferTo(file), download.body()::abort);
     }
     // Verify only after the download. Doing both at once would slow the download, and keep Vault
     // busy for longer.
     VerifiedSnapshot snapshot =
-        runStage("verify", () -> ArchiveVerifier.verify(file.open()), () -> {});
+        runStage(BackupStage.VERIFY, () -> ArchiveVerifier.verify(file.open()), () -> {});
     download.node().requireFresh(snapshot.meta().index());
     return new StagedSnapshot(file, snapshot, download);
   }
@@ -122,7 +122,7 @@ final class Transfer {
     Optional<Long> sizeBytes = Optional.of(staged.content().sizeBytes());
     try (SnapshotUpload upload = startUpload(staged.download())) {
       runStage(
-          "upload",
+          BackupStage.UPLOAD,
           () -> {
             withProgress(staged.file().open(), sizeBytes).transferTo(upload);
             upload.sendRemainingParts();
@@ -143,11 +143,12 @@ final class Transfer {
   private Download startDownload() throws IOException, InterruptedException {
     ActiveNode found = run.findActiveNode(vault);
     VaultSession open =
-        run.time("login", () -> session.isPresent() ? session.get().at(found) : logIn(found));
+        run.time(
+            BackupStage.LOGIN, () -> session.isPresent() ? session.get().at(found) : logIn(found));
     session = Optional.of(open);
-    ActiveNode node = run.time("raft-index", () -> vault.refreshRaftIndex(found));
+    ActiveNode node = run.time(BackupStage.RAFT_INDEX, () -> vault.refreshRaftIndex(found));
     Instant takenAt = run.now();
-    SnapshotDownload body = run.time("snapshot-request", () -> requestSnapshot(open));
+    SnapshotDownload body = run.time(BackupStage.SNAPSHOT_REQUEST, () -> requestSnapshot(open));
     return new Download(body, node.withAddress(body.nodeAddress()), takenAt);
   }
 
@@ -187,7 +188,7 @@ final class Transfer {
     try {
       BucketObject stored =
           run.time(
-              "commit",
+              BackupStage.COMMIT,
               () -> upload.commit(snapshot.sizeBytes(), snapshot.crc32c(), run.deadline()));
       run.record(Run.Result.COMMITTED);
       return new CommittedSnapshot(snapshot, stored);
@@ -202,7 +203,7 @@ final class Transfer {
    *
    * @param abort an action that unblocks a pending read when the deadline passes
    */
-  private <T> T runStage(String stage, Callable<T> call, Runnable abort)
+  private <T> T runStage(BackupStage stage, Callable<T> call, Runnable abort)
       throws IOException, InterruptedException {
     try {
       return run.time(stage, () -> BoundedCall.run(call, run.deadline(), abort));
@@ -220,7 +221,7 @@ final class Transfer {
    * that is running now, so call this method within that stage.
    */
   private InputStream withProgress(InputStream stream, Optional<Long> sizeBytes) {
-    String stage = run.stage();
+    String stage = run.stage().label();
     ProgressListener progress = run.dependencies().progress();
     return new ProgressInputStream(stream, bytes -> progress.reached(stage, bytes, sizeBytes));
   }
