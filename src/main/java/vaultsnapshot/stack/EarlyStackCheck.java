@@ -29,7 +29,8 @@ record EarlyStackCheck(BackupStack stack, boolean pathStyle) {
   Optional<Finding> run() throws InvalidInputException, InterruptedException {
     StorageSettings storage = new StorageSettings(stack.bucket(), stack.cluster(), pathStyle);
     try (S3Client s3 = stack.account().s3(storage)) {
-      List<LifecycleRule> rules = new Bucket(s3, storage, Instant.now().plus(S3_LIMIT)).lifecycle();
+      List<LifecycleRule> rules =
+          new Bucket(s3, storage, Instant.now().plus(S3_LIMIT)).configuration().lifecycle();
       return rules.stream().anyMatch(this::isEarly)
           ? note(
               "The bucket has a 'monthly' lifecycle rule from an older vault-snapshot release. Upgrading the stack changes how snapshots expire, so "

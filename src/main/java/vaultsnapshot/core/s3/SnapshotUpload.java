@@ -65,7 +65,7 @@ public final class SnapshotUpload extends OutputStream {
     this.key = key;
     this.metadata = Map.copyOf(metadata);
     this.buffers = buffers;
-    this.created = bucket.createUpload(key, metadata);
+    this.created = bucket.uploads().create(key, metadata);
   }
 
   /** Returns the ARN of the KMS key that encrypts the snapshot, if there is one. */
@@ -126,6 +126,7 @@ public final class SnapshotUpload extends OutputStream {
       CompleteMultipartUploadResponse answer =
           bucket
               .until(deadline.minus(lookupTime(deadline)))
+              .uploads()
               .complete(key, created.uploadId(), completed, sizeBytes, crc32c);
       return new BucketObject(
           bucket.settings().bucket(),
@@ -153,7 +154,9 @@ public final class SnapshotUpload extends OutputStream {
     CompletedPart missing =
         completedParts().getLast().copy(part -> part.partNumber(parts.size() + 1));
     try {
-      bucket.complete(key, created.uploadId(), List.of(missing), 0, missing.checksumCRC32C());
+      bucket
+          .uploads()
+          .complete(key, created.uploadId(), List.of(missing), 0, missing.checksumCRC32C());
     } catch (BucketException refused) {
       // An error about the missing part is expected, but differs between object stores. So fail
       // only if there was no response, or the request was denied or isn't supported.
@@ -220,7 +223,7 @@ public final class SnapshotUpload extends OutputStream {
   private void abort() throws IOException {
     boolean wasInterrupted = Thread.interrupted();
     try {
-      bucket.until(Instant.now().plus(ABORT_TIMEOUT)).abort(key, created.uploadId());
+      bucket.until(Instant.now().plus(ABORT_TIMEOUT)).uploads().abort(key, created.uploadId());
     } catch (InterruptedException interrupted) {
       wasInterrupted = true;
       throw interrupted(interrupted);
@@ -259,7 +262,7 @@ public final class SnapshotUpload extends OutputStream {
   private CompletedPart send(int number, byte[] full, int length)
       throws IOException, InterruptedException {
     try {
-      return bucket.sendPart(key, created.uploadId(), number, full, length);
+      return bucket.uploads().sendPart(key, created.uploadId(), number, full, length);
     } catch (IOException failure) {
       partFailures.add(failure);
       throw failure;

@@ -210,7 +210,7 @@ public final class Audit {
   }
 
   private void checkUploads() throws IOException, InterruptedException {
-    for (MultipartUpload upload : catalog.bucket().unfinishedUploads()) {
+    for (MultipartUpload upload : catalog.bucket().uploads().unfinished()) {
       if (Duration.between(upload.initiated(), now()).compareTo(MAX_UPLOAD_AGE) > 0) {
         problems.add(
             upload.key(),

@@ -40,10 +40,12 @@ public record BucketCheck(Bucket bucket) {
 
   public List<SetupReport.Check> checks() throws InterruptedException {
     return List.of(
-        check("bucket: versions", () -> checkVersioning(bucket.versioned())),
-        check("bucket: public access", () -> checkPublicAccess(bucket.publicAccessBlocked())),
-        check("bucket: lifecycle", () -> checkLifecycle(bucket.lifecycle())),
-        check("bucket: policy", () -> checkPolicy(bucket.policy())));
+        check("bucket: versions", () -> checkVersioning(bucket.configuration().versioned())),
+        check(
+            "bucket: public access",
+            () -> checkPublicAccess(bucket.configuration().publicAccessBlocked())),
+        check("bucket: lifecycle", () -> checkLifecycle(bucket.configuration().lifecycle())),
+        check("bucket: policy", () -> checkPolicy(bucket.configuration().policy())));
   }
 
   private static SetupReport.Check check(String name, Task<Assessment> check)

@@ -48,7 +48,8 @@ final class AwsSettingsErrorTest {
                 .dualstackEnabled(!fips)
                 .build()) {
       Bucket bucket = new Bucket(s3, new StorageSettings("backups", "prod", true), deadline);
-      BucketException failure = catchThrowableOfType(BucketException.class, bucket::versioned);
+      BucketException failure =
+          catchThrowableOfType(BucketException.class, bucket.configuration()::versioned);
       assertThat(failure)
           .hasMessageContaining("AWS_USE_FIPS_ENDPOINT")
           .hasMessageNotContaining("NAT");

@@ -15,10 +15,10 @@ final class BucketSettingsTest {
 
   @Test
   void newBucketHasNoSettings() throws Exception {
-    assertThat(bucket.versioned()).isFalse();
-    assertThat(bucket.publicAccessBlocked()).isFalse();
-    assertThat(bucket.lifecycle()).isEmpty();
-    assertThat(bucket.policy()).isEmpty();
+    assertThat(bucket.configuration().versioned()).isFalse();
+    assertThat(bucket.configuration().publicAccessBlocked()).isFalse();
+    assertThat(bucket.configuration().lifecycle()).isEmpty();
+    assertThat(bucket.configuration().policy()).isEmpty();
   }
 
   @Test
@@ -26,15 +26,15 @@ final class BucketSettingsTest {
     fake.configured("versioning", FakeBucket.VERSIONING)
         .configured("publicAccessBlock", FakeBucket.NO_PUBLIC_ACCESS)
         .configured("policy", "{\"Version\": \"2012-10-17\"}");
-    assertThat(bucket.versioned()).isTrue();
-    assertThat(bucket.publicAccessBlocked()).isTrue();
-    assertThat(bucket.policy()).contains("{\"Version\": \"2012-10-17\"}");
+    assertThat(bucket.configuration().versioned()).isTrue();
+    assertThat(bucket.configuration().publicAccessBlocked()).isTrue();
+    assertThat(bucket.configuration().policy()).contains("{\"Version\": \"2012-10-17\"}");
   }
 
   @Test
   void publicAccessIsOpenIfOneKindIsAllowed() throws Exception {
     fake.configured("publicAccessBlock", FakeBucket.NO_PUBLIC_ACCESS.replaceFirst("true", "false"));
-    assertThat(bucket.publicAccessBlocked()).isFalse();
+    assertThat(bucket.configuration().publicAccessBlocked()).isFalse();
   }
 
   @Test
@@ -51,7 +51,7 @@ final class BucketSettingsTest {
         <Rule><ID>size</ID><Status>Enabled</Status><Filter><ObjectSizeGreaterThan>5</ObjectSizeGreaterThan></Filter><Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration></Rule>
         </LifecycleConfiguration>\
         """);
-    List<LifecycleRule> rules = bucket.lifecycle();
+    List<LifecycleRule> rules = bucket.configuration().lifecycle();
     assertThat(rules)
         .containsExactly(
             new LifecycleRule(
@@ -119,15 +119,15 @@ final class BucketSettingsTest {
   @Test
   void deniedSettingNamesThePermission() throws Exception {
     fake.refusing(1, "GET .*policy.*", 403, "AccessDenied");
-    assertThatThrownBy(() -> bucket.policy())
+    assertThatThrownBy(() -> bucket.configuration().policy())
         .hasMessageContaining(
             "Allow s3:GetBucketPolicy on arn:aws:s3:::backups in the IAM role's policy");
-    assertThat(bucket.versioned()).isFalse();
+    assertThat(bucket.configuration().versioned()).isFalse();
   }
 
   @Test
   void missingBucketIsAnError() {
     fake.refusing(1, "GET .*policy.*", 404, "NoSuchBucket");
-    assertThatThrownBy(() -> bucket.policy()).isInstanceOf(BucketException.class);
+    assertThatThrownBy(() -> bucket.configuration().policy()).isInstanceOf(BucketException.class);
   }
 }

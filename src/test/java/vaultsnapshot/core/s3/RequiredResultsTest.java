@@ -22,10 +22,10 @@ final class RequiredResultsTest {
 
   static Stream<Arguments> operations() {
     return Stream.of(
-        lacking("ETag", bucket -> bucket.complete(KEY, "id", List.of(), 0, "AAAAAA==")),
+        lacking("ETag", bucket -> bucket.uploads().complete(KEY, "id", List.of(), 0, "AAAAAA==")),
         lacking("ETag", bucket -> bucket.put(KEY, "{}")),
         lacking("ETag", bucket -> bucket.head(KEY)),
-        lacking("upload ID", bucket -> bucket.createUpload(KEY, Map.of())),
+        lacking("upload ID", bucket -> bucket.uploads().create(KEY, Map.of())),
         lacking("TagSet", bucket -> bucket.tags(KEY)),
         lacking("listing", Bucket::list));
   }

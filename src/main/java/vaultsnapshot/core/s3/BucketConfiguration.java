@@ -1,0 +1,95 @@
+package vaultsnapshot.core.s3;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
+import software.amazon.awssdk.services.s3.model.GetBucketEncryptionRequest;
+import software.amazon.awssdk.services.s3.model.GetBucketLifecycleConfigurationRequest;
+import software.amazon.awssdk.services.s3.model.GetBucketPolicyRequest;
+import software.amazon.awssdk.services.s3.model.GetBucketPolicyResponse;
+import software.amazon.awssdk.services.s3.model.GetBucketVersioningRequest;
+import software.amazon.awssdk.services.s3.model.GetPublicAccessBlockRequest;
+import software.amazon.awssdk.services.s3.model.GetPublicAccessBlockResponse;
+import software.amazon.awssdk.services.s3.model.PublicAccessBlockConfiguration;
+import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
+import software.amazon.awssdk.services.s3.model.ServerSideEncryptionByDefault;
+
+/**
+ * Reads a {@link Bucket}'s versioning, public access block, lifecycle rules, policy and encryption.
+ */
+public record BucketConfiguration(Bucket bucket) {
+  /** Returns whether S3 keeps old versions of objects. */
+  public boolean versioned() throws BucketException, InterruptedException {
+    GetBucketVersioningRequest request =
+        GetBucketVersioningRequest.builder().bucket(bucket.settings().bucket()).build();
+    return bucket
+        .find(request, bucket.s3()::getBucketVersioning)
+        .filter(found -> found.status() == BucketVersioningStatus.ENABLED)
+        .isPresent();
+  }
+
+  /** Returns whether the bucket blocks all four kinds of public access. */
+  public boolean publicAccessBlocked() throws BucketException, InterruptedException {
+    GetPublicAccessBlockRequest request =
+        GetPublicAccessBlockRequest.builder().bucket(bucket.settings().bucket()).build();
+    return bucket
+        .find(request, bucket.s3()::getPublicAccessBlock)
+        .map(GetPublicAccessBlockResponse::publicAccessBlockConfiguration)
+        .filter(BucketConfiguration::blocksAll)
+        .isPresent();
+  }
+
+  private static boolean blocksAll(PublicAccessBlockConfiguration block) {
+    return Stream.of(
+            block.blockPublicAcls(),
+            block.blockPublicPolicy(),
+            block.ignorePublicAcls(),
+            block.restrictPublicBuckets())
+        .allMatch(Boolean.TRUE::equals);
+  }
+
+  /** Returns all lifecycle rules, including disabled ones. */
+  public List<LifecycleRule> lifecycle() throws BucketException, InterruptedException {
+    GetBucketLifecycleConfigurationRequest request =
+        GetBucketLifecycleConfigurationRequest.builder().bucket(bucket.settings().bucket()).build();
+    return bucket.find(request, bucket.s3()::getBucketLifecycleConfiguration).stream()
+        .flatMap(found -> found.rules().stream())
+        .map(LifecycleRule::of)
+        .toList();
+  }
+
+  /** Returns the bucket policy as JSON, if there is one. */
+  public Optional<String> policy() throws BucketException, InterruptedException {
+    GetBucketPolicyRequest request =
+        GetBucketPolicyRequest.builder().bucket(bucket.settings().bucket()).build();
+    return bucket.find(request, bucket.s3()::getBucketPolicy).map(GetBucketPolicyResponse::policy);
+  }
+
+  /**
+   * Returns the values for the encryption headers: SSE-KMS with the stack's KMS key if that is
+   * configured, and otherwise the bucket's default encryption. Returns empty if the default can't
+   * be read.
+   */
+  Optional<ServerSideEncryptionByDefault> encryption() throws InterruptedException {
+    if (bucket.settings().kmsKeyArn().isPresent()) {
+      return Optional.of(
+          ServerSideEncryptionByDefault.builder()
+              .sseAlgorithm(ServerSideEncryption.AWS_KMS)
+              .kmsMasterKeyID(bucket.settings().kmsKeyArn().get())
+              .build());
+    }
+    GetBucketEncryptionRequest request =
+        GetBucketEncryptionRequest.builder().bucket(bucket.settings().bucket()).build();
+    try {
+      return bucket.find(request, bucket.s3()::getBucketEncryption).stream()
+          .flatMap(found -> found.serverSideEncryptionConfiguration().rules().stream())
+          .flatMap(rule -> Stream.ofNullable(rule.applyServerSideEncryptionByDefault()))
+          .findFirst();
+    } catch (BucketException unreadable) {
+      // Ignore this failure, so that the caller reports the 403 of its own request, which is more
+      // useful.
+      return Optional.empty();
+    }
+  }
+}

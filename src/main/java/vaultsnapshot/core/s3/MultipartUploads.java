@@ -1,0 +1,146 @@
+package vaultsnapshot.core.s3;
+
+import java.io.ByteArrayInputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.model.AbortMultipartUploadRequest;
+import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
+import software.amazon.awssdk.services.s3.model.ChecksumType;
+import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
+import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.CreateMultipartUploadRequest;
+import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
+import software.amazon.awssdk.services.s3.model.ListMultipartUploadsRequest;
+import software.amazon.awssdk.services.s3.model.ListMultipartUploadsResponse;
+import software.amazon.awssdk.services.s3.model.MultipartUpload;
+import software.amazon.awssdk.services.s3.model.UploadPartRequest;
+import software.amazon.awssdk.services.s3.model.UploadPartResponse;
+import vaultsnapshot.core.stream.Crc32c;
+
+/** The requests for the multipart uploads in a {@link Bucket}. */
+public record MultipartUploads(Bucket bucket) {
+  /**
+   * The base timeout of each attempt to upload a part. One second is added for each MiB of the
+   * part.
+   */
+  private static final Duration MIN_PART_TIMEOUT = Duration.ofSeconds(60);
+
+  private static final int MIB = 1 << 20;
+
+  CreateMultipartUploadResponse create(String key, Map<String, String> metadata)
+      throws BucketException, InterruptedException {
+    CreateMultipartUploadRequest request =
+        CreateMultipartUploadRequest.builder()
+            .bucket(bucket.settings().bucket())
+            .key(bucket.settings().fullKey(key))
+            .contentType("application/gzip")
+            .metadata(metadata)
+            .checksumAlgorithm(ChecksumAlgorithm.CRC32_C)
+            .checksumType(ChecksumType.FULL_OBJECT)
+            .build();
+    return bucket.create(
+        request,
+        encryption ->
+            request.toBuilder()
+                .serverSideEncryption(encryption.sseAlgorithm())
+                .ssekmsKeyId(encryption.kmsMasterKeyID())
+                .build(),
+        bucket.s3()::createMultipartUpload);
+  }
+
+  /**
+   * Uploads one part, and checks that S3 computed the same checksum for it. Each attempt has its
+   * own timeout, because an upload can hang.
+   */
+  CompletedPart sendPart(String key, String uploadId, int number, byte[] buffer, int length)
+      throws BucketException, InterruptedException {
+    String crc32c = Crc32c.of(buffer, length);
+    // Give the SDK a new stream over the same buffer for each attempt, so that it can retry without
+    // copying the part.
+    RequestBody part =
+        RequestBody.fromContentProvider(
+            () -> new ByteArrayInputStream(buffer, 0, length), length, "application/octet-stream");
+    UploadPartRequest request =
+        UploadPartRequest.builder()
+            .bucket(bucket.settings().bucket())
+            .key(bucket.settings().fullKey(key))
+            .uploadId(uploadId)
+            .partNumber(number)
+            .checksumCRC32C(crc32c)
+            .build();
+    Duration timeout = MIN_PART_TIMEOUT.plusSeconds(length / MIB);
+    UploadPartResponse answer =
+        bucket.send(
+            request,
+            limits -> limits.apiCallAttemptTimeout(timeout),
+            put -> bucket.s3().uploadPart(put, part));
+    // Some S3-compatible stores return no checksum, so a missing checksum counts as a match.
+    String received = Optional.ofNullable(answer.checksumCRC32C()).orElse(crc32c);
+    if (!received.equals(crc32c)) {
+      throw BucketException.temporary(
+          "%s: part %d was corrupted in transit to S3 (CRC32C %s sent, %s received). Check proxies and gateways in between"
+              .formatted(bucket.settings().location(key), number, crc32c, received));
+    }
+    return CompletedPart.builder()
+        .partNumber(number)
+        .eTag(answer.eTag())
+        .checksumCRC32C(crc32c)
+        .build();
+  }
+
+  /**
+   * Completes a multipart upload, which makes the object visible. S3 refuses if the key already
+   * exists, or if the uploaded bytes don't have the given size and checksum.
+   */
+  CompleteMultipartUploadResponse complete(
+      String key, String uploadId, List<CompletedPart> parts, long sizeBytes, String crc32c)
+      throws BucketException, InterruptedException {
+    CompleteMultipartUploadRequest request =
+        CompleteMultipartUploadRequest.builder()
+            .bucket(bucket.settings().bucket())
+            .key(bucket.settings().fullKey(key))
+            .uploadId(uploadId)
+            .multipartUpload(upload -> upload.parts(parts))
+            .checksumType(ChecksumType.FULL_OBJECT)
+            .checksumCRC32C(crc32c)
+            .mpuObjectSize(sizeBytes)
+            .ifNoneMatch("*")
+            .build();
+    return bucket.send(request, bucket.s3()::completeMultipartUpload);
+  }
+
+  /**
+   * Aborts a multipart upload, which deletes its parts. Don't call this if a request to complete
+   * the upload may have succeeded.
+   */
+  void abort(String key, String uploadId) throws BucketException, InterruptedException {
+    AbortMultipartUploadRequest request =
+        AbortMultipartUploadRequest.builder()
+            .bucket(bucket.settings().bucket())
+            .key(bucket.settings().fullKey(key))
+            .uploadId(uploadId)
+            .build();
+    bucket.find(request, bucket.s3()::abortMultipartUpload);
+  }
+
+  /** Returns this cluster's uploads that were neither completed nor aborted. */
+  public List<MultipartUpload> unfinished() throws BucketException, InterruptedException {
+    ListMultipartUploadsRequest.Builder request =
+        ListMultipartUploadsRequest.builder()
+            .bucket(bucket.settings().bucket())
+            .prefix(bucket.settings().fullKey(bucket.settings().keyPrefix()));
+    List<MultipartUpload> uploads = new ArrayList<>();
+    ListMultipartUploadsResponse page;
+    do {
+      page = bucket.send(request.build(), bucket.s3()::listMultipartUploads);
+      uploads.addAll(page.uploads());
+      request.keyMarker(page.nextKeyMarker()).uploadIdMarker(page.nextUploadIdMarker());
+    } while (Boolean.TRUE.equals(page.isTruncated()));
+    return uploads;
+  }
+}
