@@ -46,39 +46,27 @@ public record AlarmTopicCheck(BackupStack stack) {
 
   /**
    * Checks that the address in the AlarmEmail parameter has a confirmed subscription to the topic.
-   * If AlarmEmail is empty, any confirmed subscription passes. Unlike {@code checkMail}, this
-   * doesn't need permission to read subscription attributes.
+   * If AlarmEmail is empty, any confirmed subscription passes.
+   *
+   * @param withAttributes whether to also note if the address can be unsubscribed without
+   *     authentication, which needs another permission
    */
-  public List<Finding> checkSubscription() {
-    try {
-      String topic = stack.alarmTopic();
-      return List.of(mail(email(), topic, subscriptions(topic)));
-    } catch (ExplainedException failure) {
-      return List.of(withoutSubscriptions(failure));
-    }
-  }
-
-  /**
-   * Checks that the address in the AlarmEmail parameter has a confirmed subscription to the topic.
-   * If AlarmEmail is empty, any confirmed subscription passes. Adds a note if the address can be
-   * unsubscribed without authentication.
-   */
-  List<Finding> checkMail() {
+  public List<Finding> checkSubscription(boolean withAttributes) {
     try {
       String topic = stack.alarmTopic();
       List<String> states = new ArrayList<>();
       boolean canBeEnded = false;
       for (String state : subscriptions(topic)) {
         Map<String, String> attributes =
-            email().isEmpty() || !isArn(state) ? Map.of() : attributes(state);
+            !withAttributes || email().isEmpty() || !isArn(state) ? Map.of() : attributes(state);
         // Check the attribute too, because LocalStack lists an ARN even for an unconfirmed
         // subscription.
         boolean pending = "true".equals(attributes.get(PENDING));
         states.add(pending ? PENDING : state);
         canBeEnded |= !pending && "false".equals(attributes.get("ConfirmationWasAuthenticated"));
       }
-      Finding mail = mail(email(), topic, states);
-      return canBeEnded ? List.of(mail, unprotected()) : List.of(mail);
+      Finding delivery = describe(email(), topic, states);
+      return canBeEnded ? List.of(delivery, unprotected()) : List.of(delivery);
     } catch (ExplainedException failure) {
       return List.of(withoutSubscriptions(failure));
     }
@@ -134,7 +122,7 @@ public record AlarmTopicCheck(BackupStack stack) {
    * @param states the state of each subscription: its ARN if it is confirmed, and otherwise {@code
    *     PendingConfirmation} or {@code Deleted}
    */
-  Finding mail(String email, String topic, List<String> states) {
+  Finding describe(String email, String topic, List<String> states) {
     boolean confirmed = states.stream().anyMatch(AlarmTopicCheck::isArn);
     String text;
     if (email.isEmpty()) {

@@ -87,7 +87,7 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
     JsonObject answer = function.invoke(Json.of("action", "check")).json();
     List<Finding> findings = new ArrayList<>(findings(answer));
     AlarmTopicCheck topic = new AlarmTopicCheck(stack);
-    findings.addAll(topic.checkMail());
+    findings.addAll(topic.checkSubscription(/* withAttributes= */ true));
     findings.addAll(topic.checkKey());
     findings.addAll(new AlarmHistory(stack).check());
     ParameterCheck parameters = new ParameterCheck(stack);

@@ -50,7 +50,7 @@ final class StackCheckTest {
   void mailNeedsAConfirmedSubscription(String email, String state, Result result, String text) {
     Finding finding =
         new AlarmTopicCheck(ParameterCheckTest.stack(Map.of()))
-            .mail(email, "topic", List.of(state));
+            .describe(email, "topic", List.of(state));
     assertThat(finding.result()).isEqualTo(result);
     assertThat(finding.text()).contains(text);
   }

@@ -214,7 +214,7 @@ final class RestorePreparation implements AutoCloseable {
    */
   private PreparedRestore prepareRewritten(OldCluster known)
       throws IOException, InterruptedException {
-    if (comparison.requiresDecision(known) && !context.terminal()) {
+    if (comparison.requiresCopyOrMove(known) && !context.terminal()) {
       throw HostConfirmation.refused(
           "--copy or --move is missing. The snapshot comes from %s. If that source cluster is still running, add --copy, which leaves its leases and static roles alone. If it is gone, add --move to take them over"
               .formatted(RestoreTexts.origin(snapshot, comparison)));
@@ -273,7 +273,7 @@ final class RestorePreparation implements AutoCloseable {
    */
   private OldCluster askIfUnknown(OldCluster known) throws IOException, InterruptedException {
     String question = RestoreTexts.question(snapshot, comparison);
-    while (comparison.needsDecision(known) && context.terminal()) {
+    while (comparison.isUndecided(known) && context.terminal()) {
       String answer = context.ask(question, "yes or no");
       if (answer.matches("(?i)y|yes|n|no")) {
         return answer.matches("(?i)y|yes") ? OldCluster.RUNS : OldCluster.IS_GONE;

@@ -295,7 +295,7 @@ final class RestoreTexts {
    * cluster if that is still running.
    */
   private static String undecided(RestorePlan plan) {
-    return plan.comparison().needsDecision(plan.oldCluster())
+    return plan.comparison().isUndecided(plan.oldCluster())
         ? "If the snapshot's source cluster is still running, add --copy. Without it, both clusters will manage the same database and cloud users, and this one will rotate or delete credentials that are still in use.\nIf the source cluster is gone, add --move."
         : "";
   }

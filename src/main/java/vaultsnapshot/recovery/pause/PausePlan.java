@@ -58,7 +58,7 @@ public record PausePlan(
     PauseDamage.requireSafe(cluster);
     List<NamespacedMount> mounts = content.mounts();
     SnapshotMerge merge =
-        new SnapshotMerge(cluster.snapshot(), older, content.changes(cluster.mounts()));
+        SnapshotMerge.prepare(cluster.snapshot(), older, content.changes(cluster.mounts()));
     List<Mount> added = mounts.stream().map(NamespacedMount::entry).toList();
     VaultSession active = ActiveNodeRoute.forPause(cluster.session(), cluster.target());
     List<TargetWarning> warnings =

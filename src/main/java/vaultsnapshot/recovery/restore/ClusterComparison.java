@@ -79,7 +79,7 @@ public record ClusterComparison(
    * Returns whether the user has yet to say if the source cluster is still running ({@code --copy}
    * or {@code --move}).
    */
-  public boolean needsDecision(OldCluster oldCluster) {
+  public boolean isUndecided(OldCluster oldCluster) {
     return oldCluster == OldCluster.UNKNOWN && !newCluster && source() != Source.TARGET;
   }
 
@@ -88,8 +88,8 @@ public record ClusterComparison(
    * --move}, so that a script must pass one. That is the case if the choice is still open and the
    * snapshot must be rewritten.
    */
-  public boolean requiresDecision(OldCluster oldCluster) {
-    return needsRewriting() && needsDecision(oldCluster);
+  public boolean requiresCopyOrMove(OldCluster oldCluster) {
+    return needsRewriting() && isUndecided(oldCluster);
   }
 
   /** Returns whether the snapshot comes from Vault and the target runs OpenBao, or the reverse. */

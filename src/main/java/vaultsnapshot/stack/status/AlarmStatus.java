@@ -106,7 +106,7 @@ record AlarmStatus(
   private List<Finding> checkDelivery(Map<String, String> names) {
     List<Finding> findings = new ArrayList<>(new MuteRules(stack.account()).check(names));
     findings.addAll(new AlarmHistory(stack).check());
-    findings.addAll(new AlarmTopicCheck(stack).checkSubscription());
+    findings.addAll(new AlarmTopicCheck(stack).checkSubscription(/* withAttributes= */ false));
     return findings;
   }
 

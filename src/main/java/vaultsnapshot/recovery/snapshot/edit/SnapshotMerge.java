@@ -68,7 +68,7 @@ public final class SnapshotMerge {
   private final SnapshotMounts planned;
   private final ByteArrayOutputStream quotas = new ByteArrayOutputStream();
   private final ByteArrayOutputStream limits = new ByteArrayOutputStream();
-  private final byte[] hashOfMounts;
+  private byte[] hashOfMounts = {};
 
   /**
    * The changes to merge into the fresh snapshot.
@@ -93,23 +93,33 @@ public final class SnapshotMerge {
     }
   }
 
+  private SnapshotMerge(SnapshotMounts planned, OpenSnapshot older, Changes changes) {
+    this.planned = planned;
+    this.older = older;
+    this.changes = changes;
+  }
+
   /**
    * Prepares the merge, and fails if a recovered mount conflicts with the running cluster.
    *
    * @param beforePause a snapshot of the running cluster, taken just before the pause
    * @param older the older snapshot from which mounts are recovered
    */
-  public SnapshotMerge(OpenSnapshot beforePause, OpenSnapshot older, Changes changes)
+  public static SnapshotMerge prepare(OpenSnapshot beforePause, OpenSnapshot older, Changes changes)
       throws IOException {
     UnknownContent.requireNone(UnknownContent.OF_CLUSTER, beforePause);
     UnknownContent.requireNone(UnknownContent.OF_SNAPSHOT, older);
-    this.older = older;
-    this.changes = changes;
+    SnapshotMerge merge = new SnapshotMerge(new SnapshotMounts(beforePause), older, changes);
+    merge.readSnapshots(beforePause);
+    return merge;
+  }
+
+  private void readSnapshots(OpenSnapshot beforePause) throws IOException {
     SnapshotMounts oldMounts = new SnapshotMounts(older);
     changes.mounts().forEach(mount -> folders.add(oldMounts.folderOf(mount)));
     changes.records().forEach(change -> records.put(change.key(), change));
     requireSameCluster(beforePause, older, folders);
-    planned = new SnapshotMounts(beforePause);
+
     for (NamespacedMount mount : changes.mounts()) {
       if (!MountConflicts.hasNamespaceOf(mount, oldMounts, planned)) {
         throw new ExplainedException(

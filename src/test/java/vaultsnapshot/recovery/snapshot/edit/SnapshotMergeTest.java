@@ -317,7 +317,7 @@ final class SnapshotMergeTest {
       List<NamespacedMount> engines,
       List<RecordChange> records)
       throws IOException {
-    return new SnapshotMerge(
+    return SnapshotMerge.prepare(
         beforePause,
         older,
         new SnapshotMerge.Changes(engines, Set.of(), Map.of(), records, List.of()));

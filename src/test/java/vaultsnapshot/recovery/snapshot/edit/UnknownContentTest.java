@@ -52,14 +52,14 @@ final class UnknownContentTest {
   @ParameterizedTest
   @MethodSource("unknown")
   void clusterIsNotPaused(String content, OpenSnapshot unknown) {
-    assertThatThrownBy(() -> new SnapshotMerge(unknown, OpenableSnapshots.openBao(), NOTHING))
+    assertThatThrownBy(() -> SnapshotMerge.prepare(unknown, OpenableSnapshots.openBao(), NOTHING))
         .hasMessageContaining(content);
   }
 
   @ParameterizedTest
   @MethodSource("unknown")
   void snapshotGivesNoRecordsToAPause(String content, OpenSnapshot unknown) {
-    assertThatThrownBy(() -> new SnapshotMerge(OpenableSnapshots.openBao(), unknown, NOTHING))
+    assertThatThrownBy(() -> SnapshotMerge.prepare(OpenableSnapshots.openBao(), unknown, NOTHING))
         .hasMessageContaining(content);
   }
 
@@ -68,7 +68,7 @@ final class UnknownContentTest {
   @MethodSource("unknown")
   void backupOfAPauseLosesNothing(String content, OpenSnapshot unknown) throws IOException {
     OpenSnapshot known = OpenableSnapshots.openBao();
-    SnapshotMerge merge = new SnapshotMerge(known, known, NOTHING);
+    SnapshotMerge merge = SnapshotMerge.prepare(known, known, NOTHING);
 
     assertThatThrownBy(() -> merge.writeBackup(unknown, OutputStream.nullOutputStream()))
         .hasMessageContaining(content);
