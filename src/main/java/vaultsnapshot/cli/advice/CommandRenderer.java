@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -13,6 +14,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.vault.UrlPaths;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.IdentityPath;
 
 /**
  * Renders suggested commands so that they work when pasted. Each command starts on a new line, and
@@ -38,6 +40,28 @@ public record CommandRenderer(
     int parallelism,
     Optional<Path> spareKey) {
   private static final int MAX_HISTORY_PATHS = 5;
+
+  /** A setting that a suggested command takes over from the running one. */
+  public enum Inherited {
+    SHARED_OPTIONS,
+    SPARE_KEY,
+    PARALLELISM,
+    NAMESPACE
+  }
+
+  public static Set<Inherited> inheritedBy(String command) {
+    return switch (command) {
+      case "recover" -> Set.of(Inherited.values());
+      case "undo" -> Set.of(Inherited.SHARED_OPTIONS, Inherited.PARALLELISM, Inherited.NAMESPACE);
+      case "diff", "kv" ->
+          Set.of(Inherited.SHARED_OPTIONS, Inherited.SPARE_KEY, Inherited.NAMESPACE);
+      case "verify", "usage", "open", "restore" ->
+          Set.of(Inherited.SHARED_OPTIONS, Inherited.SPARE_KEY);
+      case "show" -> Set.of(Inherited.NAMESPACE);
+      case "raft", "end-pause" -> Set.of();
+      default -> Set.of(Inherited.SHARED_OPTIONS);
+    };
+  }
 
   public static CommandRenderer of(CommandContext context) {
     return of(context, ParallelCalls.DEFAULT_THREADS, Optional.empty());
@@ -134,12 +158,12 @@ public record CommandRenderer(
   }
 
   public String inline(List<String> arguments) {
-    String name = arguments.getFirst();
+    Set<Inherited> inherited = inheritedBy(arguments.getFirst());
     List<String> words = new ArrayList<>(arguments);
-    if (spareKey.isPresent() && name.matches("recover|diff|kv|verify|usage|open|restore")) {
+    if (spareKey.isPresent() && inherited.contains(Inherited.SPARE_KEY)) {
       words.addAll(List.of("--spare-key", spareKey.get().toString()));
     }
-    if (parallelism != ParallelCalls.DEFAULT_THREADS && name.matches("recover|undo")) {
+    if (parallelism != ParallelCalls.DEFAULT_THREADS && inherited.contains(Inherited.PARALLELISM)) {
       words.addAll(List.of("--parallelism", Integer.toString(parallelism)));
     }
     return "%s%s %s%s"
@@ -147,7 +171,7 @@ public record CommandRenderer(
             variablesFor(arguments),
             program,
             words.stream().map(SafeText::word).collect(Collectors.joining(" ")),
-            name.matches("show|raft|end-pause") ? "" : sharedOptions);
+            inherited.contains(Inherited.SHARED_OPTIONS) ? sharedOptions : "");
   }
 
   /**
@@ -158,7 +182,7 @@ public record CommandRenderer(
     boolean needsTarget =
         namesTarget || arguments.contains("--confirm") || arguments.contains("--yes");
     Map<String, String> variables = new TreeMap<>(needsTarget ? addresses : Map.of());
-    if (arguments.getFirst().matches("recover|undo|diff|kv|show")
+    if (inheritedBy(arguments.getFirst()).contains(Inherited.NAMESPACE)
         && (needsTarget || !namespace.isEmpty())) {
       // An empty value wouldn't override BAO_NAMESPACE.
       variables.put("VAULT_NAMESPACE", namespace.isEmpty() ? "root" : namespace);
@@ -245,18 +269,16 @@ public record CommandRenderer(
 
   /** Returns the commands that show the aliases of an entity or group, and delete one of them. */
   public String deleteAlias(FullPath owner) {
+    Optional<IdentityPath> identity = IdentityPath.byName(owner.text());
     FullPath alias =
-        new FullPath(
-            owner
-                .text()
-                .replaceFirst("(?s)(identity/(?:entity|group))/name/.*", "$1-alias/id/ALIAS_ID"));
-    if (UrlPaths.worksInCommand(owner.text())) {
+        identity
+            .map(it -> new FullPath(it.mount() + it.kind() + "-alias/id/ALIAS_ID"))
+            .orElse(owner);
+    if (identity.isEmpty() || UrlPaths.worksInCommand(owner.text())) {
       return vault("read -format=json", path(owner)) + vault("delete", path(alias));
     }
-    FullPath lookup =
-        new FullPath(
-            owner.text().replaceFirst("(?s)identity/(entity|group)/name/.*", "identity/lookup/$1"));
-    String name = owner.text().replaceFirst("(?s).*?identity/(entity|group)/name/", "name=");
+    FullPath lookup = new FullPath(identity.get().mount() + "lookup/" + identity.get().kind());
+    String name = "name=" + identity.get().name().orElseThrow();
     return vault("write -format=json", path(lookup) + " " + SafeText.word(name))
         + vault("delete", path(alias));
   }

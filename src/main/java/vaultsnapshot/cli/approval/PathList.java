@@ -22,6 +22,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.snapshot.IdentityPath;
 
 /**
  * Reads the file passed to {@code --paths}, which contains output lines of {@code diff} or plain
@@ -156,7 +157,7 @@ public final class PathList {
           hasSign
               && sign.group(1).equals("~")
               && name.endsWith("/")
-              && !SecretPath.namesIdentity(name);
+              && IdentityPath.byName(name).isEmpty();
       paths.add(new WantedPath(name, name, isMove));
     }
     if (paths.isEmpty()) {

@@ -9,6 +9,7 @@ import vaultsnapshot.cli.plan.SuggestedCommand.Flag;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.IdentityPath;
 
 /** The wording for why a change isn't reverted, and for how to resolve a conflict. */
 final class ReasonTexts {
@@ -205,7 +206,9 @@ final class ReasonTexts {
   }
 
   private static boolean isEntity(FullPath path) {
-    return path.text().contains("identity/entity/name/");
+    return IdentityPath.byName(path.text())
+        .filter(identity -> identity.kind().equals("entity"))
+        .isPresent();
   }
 
   private static String withOldCredentials(NoteText note) {

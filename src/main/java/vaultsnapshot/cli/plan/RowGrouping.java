@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.recovery.snapshot.IdentityPath;
 
 /**
  * Groups the similar rows of a plan's section, so that a shortened plan still shows the few unusual
@@ -42,8 +43,7 @@ final class RowGrouping {
   private static final int MAX_PATTERNS = 3;
 
   private static final Pattern KIND =
-      Pattern.compile(
-          "(?:^|/)(?:auth/.+?/(user|role)s?|sys/policies/(?:acl|password)|identity/(entity|group)/name)/.");
+      Pattern.compile("(?:^|/)(?:auth/.+?/(user|role)s?|sys/policies/(?:acl|password))/.");
 
   private List<RowGroup> groups;
 
@@ -139,12 +139,10 @@ final class RowGrouping {
   /** Returns the noun for a row's kind of item. */
   static String kindOf(Row row) {
     Matcher kind = KIND.matcher(row.path());
-    return kind.find()
-        ? Stream.of(kind.group(1), kind.group(2))
-            .filter(Objects::nonNull)
-            .findFirst()
-            .orElse("policy")
-        : "item";
+    return IdentityPath.byName(row.path())
+        .map(IdentityPath::kind)
+        .orElseGet(
+            () -> kind.find() ? Objects.requireNonNullElse(kind.group(1), "policy") : "item");
   }
 
   static List<String> editOf(Row row) {

@@ -3,6 +3,7 @@ package vaultsnapshot.cli.plan;
 import java.util.List;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.IdentityPath;
 
 /** The wording for what a write does beyond changing fields. */
 final class SideEffectTexts {
@@ -45,7 +46,7 @@ final class SideEffectTexts {
       case UNDELETES_VERSIONS ->
           "cancels the deletion that delete_version_after set for version " + note.values();
       case SHARED_PATH ->
-          note.item().text().matches("(?s)(.*/)?identity/(entity|group)/name/.*")
+          IdentityPath.byName(note.item().text()).isPresent()
               ? "overwrites the existing entity or group with the same name"
               : "this is the engine's configuration endpoint, not a secret";
       case EXPIRES_AT -> "expires at " + note.values();

@@ -17,13 +17,8 @@ import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
-/**
- * What the {@code undo} command that reverts a run selects.
- *
- * @param formerPaths the paths that each change's items had before the run
- */
-public record RevertSelection(
-    String namespace, List<PlannedChange> changes, FormerPaths formerPaths) {
+/** What the {@code undo} command that reverts a run selects. */
+public record RevertSelection(String namespace, List<PlannedChange> changes) {
   /**
    * Ends each line of the run's {@code --paths} file. {@code undo} accepts that such a path matches
    * no change, and reverts a run if all lines have it.
@@ -39,9 +34,7 @@ public record RevertSelection(
 
   RevertSelection only(Set<FullPath> written) {
     return new RevertSelection(
-        namespace,
-        changes.stream().filter(change -> written.contains(change.path())).toList(),
-        formerPaths);
+        namespace, changes.stream().filter(change -> written.contains(change.path())).toList());
   }
 
   boolean replacesData() {
@@ -61,7 +54,7 @@ public record RevertSelection(
 
   List<String> lines() {
     return changes.stream()
-        .flatMap(formerPaths::of)
+        .flatMap(change -> change.writtenPaths().stream())
         .filter(path -> path.text().startsWith(FullPath.prefixOf(namespace)))
         .distinct()
         .sorted()
@@ -90,7 +83,7 @@ public record RevertSelection(
   private Set<FullPath> typeable(Predicate<PlannedChange> isWanted) {
     return changes.stream()
         .filter(isWanted)
-        .map(formerPaths::ofItem)
+        .map(change -> change.writtenPaths().getFirst())
         .filter(path -> new CommandWords(namespace).path(path).toList().isPresent())
         .collect(Collectors.toSet());
   }

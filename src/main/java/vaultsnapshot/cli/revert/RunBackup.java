@@ -72,13 +72,7 @@ public final class RunBackup {
     this.context = context;
     this.cluster = cluster;
     this.report = report;
-    this.selection =
-        new RevertSelection(
-            context.namespace(),
-            report.plan().changes(),
-            source
-                .map(mounts -> FormerPaths.in(report.plan(), mounts))
-                .orElse(FormerPaths.UNMOVED));
+    this.selection = new RevertSelection(context.namespace(), report.plan().changes());
     this.manual = new ManualRevert(report, source);
     this.runRecord = runRecord;
     this.mayWriteFiles = mayWriteFiles;

@@ -1,11 +1,10 @@
 package vaultsnapshot.cli.terminal;
 
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.recovery.snapshot.IdentityPath;
 
 /**
  * Parses a secret's path in any form that {@code vault kv get} accepts. A trailing slash is kept,
@@ -13,17 +12,6 @@ import vaultsnapshot.core.errors.InvalidInputException;
  * can end with them.
  */
 public final class SecretPath implements ITypeConverter<String> {
-  /**
-   * Matches the part of an entity's or group's path that precedes its name. Slashes after that part
-   * must not be normalized, because a name can have them anywhere: "/admins" and "admins" are
-   * different groups.
-   */
-  private static final Pattern IDENTITY =
-      Pattern.compile("(?:^|/)identity/+(?:entity|group)/+name/");
-
-  public static boolean namesIdentity(String path) {
-    return IDENTITY.matcher(path).find();
-  }
 
   /** Removes whitespace and slashes at both ends, and repeated slashes. */
   public static String strip(String path) {
@@ -48,8 +36,9 @@ public final class SecretPath implements ITypeConverter<String> {
       throw new TypeConversionException("Specify a secret's path, such as secret/app/db");
     }
     String path = text.stripLeading();
-    Matcher identity = IDENTITY.matcher(path);
-    int name = identity.find() ? identity.end() : path.length();
+    // The slashes in an entity's or group's name stay: "/admins" and "admins" are different groups.
+    int name =
+        path.length() - IdentityPath.parse(path).flatMap(IdentityPath::name).orElse("").length();
     return path.substring(0, name).replaceAll("/+", "/").replaceFirst("^/", "")
         + path.substring(name);
   }

@@ -34,6 +34,8 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  *     cluster has no equivalent
  * @param problems the parts that won't be recovered or won't work afterwards, and that make the
  *     command fail
+ * @param writtenPaths the current paths of the items that the write changes, its own first. Empty
+ *     if that is only the path in the plan
  */
 public record Difference(
     State state,
@@ -43,7 +45,8 @@ public record Difference(
     List<Note> lost,
     List<Note> problems,
     Set<Mark> marks,
-    Optional<FormerVersion> formerVersion) {
+    Optional<FormerVersion> formerVersion,
+    List<FullPath> writtenPaths) {
 
   public static final Difference MISSING = of(State.MISSING, List.of());
   public static final Difference SAME = of(State.SAME, List.of());
@@ -112,7 +115,8 @@ public record Difference(
         List.of(),
         List.of(),
         Set.of(),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   public static Difference ofFields(State whenDifferent, List<FieldDiff> fields) {
@@ -140,21 +144,39 @@ public record Difference(
             lost,
             problems,
             marks,
-            formerVersion);
+            formerVersion,
+            writtenPaths);
   }
 
   public Difference losing(List<Note> parts) {
     return new Difference(
-        state, seen, fields, remarks, join(lost, parts), problems, marks, formerVersion);
+        state,
+        seen,
+        fields,
+        remarks,
+        join(lost, parts),
+        problems,
+        marks,
+        formerVersion,
+        writtenPaths);
   }
 
   public Difference withoutLosses() {
-    return new Difference(state, seen, fields, remarks, List.of(), problems, marks, formerVersion);
+    return new Difference(
+        state, seen, fields, remarks, List.of(), problems, marks, formerVersion, writtenPaths);
   }
 
   public Difference failing(List<Note> reasons) {
     return new Difference(
-        state, seen, fields, remarks, lost, join(problems, reasons), marks, formerVersion);
+        state,
+        seen,
+        fields,
+        remarks,
+        lost,
+        join(problems, reasons),
+        marks,
+        formerVersion,
+        writtenPaths);
   }
 
   /**
@@ -167,17 +189,42 @@ public record Difference(
   public Difference plus(State whenDifferent, List<Note> changes) {
     State joined = state == State.SAME && !changes.isEmpty() ? whenDifferent : state;
     return new Difference(
-        joined, seen, fields, join(remarks, changes), lost, problems, marks, formerVersion);
+        joined,
+        seen,
+        fields,
+        join(remarks, changes),
+        lost,
+        problems,
+        marks,
+        formerVersion,
+        writtenPaths);
+  }
+
+  public Difference writing(List<FullPath> paths) {
+    return state == State.SAME
+        ? this
+        : new Difference(
+            state,
+            seen,
+            fields,
+            remarks,
+            lost,
+            problems,
+            marks,
+            formerVersion,
+            join(writtenPaths, paths));
   }
 
   public Difference superseding(Optional<FormerVersion> version) {
-    return new Difference(state, seen, fields, remarks, lost, problems, marks, version);
+    return new Difference(
+        state, seen, fields, remarks, lost, problems, marks, version, writtenPaths);
   }
 
   public Difference marked(Mark mark) {
     Set<Mark> all = EnumSet.of(mark);
     all.addAll(marks);
-    return new Difference(state, seen, fields, remarks, lost, problems, all, formerVersion);
+    return new Difference(
+        state, seen, fields, remarks, lost, problems, all, formerVersion, writtenPaths);
   }
 
   /**
@@ -205,7 +252,8 @@ public record Difference(
             lost,
             problems,
             marks,
-            formerVersion)
+            formerVersion,
+            writtenPaths)
         .marked(Mark.CREATED_AGAIN);
   }
 
@@ -228,7 +276,8 @@ public record Difference(
         lost,
         problems,
         marks,
-        formerVersion);
+        formerVersion,
+        writtenPaths);
   }
 
   /**
@@ -262,6 +311,7 @@ public record Difference(
         marks.contains(Mark.REPLACES_HISTORY)
             || (!marks.contains(Mark.KEEPS_HISTORY) && action() != PlannedChange.Action.CREATE),
         formerVersion,
+        writtenPaths.isEmpty() ? List.of(path) : writtenPaths,
         WriteTimes.UNKNOWN,
         seen);
   }

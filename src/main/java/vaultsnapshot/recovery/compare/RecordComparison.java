@@ -117,6 +117,11 @@ public final class RecordComparison {
     return difference.seeing(current.id(), replaced);
   }
 
+  /** Returns the path of the item that the running cluster has, which may have been renamed. */
+  public Optional<String> currentPath() {
+    return now.flatMap(StoredItem::main).map(ItemPart::path);
+  }
+
   public boolean hasOldCredentials() {
     return hasOldCredentials;
   }

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
@@ -138,6 +139,11 @@ public sealed interface Revert {
       Optional<Identity> wanted,
       boolean oldMfaSecrets)
       implements Revert {
+    /** Returns the path before the write, or the path at which the entity or group is recreated. */
+    public FullPath currentPath() {
+      return expected.map(now -> mount.path().resolve(now.path())).orElse(item.path());
+    }
+
     /**
      * Converts this write to a change of the identity store, labeled with the path that the user
      * sees.

@@ -17,6 +17,8 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  *     plan doesn't store this
  * @param formerVersion the KV version that stays readable after the write. A saved plan doesn't
  *     store this either
+ * @param writtenPaths the items that the change writes, its own first, as {@code diff} names them
+ *     before the run. They are in neither a saved plan nor the JSON
  * @param writeTimes the times of the writes that this change reverts
  * @param state a hash of the current values that the write replaces. It has no salt, so never print
  *     it
@@ -30,6 +32,7 @@ public record PlannedChange(
     boolean pause,
     boolean replacesData,
     Optional<FormerVersion> formerVersion,
+    List<FullPath> writtenPaths,
     WriteTimes writeTimes,
     long state) {
 
@@ -52,6 +55,7 @@ public record PlannedChange(
         pause,
         action != Action.CREATE,
         Optional.empty(),
+        List.of(path),
         writeTimes,
         state);
   }
@@ -113,6 +117,7 @@ public record PlannedChange(
             pause,
             replacesData,
             formerVersion,
+            writtenPaths,
             writeTimes,
             state);
   }
@@ -121,7 +126,17 @@ public record PlannedChange(
     return times.equals(writeTimes)
         ? this
         : new PlannedChange(
-            path, action, fields, notes, access, pause, replacesData, formerVersion, times, state);
+            path,
+            action,
+            fields,
+            notes,
+            access,
+            pause,
+            replacesData,
+            formerVersion,
+            writtenPaths,
+            times,
+            state);
   }
 
   /** Merges two writes at one path, such as recreating an item and deleting its replacement. */
@@ -135,6 +150,7 @@ public record PlannedChange(
             pause || other.pause,
             replacesData || other.replacesData,
             formerVersion.or(other::formerVersion),
+            Stream.concat(writtenPaths.stream(), other.writtenPaths.stream()).toList(),
             writeTimes,
             state + other.state)
         .noting(other.notes);

@@ -20,6 +20,7 @@ import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.IdentityPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.paths.ItemPaths;
@@ -61,8 +62,9 @@ record SimilarPaths(SnapshotMounts older) {
         mounts,
         (path, id) -> {
           String folder =
-              path.substring(0, path.lastIndexOf('/') + 1)
-                  .replaceFirst("(?s)(identity/(?:entity|group))/name/.*", "$1/id/");
+              IdentityPath.byName(path)
+                  .map(identity -> identity.mount() + identity.kind() + "/id/")
+                  .orElseGet(() -> path.substring(0, path.lastIndexOf('/') + 1));
           for (String spelling : List.of(path, folder + nameOf(id))) {
             Optional.ofNullable(byLowerCase.get(spelling.toLowerCase(Locale.ROOT)))
                 .ifPresent(meant -> resolved.put(meant, path));
@@ -89,7 +91,7 @@ record SimilarPaths(SnapshotMounts older) {
       return !mount.entry().isPermanent() && !name.equals(name.toLowerCase(Locale.ROOT));
     }
     return mount.entry().rootType().equals("identity")
-        ? name.matches("(?s)(entity|group)/.+")
+        ? IdentityPath.parse(path).isPresent()
         : mount.entry().type().matches("pki|ssh") && name.matches("(issuer|key)/[0-9a-f-]{36}");
   }
 

@@ -26,6 +26,13 @@ public record NamespacedMount(String namespace, Mount entry) {
         namespace, (entry.isAuthMethod() ? "sys/" : "sys/mounts/") + entry.path() + "tune");
   }
 
+  /** Returns the path of an item that this mount had while it was at {@code former}'s path. */
+  public FullPath pathOf(FullPath item, NamespacedMount former) {
+    return former.path().contains(item)
+        ? path().resolve(item.text().substring(former.pathText().length()))
+        : item;
+  }
+
   /** Returns the same mount at another path in its namespace. */
   public NamespacedMount at(String path) {
     return new NamespacedMount(namespace, entry.at(path));

@@ -57,12 +57,7 @@ final class NewNames {
       FullPath item, SnapshotMounts older, ClusterState after) {
     return older
         .owning(item.text())
-        .filter(old -> old.path().contains(item))
-        .flatMap(old ->
-            after
-                .mount(old.uuid())
-                .map(
-                    moved -> moved.path().resolve(item.text().substring(old.pathText().length()))));
+        .flatMap(old -> after.mount(old.uuid()).map(moved -> moved.mount().pathOf(item, old)));
   }
 
   Set<FullPath> ofDeletedItems() {

@@ -43,6 +43,7 @@ import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.write.LiveRights;
 import vaultsnapshot.recovery.write.Obstacles;
 import vaultsnapshot.recovery.write.OwnToken;
@@ -192,6 +193,7 @@ public final class UndoPlanner {
       PlannedChange change =
           write
               .difference()
+              .writing(List.of(currentPath(write.wanted())))
               .asChange(
                   write.path(),
                   Optional.ofNullable(access.get(write.path())),
@@ -213,6 +215,29 @@ public final class UndoPlanner {
         new MountMoves(activeNode, cluster, pause)
             .steps(Stream.concat(throughApi.stream(), inPause.stream()).toList()));
     return steps;
+  }
+
+  /** The plan lists an item under its old path, although it may have been renamed or moved. */
+  private FullPath currentPath(Revert write) {
+    return switch (write) {
+      case Revert.Move move -> move.expected().path();
+      case Revert.EntityOrGroup identity -> identity.currentPath();
+      case Revert.Item item ->
+          item.expected()
+              .map(now -> new FullPath(now.path()))
+              .orElseGet(() -> pathIn(item.mount(), write));
+      case Revert.Settings settings ->
+          settings.type().form() == RecordType.Form.TUNING
+              ? settings.mount().tuningPath()
+              : pathIn(settings.mount(), write);
+      case Revert.KvSecret secret -> pathIn(secret.mount(), write);
+      case Revert.FollowUp followUp -> pathIn(followUp.mount(), write);
+      case Revert.WholeMount _, Revert.Quota _ -> write.item().path();
+    };
+  }
+
+  private FullPath pathIn(NamespacedMount current, Revert write) {
+    return current.pathOf(write.item().path(), older.byUuid(current.uuid()).orElse(current));
   }
 
   /**

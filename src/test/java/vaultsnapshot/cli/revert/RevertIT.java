@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.JsonPlan;
@@ -660,5 +661,26 @@ final class RevertIT {
       assertThat(output(overwrite("kv/a"), 0)).contains("To revert this run:");
     }
     assertThat(connections).hasValue(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void issuerLosesItsNameAgain(String command) {
+    String mount = "pki-" + command;
+    vault.enable(mount, "pki");
+    vault.write(
+        mount + "/root/generate/internal",
+        "{'common_name':'CA','issuer_name':'root','key_type':'ec'}");
+    String from = vault.snapshot();
+    vault.write(mount + "/issuer/root", "{'issuer_name':''}");
+    Result run =
+        command.equals("undo")
+            ? vault.undo(from)
+            : vault.recover(from, mount + "/issuer/root", "--overwrite");
+    assertThat(vault.read(mount + "/issuer/default", "issuer_name")).isEqualTo("root");
+
+    revert(run, 0);
+
+    assertThat(vault.read(mount + "/issuer/default", "issuer_name")).isEmpty();
   }
 }

@@ -339,9 +339,9 @@ final class CertificateAuthorities {
     if (!liveChain(issuer).equals(Optional.of(Json.texts(current, "manual_chain")))) {
       changes.add(new FieldDiff.Sensitive("manual_chain", FieldDiff.Edit.CHANGE));
     }
-    if (key.isPresent()) {
-      changes.addAll(keys.compareName(text(current, "key_id"), key.get()).fields());
-    }
+    Difference ofKey =
+        key.isPresent() ? keys.compareName(text(current, "key_id"), key.get()) : Difference.SAME;
+    changes.addAll(ofKey.fields());
     if (!isRevoked && issuer.revoked().orElse(false)) {
       changes.add(new FieldDiff.Value("revoked", "false", "true"));
     }
@@ -356,7 +356,9 @@ final class CertificateAuthorities {
     return issuer
         .asApiItem(recordOf(issuer), products.toOpenBao())
         .differenceTo(current, State.DIFFERENT)
-        .changing(State.DIFFERENT, changes);
+        .changing(State.DIFFERENT, changes)
+        .writing(List.of(PkiKeys.currentPath(live, "issuer", current)))
+        .writing(ofKey.fields().isEmpty() ? List.of() : ofKey.writtenPaths());
   }
 
   /**

@@ -52,6 +52,7 @@ final class MovedMount {
         Difference.of(
                 State.LOSES_VALUE,
                 List.of(SideEffect.MOVES_MOUNT.about(from), SideEffect.REVOKES_LEASES.note()))
+            .writing(List.of(from))
             .seeing(from),
         () -> Remount.move(live, mount));
   }

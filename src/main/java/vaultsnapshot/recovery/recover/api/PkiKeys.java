@@ -15,6 +15,7 @@ import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.products.StoredFields;
 import vaultsnapshot.recovery.write.api.ApiItem;
@@ -113,7 +114,21 @@ final class PkiKeys {
       return Difference.SAME;
     }
     return new JsonItem(Json.of("key_name", nameOf(key)), Fields.ofApi())
-        .differenceTo(Json.of("key_name", Json.text(current.get(), "key_name")), State.DIFFERENT);
+        .differenceTo(Json.of("key_name", Json.text(current.get(), "key_name")), State.DIFFERENT)
+        .writing(List.of(currentPath(live, "key", current.get())));
+  }
+
+  /**
+   * Returns the path of an {@code issuer} or {@code key} in a response, which has its ID if it has
+   * no name.
+   */
+  static FullPath currentPath(LiveMount mount, String kind, JsonObject response) {
+    String name =
+        Json.text(response, kind + "_name")
+            .filter(text -> !text.isEmpty())
+            .or(() -> Json.text(response, kind + "_id"))
+            .orElse("");
+    return new FullPath(mount.fullPath() + kind + "/" + name);
   }
 
   private void importKey(String id, JsonObject key) throws IOException, InterruptedException {

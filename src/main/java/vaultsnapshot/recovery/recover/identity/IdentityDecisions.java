@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.recover.identity;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ import vaultsnapshot.recovery.recover.identity.IdentityPlanner.Outcome;
 import vaultsnapshot.recovery.recover.model.Decision;
 import vaultsnapshot.recovery.recover.model.Findings;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.write.IdentityRecords;
 import vaultsnapshot.recovery.write.IdentityRemarks;
@@ -34,6 +36,7 @@ import vaultsnapshot.recovery.write.IdentityRemarks;
 final class IdentityDecisions {
 
   private final RecoveryRequest request;
+  private final FullPath mount;
   private final IdentityRemarks remarks;
   private final Findings findings;
   private final Outcome outcome;
@@ -48,11 +51,13 @@ final class IdentityDecisions {
    */
   IdentityDecisions(
       RecoveryRequest request,
+      FullPath mount,
       IdentityRemarks remarks,
       Findings findings,
       Outcome outcome,
       Outcome kept) {
     this.request = request;
+    this.mount = mount;
     this.remarks = remarks;
     this.findings = findings;
     this.outcome = outcome;
@@ -119,7 +124,12 @@ final class IdentityDecisions {
             write.item().path().text()
                 + (wanted.containsKey(write.item().path().text()) ? Findings.TWIN : "");
         findings.add(
-            path, Decision.of(remarks.of(write), false, request.overwrite()), referencesOf(others));
+            path,
+            Decision.of(
+                remarks.of(write).writing(List.of(write.currentPath())),
+                false,
+                request.overwrite()),
+            referencesOf(others));
         lines.put(path, idsOf(write.item().id(), others));
       }
     }
@@ -160,13 +170,17 @@ final class IdentityDecisions {
               .plus(state, keepsIds ? remarks.ofAliasMembers(write) : List.of())
               .seeing(part.seen());
     }
-    List<Note> joined =
+    List<Identity> groups =
         merge
             .merged()
             .resultOf(original)
             .map(result -> joinedGroups(result, merge))
             .orElse(List.of());
-    difference = difference.plus(state, joined).seeing(joined);
+    List<Note> joined =
+        (original.isEntity() ? SideEffect.JOINS_GROUPS : SideEffect.REGAINS_SUBGROUPS)
+            .ifAny(groups.stream().map(Identity::name).sorted().toList());
+    difference =
+        difference.plus(state, joined).seeing(joined).writing(writtenPaths(writes, groups, merge));
     if (merge.replacesNamesakeOf(original)) {
       return difference.createdAgain();
     }
@@ -175,23 +189,28 @@ final class IdentityDecisions {
         : difference;
   }
 
-  /**
-   * Returns a note that lists the groups that an entity joins, or the subgroups that a group
-   * regains.
-   */
-  private static List<Note> joinedGroups(Identity identity, Outcome merge) {
+  /** Vault stores an entity's membership in the group, and a subgroup's in the subgroup. */
+  private List<FullPath> writtenPaths(
+      List<Revert.EntityOrGroup> own, List<Identity> groups, Outcome merge) {
+    Stream<Revert.EntityOrGroup> writes =
+        own.stream().sorted(Comparator.comparing(write -> write.wanted().isEmpty()));
+    return Stream.concat(
+            writes.map(Revert.EntityOrGroup::currentPath),
+            groups.stream()
+                .map(group -> mount.resolve(merge.before().get(group.id()).orElse(group).path())))
+        .toList();
+  }
+
+  /** Returns the groups that an entity joins, or the subgroups that a group regains. */
+  private static List<Identity> joinedGroups(Identity identity, Outcome merge) {
     Set<String> before =
         merge.before().get(identity.id()).stream()
             .flatMap(now -> merge.before().groupsNaming(now).stream())
             .map(Identity::id)
             .collect(Collectors.toSet());
-    return (identity.isEntity() ? SideEffect.JOINS_GROUPS : SideEffect.REGAINS_SUBGROUPS)
-        .ifAny(
-            merge.merged().afterwards().groupsNaming(identity).stream()
-                .filter(group -> !before.contains(group.id()))
-                .map(Identity::name)
-                .sorted()
-                .toList());
+    return merge.merged().afterwards().groupsNaming(identity).stream()
+        .filter(group -> !before.contains(group.id()))
+        .toList();
   }
 
   /**

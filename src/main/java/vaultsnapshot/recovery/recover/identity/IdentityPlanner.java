@@ -180,7 +180,8 @@ public final class IdentityPlanner {
             mount.mount(),
             now,
             outcome.merged().writes(),
-            new IdentityDecisions(request, remarks, findings, outcome, kept).decide(wanted),
+            new IdentityDecisions(request, mount.path(), remarks, findings, outcome, kept)
+                .decide(wanted),
             fresh);
     if (planned.needsPause()) {
       planned.putInPause(findings, older);

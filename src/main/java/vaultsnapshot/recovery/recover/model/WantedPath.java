@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import vaultsnapshot.recovery.snapshot.IdentityPath;
 
 /**
  * A path that the user has asked to recover.
@@ -81,7 +82,7 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
   }
 
   public boolean isIdentity() {
-    return path.matches("(?s)(.+/)?identity/(entity|group)/.*");
+    return IdentityPath.parse(path).isPresent();
   }
 
   /** Returns a copy with the prefix of the namespace in which the user typed the path. */

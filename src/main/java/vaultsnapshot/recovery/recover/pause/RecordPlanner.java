@@ -30,6 +30,7 @@ import vaultsnapshot.recovery.recover.model.Findings;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
@@ -348,7 +349,8 @@ final class RecordPlanner {
       refuse(path, Problem.ROLE_ID_TAKEN.note());
       return;
     }
-    Difference difference = planned;
+    FullPath current = new FullPath(comparison.currentPath().orElse(path));
+    Difference difference = planned.writing(List.of(live.get().pathOf(current, mount)));
     if (difference.state() != State.SAME && !live.get().pathText().equals(mount.pathText())) {
       difference =
           difference.plus(

@@ -16,6 +16,7 @@ import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
@@ -139,6 +140,7 @@ public final class MountSettings {
     JsonItem item = new JsonItem(wanted, fields).omitting(wanted.keySet());
     return new LiveComparison(
         item.differenceTo(live, whenDifferent)
+            .writing(List.of(FullPath.of(mount.api().namespace(), path + "tune")))
             .losing(exact.isEmpty() ? List.of(Omission.UNREADABLE_TUNING.note()) : List.of()),
         () -> mount.api().write("sys/" + nameOf(mount.path()), body(item.changesTo(live), live)));
   }

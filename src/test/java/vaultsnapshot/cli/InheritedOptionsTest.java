@@ -1,0 +1,34 @@
+package vaultsnapshot.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+import vaultsnapshot.cli.advice.CommandRenderer;
+
+final class InheritedOptionsTest {
+  @ParameterizedTest
+  @CsvSource({
+    "SPARE_KEY, --spare-key",
+    "PARALLELISM, --parallelism",
+    "SHARED_OPTIONS, --cluster",
+    "SHARED_OPTIONS, --profile",
+    "SHARED_OPTIONS, --region"
+  })
+  void suggestedCommandInheritsExactlyTheOptionsThatItHas(
+      CommandRenderer.Inherited setting, String option) {
+    assertThat(HelpTest.commands().getSubcommands().values())
+        .filteredOn(command ->
+            has(command, option)
+                != CommandRenderer.inheritedBy(command.getCommandName()).contains(setting))
+        .map(CommandLine::getCommandName)
+        .isEmpty();
+  }
+
+  private static boolean has(CommandLine command, String option) {
+    return command.getSubcommands().isEmpty()
+        ? command.getCommandSpec().findOption(option) != null
+        : command.getSubcommands().values().stream().allMatch(inner -> has(inner, option));
+  }
+}
