@@ -59,13 +59,21 @@ final class ArchitectureTest {
           "cli.inspect",
           "cli.cluster",
           "cli.backups",
+          "cli.plan.saved",
+          "cli.plan.text",
+          "cli.plan.notes",
+          "cli.plan.policy",
           "cli.plan",
+          "cli.plan.suggest",
           "cli.options",
           "cli.selection",
           "cli.advice",
           "cli.terminal",
           "stack.status",
+          "stack.check",
+          "stack.setup",
           "stack",
+          "stack.samconfig",
           "recovery.undo",
           "recovery.recover",
           "recovery.recover.api",
@@ -111,6 +119,9 @@ final class ArchitectureTest {
           "core.stream",
           "core.tasks",
           "core.telemetry",
+          "core.event",
+          "core.secret",
+          "core.aws",
           "core.config",
           "core.errors",
           "core.text");
@@ -199,6 +210,17 @@ final class ArchitectureTest {
             "MissingAwsCredentials",
             "S3ErrorMapper",
             "SecretStore");
+  }
+
+  /** Templates, launchers and users' alarms have these names. */
+  @Test
+  void releasedClassesKeepTheirNames() {
+    assertThat(CLASSES.stream().map(JavaClass::getName))
+        .contains(
+            "vaultsnapshot.cli.Main",
+            "vaultsnapshot.lambda.AuditHandler",
+            "vaultsnapshot.lambda.InvocationFailedException",
+            "vaultsnapshot.lambda.SnapshotHandler");
   }
 
   /** Describes the dependencies between our packages that match. */

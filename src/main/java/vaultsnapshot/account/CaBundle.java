@@ -14,12 +14,12 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.TlsTrustManagersProvider;
-import vaultsnapshot.core.config.Pem;
-import vaultsnapshot.core.config.TextDecoder;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.secret.Pem;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TextDecoder;
 import vaultsnapshot.core.vault.http.TlsSockets;
 
 /** The additional CAs that AWS clients trust, such as that of a company's TLS proxy. */

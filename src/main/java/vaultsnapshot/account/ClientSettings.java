@@ -10,7 +10,7 @@ import software.amazon.awssdk.core.client.config.ClientOverrideConfiguration;
 import software.amazon.awssdk.http.TlsTrustManagersProvider;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
-import vaultsnapshot.core.config.AwsHttpClients;
+import vaultsnapshot.core.aws.AwsHttpClients;
 
 /**
  * The profile settings for every AWS client, including the clients that fetch the profile's

@@ -26,7 +26,7 @@ import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.auth.StsAssumeRoleCredentialsProvider;
 import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentialsProvider;
 import software.amazon.awssdk.services.sts.model.AssumeRoleRequest;
-import vaultsnapshot.core.config.AwsHttpClients;
+import vaultsnapshot.core.aws.AwsHttpClients;
 
 /**
  * Creates the SDK's credential providers, and gives them STS, SSO and sign-in clients with a

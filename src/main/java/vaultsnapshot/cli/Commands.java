@@ -51,9 +51,9 @@ import vaultsnapshot.cli.undo.UndoCommand;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.backup.BackupException;
 import vaultsnapshot.core.config.StorageSettings;
-import vaultsnapshot.core.config.VaultVariables;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.secret.VaultVariables;
 
 /** Runs the subcommands of {@code vault-snapshot} and reports their failures. */
 @Command(

@@ -16,7 +16,7 @@ import vaultsnapshot.cli.terminal.InterruptHandler;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.RedirectedOutput;
 import vaultsnapshot.cli.terminal.SafeOutput;
-import vaultsnapshot.core.config.NativeCrypto;
+import vaultsnapshot.core.aws.NativeCrypto;
 
 /** The CLI's entry point. */
 public final class Main {

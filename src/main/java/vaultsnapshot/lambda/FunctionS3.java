@@ -2,8 +2,8 @@ package vaultsnapshot.lambda;
 
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
-import vaultsnapshot.core.config.AwsEndpoints;
-import vaultsnapshot.core.config.AwsHttpClients;
+import vaultsnapshot.core.aws.AwsEndpoints;
+import vaultsnapshot.core.aws.AwsHttpClients;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.s3.S3Clients;
 

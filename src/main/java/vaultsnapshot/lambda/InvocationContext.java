@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Locale;
-import vaultsnapshot.core.config.NativeCrypto;
+import vaultsnapshot.core.aws.NativeCrypto;
 import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.telemetry.LogField;

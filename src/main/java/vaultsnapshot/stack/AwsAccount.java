@@ -14,7 +14,7 @@ import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.utils.SdkAutoCloseable;
 import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.account.AwsSession;
-import vaultsnapshot.core.config.AwsHttpClients;
+import vaultsnapshot.core.aws.AwsHttpClients;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.AwsAnswer;
 import vaultsnapshot.core.errors.AwsSettingsError;
@@ -23,6 +23,7 @@ import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.s3.S3Clients;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.stack.samconfig.SamConfig;
 
 /** Sends AWS requests with the profile and to the Region that a stack uses. */
 public record AwsAccount(AwsProfileChoice aws, String region, Optional<String> profile) {
@@ -60,7 +61,7 @@ public record AwsAccount(AwsProfileChoice aws, String region, Optional<String> p
   }
 
   /** Returns the account ID, or nothing if STS fails: a private network may have no route to it. */
-  Optional<String> findId() throws ExplainedException {
+  public Optional<String> findId() throws ExplainedException {
     try {
       return Optional.of(
           call(
@@ -142,7 +143,7 @@ public record AwsAccount(AwsProfileChoice aws, String region, Optional<String> p
     }
   }
 
-  static boolean isDenial(AwsServiceException error) {
+  public static boolean isDenial(AwsServiceException error) {
     return error.statusCode() == 403 || new AwsAnswer(error).code().startsWith("AccessDenied");
   }
 }

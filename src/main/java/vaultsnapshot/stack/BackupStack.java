@@ -14,6 +14,7 @@ import software.amazon.awssdk.services.cloudformation.model.Stack;
 import software.amazon.awssdk.services.cloudformation.model.StackResource;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.stack.samconfig.SamConfig;
 
 /**
  * A deployed stack of template.yaml, as CloudFormation describes it.
@@ -174,7 +175,7 @@ public record BackupStack(
   }
 
   /** Returns the ARN of the SNS topic that gets the alarms. */
-  String alarmTopic() throws ExplainedException {
+  public String alarmTopic() throws ExplainedException {
     String given = parameter("AlarmTopicArn");
     return given.isEmpty() ? resource("AWS::SNS::Topic", "AlarmTopic") : given;
   }

@@ -23,7 +23,7 @@ import vaultsnapshot.core.text.Printable;
  * @param notes receives a progress message for the user if Lambda must first reactivate the idle
  *     function
  */
-record DeployedFunction(BackupStack stack, String name, Consumer<String> notes) {
+public record DeployedFunction(BackupStack stack, String name, Consumer<String> notes) {
   /**
    * How much longer than the function's timeout to wait for a response. Lambda sends nothing until
    * the function ends, so the socket timeout must be the longer of the two.
@@ -51,8 +51,8 @@ record DeployedFunction(BackupStack stack, String name, Consumer<String> notes) 
    *
    * @param failed whether the function threw an exception or timed out
    */
-  record Answer(boolean failed, String text) {
-    JsonObject json() {
+  public record Answer(boolean failed, String text) {
+    public JsonObject json() {
       return Json.object(text).orElseGet(JsonObject::new);
     }
 
@@ -66,7 +66,7 @@ record DeployedFunction(BackupStack stack, String name, Consumer<String> notes) 
    * reactivates the function. After other failures, such as a lost response, the function may
    * already be running.
    */
-  Answer invoke(JsonObject detail) throws ExplainedException, InterruptedException {
+  public Answer invoke(JsonObject detail) throws ExplainedException, InterruptedException {
     Instant deadline = Instant.now().plus(MAX_WAKE_UP);
     for (boolean first = true; ; first = false) {
       try {

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.stack.samconfig.SamConfig;
 
 /**
  * Finds the stack of a cluster.

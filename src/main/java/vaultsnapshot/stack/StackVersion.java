@@ -34,7 +34,7 @@ public record StackVersion(Optional<String> number) {
     return new StackVersion(reported.filter(NUMBER.asMatchPredicate()));
   }
 
-  boolean isFirst() {
+  public boolean isFirst() {
     return number.equals(Optional.of(FIRST));
   }
 

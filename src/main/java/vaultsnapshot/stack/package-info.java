@@ -1,7 +1,6 @@
 /**
- * Prepares a cluster for its stack, and finds, checks and invokes a deployed stack. Does no
- * terminal I/O. Start reading at {@code Setup}. {@code StackFinder} finds a deployed stack, and
- * {@code StackCheck} checks it.
+ * Finds, describes and invokes a deployed stack. Neither this package nor its subpackages do
+ * terminal I/O. Start reading at {@code StackFinder}.
  */
 @NullMarked
 package vaultsnapshot.stack;

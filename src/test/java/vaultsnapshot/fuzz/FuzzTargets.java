@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import vaultsnapshot.core.archive.ArchiveFuzz;
 import vaultsnapshot.core.catalog.ReceiptFuzz;
-import vaultsnapshot.core.config.SecretFuzz;
+import vaultsnapshot.core.secret.SecretFuzz;
 
 /** Lists all targets by name. {@code src/test/resources/fuzz} has a file for each. */
 public final class FuzzTargets {

@@ -2,9 +2,9 @@ package vaultsnapshot.cli.approval;
 
 import java.io.IOException;
 import java.util.List;
-import vaultsnapshot.cli.plan.Line;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.cli.terminal.Line;
 
 /** Prints long text one screen at a time. */
 final class Pager {

@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.revert.RevertSelection;
 import vaultsnapshot.cli.terminal.SecretPath;
-import vaultsnapshot.core.config.TextDecoder;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TextDecoder;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.IdentityPath;
 

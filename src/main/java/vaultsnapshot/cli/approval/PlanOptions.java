@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
-import vaultsnapshot.cli.plan.SavedPlan;
+import vaultsnapshot.cli.plan.saved.SavedPlan;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.tasks.ParallelCalls;

@@ -9,13 +9,13 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import vaultsnapshot.cli.plan.Line;
-import vaultsnapshot.cli.plan.PlanFile;
+import vaultsnapshot.cli.plan.saved.PlanFile;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.cli.terminal.InputEndedException;
 import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.cli.terminal.Line;
 
 /**
  * Prints a saved plan, or the JSON record of the plan and result that a run with a pause leaves

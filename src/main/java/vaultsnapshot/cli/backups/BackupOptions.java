@@ -4,9 +4,9 @@ import picocli.CommandLine.Option;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.SecretsInArguments;
 import vaultsnapshot.core.catalog.Receipt;
-import vaultsnapshot.core.config.BackupRequest;
-import vaultsnapshot.core.config.Labels;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.event.BackupRequest;
+import vaultsnapshot.core.event.Labels;
 import vaultsnapshot.core.text.Amounts;
 
 /** The options that {@code snapshot} and {@code backup} share. */

@@ -15,15 +15,15 @@ import vaultsnapshot.core.backup.BackupException;
 import vaultsnapshot.core.backup.RunDependencies;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
-import vaultsnapshot.core.config.BackupRequest;
-import vaultsnapshot.core.config.ClusterSecret;
 import vaultsnapshot.core.config.Environment;
-import vaultsnapshot.core.config.SecretSource;
 import vaultsnapshot.core.config.Settings;
-import vaultsnapshot.core.config.VaultVariables;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.event.BackupRequest;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.PartBuffers;
+import vaultsnapshot.core.secret.ClusterSecret;
+import vaultsnapshot.core.secret.SecretSource;
+import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.telemetry.Log;
 
 /** Takes a backup from the command line, with the user's own token and AWS credentials. */

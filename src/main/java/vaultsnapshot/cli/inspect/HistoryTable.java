@@ -6,7 +6,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import vaultsnapshot.cli.inspect.DiffTexts.Interval;
-import vaultsnapshot.cli.plan.IntervalSummary;
+import vaultsnapshot.cli.plan.text.IntervalSummary;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.cluster.StageTexts;
-import vaultsnapshot.cli.plan.PlanRenderer;
+import vaultsnapshot.cli.plan.text.PlanRenderer;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.recovery.cluster.RunningRequests;

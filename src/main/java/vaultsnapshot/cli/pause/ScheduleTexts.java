@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import vaultsnapshot.cli.plan.PlanRenderer;
+import vaultsnapshot.cli.plan.text.PlanRenderer;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.pause.PauseSchedule;
 

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.plan.suggest.Suggestions;
 import vaultsnapshot.cli.selection.OpenedSnapshot;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;

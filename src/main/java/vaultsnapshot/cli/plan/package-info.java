@@ -1,8 +1,6 @@
 /**
- * Renders the plans and results of {@code recover} and {@code undo} as text or JSON, and reads
- * saved plans. Nothing here contacts a server. Start reading at {@link
- * vaultsnapshot.cli.plan.PlanRenderer}, and for suggested commands at {@link
- * vaultsnapshot.cli.plan.SuggestedCommand}.
+ * A plan of {@code recover} or {@code undo} with all that its reader needs. The subpackages render
+ * it, and contact no server.
  */
 @NullMarked
 package vaultsnapshot.cli.plan;

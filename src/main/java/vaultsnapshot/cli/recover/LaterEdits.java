@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.plan.Hint;
-import vaultsnapshot.cli.plan.SuggestedUndo;
+import vaultsnapshot.cli.plan.suggest.SuggestedUndo;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.inspect.diff.Scope;

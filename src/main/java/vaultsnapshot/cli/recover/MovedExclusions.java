@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.plan.RecoverArguments;
+import vaultsnapshot.cli.plan.suggest.RecoverArguments;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.Selection;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.CommandRenderer;
-import vaultsnapshot.cli.plan.Times;
+import vaultsnapshot.cli.plan.text.Times;
 import vaultsnapshot.cli.recover.SearchPolicy.Reason;
 import vaultsnapshot.cli.recover.SearchPolicy.Search;
 import vaultsnapshot.cli.selection.OlderSnapshots;

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.cli.approval.Interaction;
 import vaultsnapshot.cli.approval.Interaction.Question;
 import vaultsnapshot.cli.approval.OlderOption;
-import vaultsnapshot.cli.plan.RecoverArguments;
+import vaultsnapshot.cli.plan.suggest.RecoverArguments;
 import vaultsnapshot.cli.recover.SearchPolicy.Answered;
 import vaultsnapshot.cli.recover.SearchPolicy.Declined;
 import vaultsnapshot.cli.recover.SearchPolicy.Event;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import vaultsnapshot.cli.plan.AccessTexts;
+import vaultsnapshot.cli.plan.notes.AccessTexts;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;

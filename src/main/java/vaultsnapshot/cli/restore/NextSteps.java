@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.cluster.WarningTexts;
-import vaultsnapshot.cli.plan.AccessTexts;
+import vaultsnapshot.cli.plan.notes.AccessTexts;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.PauseState;

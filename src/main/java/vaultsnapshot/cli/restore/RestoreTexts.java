@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import vaultsnapshot.cli.cluster.SafetyBackup;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.cluster.WarningTexts;
-import vaultsnapshot.cli.plan.Times;
+import vaultsnapshot.cli.plan.text.Times;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.text.Amounts;

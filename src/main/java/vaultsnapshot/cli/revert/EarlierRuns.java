@@ -15,9 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.terminal.CommandContext;
-import vaultsnapshot.core.config.TextDecoder;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TextDecoder;
 
 /**
  * Reminds the user of their own runs in an undo's period. If a run replaced a value that no

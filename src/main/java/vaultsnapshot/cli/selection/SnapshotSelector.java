@@ -11,8 +11,8 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.NewestSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
-import vaultsnapshot.core.config.Labels;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.event.Labels;
 import vaultsnapshot.recovery.foreign.ForeignFile;
 
 /**

@@ -10,9 +10,9 @@ import java.util.Optional;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.catalog.SpareKeyFolder;
-import vaultsnapshot.core.config.TextDecoder;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.TextDecoder;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.unseal.SpareKeySource;
 

@@ -4,8 +4,8 @@ import java.io.IOException;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.stack.DeployTarget;
-import vaultsnapshot.stack.InheritedSettings;
+import vaultsnapshot.stack.setup.DeployTarget;
+import vaultsnapshot.stack.setup.InheritedSettings;
 
 /**
  * Shows which AWS account and inherited settings a new stack gets, and asks for confirmation if the

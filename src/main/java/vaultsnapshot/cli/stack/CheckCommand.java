@@ -19,10 +19,10 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.stack.AwsAccount;
 import vaultsnapshot.stack.BackupStack;
-import vaultsnapshot.stack.StackCheck;
-import vaultsnapshot.stack.StackCheck.Finding;
-import vaultsnapshot.stack.StackCheck.Report;
-import vaultsnapshot.stack.StackCheck.Result;
+import vaultsnapshot.stack.check.StackCheck;
+import vaultsnapshot.stack.check.StackCheck.Finding;
+import vaultsnapshot.stack.check.StackCheck.Report;
+import vaultsnapshot.stack.check.StackCheck.Result;
 import vaultsnapshot.stack.status.ClusterStatus;
 import vaultsnapshot.stack.status.Problem;
 

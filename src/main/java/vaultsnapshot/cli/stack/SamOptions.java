@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.stack.SamConfig;
+import vaultsnapshot.stack.samconfig.SamConfig;
 
 /**
  * The options that choose a stack in samconfig.toml. They have the same names as in the SAM CLI.

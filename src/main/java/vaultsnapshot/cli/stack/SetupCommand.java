@@ -21,16 +21,16 @@ import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.config.GatewayHeaders;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.config.VaultSettings;
-import vaultsnapshot.core.config.VaultVariables;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.vault.VaultClient;
-import vaultsnapshot.stack.Network;
-import vaultsnapshot.stack.SamConfig;
-import vaultsnapshot.stack.Setup;
-import vaultsnapshot.stack.SetupPlan;
-import vaultsnapshot.stack.SetupPlan.Part;
-import vaultsnapshot.stack.SetupRequest;
+import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.stack.setup.Network;
+import vaultsnapshot.stack.setup.Setup;
+import vaultsnapshot.stack.setup.SetupPlan;
+import vaultsnapshot.stack.setup.SetupPlan.Part;
+import vaultsnapshot.stack.setup.SetupRequest;
 
 /** Prepares a cluster and {@code samconfig.toml} for {@code sam deploy}. */
 @Command(

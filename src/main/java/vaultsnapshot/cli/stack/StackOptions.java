@@ -11,8 +11,8 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.AwsAccount;
 import vaultsnapshot.stack.BackupStack;
-import vaultsnapshot.stack.SamConfig;
 import vaultsnapshot.stack.StackFinder;
+import vaultsnapshot.stack.samconfig.SamConfig;
 
 /** The options that choose the stack for {@code check} and {@code backup}. */
 final class StackOptions {

@@ -22,8 +22,8 @@ import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.AwsAccount;
 import vaultsnapshot.stack.BackupStack;
-import vaultsnapshot.stack.SamConfig;
 import vaultsnapshot.stack.StackFinder;
+import vaultsnapshot.stack.samconfig.SamConfig;
 
 /**
  * The option {@code --cluster}, and the CloudFormation stack that supplies a command's bucket. The

@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.config.Environment;
-import vaultsnapshot.core.config.TextDecoder;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TextDecoder;
 
 /**
  * Finds the Vault token that {@code vault login} or {@code bao login} has stored, and caches it.

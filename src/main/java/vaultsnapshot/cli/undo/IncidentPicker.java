@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import vaultsnapshot.cli.approval.ClusterAccess;
-import vaultsnapshot.cli.plan.IntervalSummary;
+import vaultsnapshot.cli.plan.text.IntervalSummary;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.cli.undo.RecentChanges.Interval;

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotName;
-import vaultsnapshot.core.config.BackupRequest;
+import vaultsnapshot.core.event.BackupRequest;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.vault.ElectionWait;

@@ -2,7 +2,7 @@ package vaultsnapshot.core.catalog;
 
 import java.time.Instant;
 import java.util.Optional;
-import vaultsnapshot.core.config.EventReader;
+import vaultsnapshot.core.event.EventReader;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
 

@@ -6,7 +6,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import vaultsnapshot.core.config.NativeCrypto;
+import vaultsnapshot.core.aws.NativeCrypto;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.s3.BucketObject;

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.archive.LastingData;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
-import vaultsnapshot.core.config.NativeCrypto;
+import vaultsnapshot.core.aws.NativeCrypto;
 import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.s3.BucketObject;

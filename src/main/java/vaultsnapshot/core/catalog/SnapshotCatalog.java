@@ -18,7 +18,7 @@ import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.archive.Cores;
 import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
-import vaultsnapshot.core.config.EventReader;
+import vaultsnapshot.core.event.EventReader;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;

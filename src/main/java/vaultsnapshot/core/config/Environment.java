@@ -41,7 +41,7 @@ public record Environment(Map<String, String> variables, Problems problems) {
    * @param advice the rest of the message after "NAME is 'value'", including its leading
    *     punctuation, such as ". Use stream or tmp"
    */
-  void refuse(String name, String advice) {
+  public void refuse(String name, String advice) {
     problems.add(name, "is '" + text(name).orElse("") + "'" + advice);
   }
 }

@@ -39,7 +39,7 @@ public record GatewayHeaders(Map<String, Secret> byName) {
    * only if {@code problems} is empty. Error messages quote neither names nor values, because a
    * user may have swapped them and put a secret into the name.
    */
-  static GatewayHeaders read(String subject, String text, Problems problems) {
+  public static GatewayHeaders read(String subject, String text, Problems problems) {
     Optional<JsonObject> json = Json.handWritten(text);
     Optional<String> problem =
         json.isEmpty()

@@ -26,7 +26,7 @@ public record ProxySettings(
     return read(environment, "HTTPS_PROXY");
   }
 
-  static ProxySettings read(Environment environment, String variable) {
+  public static ProxySettings read(Environment environment, String variable) {
     Optional<String> value = text(environment, variable);
     if (value.isEmpty()) {
       return NONE;

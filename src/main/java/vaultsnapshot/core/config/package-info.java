@@ -1,8 +1,6 @@
 /**
- * Reads and validates environment variables, Lambda events and the cluster's Secrets Manager
- * secret. One error message reports all problems, and no message contains a value of the secret.
- * Start reading at {@code Settings}. {@code EventReader} reads events, and {@code
- * ClusterSecretReader} reads the secret.
+ * Settings from environment variables, and their value types. One error message reports all
+ * problems. Start reading at {@code Settings}.
  */
 @NullMarked
 package vaultsnapshot.core.config;

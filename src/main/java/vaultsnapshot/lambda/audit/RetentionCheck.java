@@ -20,8 +20,8 @@ import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotListing;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.catalog.Tier;
-import vaultsnapshot.core.config.EventReader;
 import vaultsnapshot.core.config.RetentionDays;
+import vaultsnapshot.core.event.EventReader;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
 import vaultsnapshot.lambda.audit.AuditRecord.Loss;
 

@@ -16,10 +16,10 @@ import software.amazon.awssdk.services.cloudwatch.model.MetricAlarm;
 import software.amazon.awssdk.services.cloudwatch.model.StateValue;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.stack.AlarmHistory;
-import vaultsnapshot.stack.AlarmTopicCheck;
 import vaultsnapshot.stack.BackupStack;
-import vaultsnapshot.stack.StackCheck.Finding;
+import vaultsnapshot.stack.check.AlarmHistory;
+import vaultsnapshot.stack.check.AlarmTopicCheck;
+import vaultsnapshot.stack.check.StackCheck.Finding;
 import vaultsnapshot.stack.status.Problem.Severity;
 
 /** Finds the alarms of a stack that are firing, or that can't alert anybody. */

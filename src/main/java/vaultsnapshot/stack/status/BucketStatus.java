@@ -19,9 +19,9 @@ import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.stack.BackupStack;
-import vaultsnapshot.stack.StackCheck.Finding;
-import vaultsnapshot.stack.StackCheck.Result;
 import vaultsnapshot.stack.StackVersion;
+import vaultsnapshot.stack.check.StackCheck.Finding;
+import vaultsnapshot.stack.check.StackCheck.Result;
 import vaultsnapshot.stack.status.ClusterMetrics.Point;
 import vaultsnapshot.stack.status.Problem.Severity;
 

@@ -11,8 +11,8 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.FilterLogEventsRespo
 import software.amazon.awssdk.services.cloudwatchlogs.model.FilteredLogEvent;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.stack.BackupStack;
-import vaultsnapshot.stack.StackCheck.Finding;
-import vaultsnapshot.stack.StackCheck.Result;
+import vaultsnapshot.stack.check.StackCheck.Finding;
+import vaultsnapshot.stack.check.StackCheck.Result;
 
 /**
  * Finds one function's newest error in the stack's log group. The log is searched at most once, and

@@ -8,9 +8,9 @@ import java.util.Optional;
 import vaultsnapshot.core.errors.AwsAnswer;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.stack.StackCheck;
-import vaultsnapshot.stack.StackCheck.Finding;
-import vaultsnapshot.stack.StackCheck.Result;
+import vaultsnapshot.stack.check.StackCheck;
+import vaultsnapshot.stack.check.StackCheck.Finding;
+import vaultsnapshot.stack.check.StackCheck.Result;
 import vaultsnapshot.stack.status.Problem.Severity;
 
 /**

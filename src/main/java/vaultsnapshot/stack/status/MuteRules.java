@@ -12,8 +12,8 @@ import software.amazon.awssdk.services.cloudwatch.model.AlarmMuteRuleSummary;
 import vaultsnapshot.core.errors.AwsAnswer;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.stack.AwsAccount;
-import vaultsnapshot.stack.StackCheck.Finding;
-import vaultsnapshot.stack.StackCheck.Result;
+import vaultsnapshot.stack.check.StackCheck.Finding;
+import vaultsnapshot.stack.check.StackCheck.Result;
 
 /**
  * Finds the CloudWatch mute rules that currently silence a stack's alarms. They need a separate

@@ -10,8 +10,8 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.stack.AwsAccount;
 import vaultsnapshot.stack.BackupStack;
-import vaultsnapshot.stack.SamConfig;
 import vaultsnapshot.stack.StackFinder;
+import vaultsnapshot.stack.samconfig.SamConfig;
 
 /**
  * The stacks that the {@code status} command reports on.

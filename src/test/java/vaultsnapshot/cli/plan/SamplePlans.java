@@ -8,6 +8,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
+import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
+import vaultsnapshot.cli.plan.suggest.SuggestedUndo;
+import vaultsnapshot.cli.plan.suggest.Suggestions;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.plan.FieldDiff;
@@ -25,8 +28,8 @@ import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /** Plans for the tests that need no server. */
-final class SamplePlans {
-  static final Instant NOW = at("16:30");
+public final class SamplePlans {
+  public static final Instant NOW = at("16:30");
 
   private SamplePlans() {}
 
@@ -34,7 +37,7 @@ final class SamplePlans {
     return Instant.parse("2026-12-24T" + time + ":00Z");
   }
 
-  static PlannedChange change(Action action, String path, FieldDiff... fields) {
+  public static PlannedChange change(Action action, String path, FieldDiff... fields) {
     return new PlannedChange(
         new FullPath(path),
         action,
@@ -47,15 +50,15 @@ final class SamplePlans {
         0);
   }
 
-  static PlannedChange rotated(String path) {
+  public static PlannedChange rotated(String path) {
     return change(Action.UPDATE, path, new FieldDiff.Sensitive("password", FieldDiff.Edit.CHANGE));
   }
 
-  static Plan plan(PlannedChange... changes) {
+  public static Plan plan(PlannedChange... changes) {
     return Plan.of(List.of(changes), List.of(), List.of(), 0);
   }
 
-  static PlanReport report(Operation operation, Plan plan) {
+  public static PlanReport report(Operation operation, Plan plan) {
     return new PlanReport(
         operation,
         new PlanReport.Cluster("https://vault.example.com:8200", "4c1f", "production", ""),
@@ -85,7 +88,7 @@ final class SamplePlans {
             /* canPick= */ false));
   }
 
-  static PlanReport policy() {
+  public static PlanReport policy() {
     FieldDiff text =
         new FieldDiff.Document(
             "policy",
@@ -110,7 +113,7 @@ final class SamplePlans {
   }
 
   /** One of each kind of change, followed by {@code size} roles and twice as many secrets. */
-  static PlanReport incident(int size) {
+  public static PlanReport incident(int size) {
     List<PlannedChange> changes =
         new ArrayList<>(
             List.of(
@@ -149,7 +152,7 @@ final class SamplePlans {
   }
 
   /** 150 bad changes, and two rotations that were made a few minutes apart from them. */
-  static PlanReport badApply() {
+  public static PlanReport badApply() {
     List<PlannedChange> changes = new ArrayList<>(policy().plan().changes());
     for (int i = 0; i < 73; i++) {
       Instant written =

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.core.config.BackupRequest;
+import vaultsnapshot.core.event.BackupRequest;
 import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.LocalCluster;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.core.config.BackupRequest;
+import vaultsnapshot.core.event.BackupRequest;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.lambda.PreparedCluster;
 import vaultsnapshot.lambda.check.SetupReport;

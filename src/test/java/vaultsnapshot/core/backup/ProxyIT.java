@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.catalog.ReceiptStatus;
-import vaultsnapshot.core.config.BackupRequest;
+import vaultsnapshot.core.event.BackupRequest;
 import vaultsnapshot.lambda.PreparedCluster;
 import vaultsnapshot.support.servers.ConnectProxy;
 

@@ -10,6 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.secret.ClusterSecret;
+import vaultsnapshot.core.secret.VaultVariables;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.Seed;
 

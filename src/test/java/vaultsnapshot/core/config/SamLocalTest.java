@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.core.aws.AwsEndpoints;
 import vaultsnapshot.core.errors.Problems;
 
 final class SamLocalTest {

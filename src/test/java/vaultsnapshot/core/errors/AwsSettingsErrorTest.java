@@ -18,10 +18,10 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
-import vaultsnapshot.core.config.SecretStore;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.BucketException;
+import vaultsnapshot.core.secret.SecretStore;
 import vaultsnapshot.support.servers.LocalAws;
 
 final class AwsSettingsErrorTest {

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.backup.BackupException;
 import vaultsnapshot.core.backup.BackupFixture;
-import vaultsnapshot.core.config.BackupRequest;
+import vaultsnapshot.core.event.BackupRequest;
 import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.fakes.FakeVault;

@@ -12,7 +12,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import okhttp3.tls.HandshakeCertificates;
 import okhttp3.tls.HeldCertificate;
-import vaultsnapshot.core.config.NativeCrypto;
+import vaultsnapshot.core.aws.NativeCrypto;
 
 /** A private CA. Its certificates are valid for one day. */
 public final class LocalCa {

@@ -19,8 +19,8 @@ import software.amazon.awssdk.http.auth.spi.signer.HttpSigner;
 import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 import software.amazon.awssdk.regions.PartitionMetadata;
 import software.amazon.awssdk.regions.Region;
-import vaultsnapshot.core.config.Login;
 import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.secret.Login;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 

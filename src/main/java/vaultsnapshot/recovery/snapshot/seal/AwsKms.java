@@ -18,7 +18,7 @@ import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.account.AwsSession;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.SealEntries;
-import vaultsnapshot.core.config.AwsHttpClients;
+import vaultsnapshot.core.aws.AwsHttpClients;
 import vaultsnapshot.core.errors.AwsAnswer;
 import vaultsnapshot.core.errors.AwsSettingsError;
 import vaultsnapshot.core.errors.ExplainedException;

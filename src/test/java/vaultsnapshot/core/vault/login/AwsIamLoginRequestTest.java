@@ -10,8 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 import software.amazon.awssdk.identity.spi.AwsSessionCredentialsIdentity;
-import vaultsnapshot.core.config.Login;
 import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.secret.Login;
 import vaultsnapshot.support.fakes.AwsLoginBody;
 
 /** Decodes the body as Vault does, and recomputes the signature as STS does. */

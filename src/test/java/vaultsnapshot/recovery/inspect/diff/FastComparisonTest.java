@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import vaultsnapshot.core.config.NativeCrypto;
+import vaultsnapshot.core.aws.NativeCrypto;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.CountingArchive;
 import vaultsnapshot.recovery.snapshot.CraftedSnapshot;

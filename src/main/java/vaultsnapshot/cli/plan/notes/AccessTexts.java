@@ -1,0 +1,95 @@
+package vaultsnapshot.cli.plan.notes;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.access.AccessChange;
+import vaultsnapshot.recovery.access.SecretId;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Describes whom an access change, such as a reverted policy or role, affects. The plans of {@code
+ * recover}, {@code undo} and {@code restore} all use these texts.
+ */
+public final class AccessTexts {
+  private static final int MAX_SECRET_IDS = 3;
+
+  private AccessTexts() {}
+
+  /**
+   * Returns lines that say how many roles, users, entities and groups have a changed policy, and
+   * which AppRole secret IDs become valid again.
+   *
+   * @param listsAll whether to list every secret ID instead of only the first few
+   */
+  public static List<String> describe(FullPath path, AccessChange access, boolean listsAll) {
+    List<String> lines = new ArrayList<>();
+    access.attachments().map(AccessTexts::describe).ifPresent(lines::add);
+    List<String> secretIds =
+        access.secretIds().stream().map(secretId -> describe(secretId, path)).toList();
+    lines.addAll(listsAll ? secretIds : new Folding(MAX_SECRET_IDS).first(secretIds));
+    return lines;
+  }
+
+  private static String describe(AccessChange.Attachments attachments) {
+    String known =
+        attachments.counts().entrySet().stream()
+            .map(kind -> Amounts.count(kind.getValue(), Printable.line(kind.getKey())))
+            .collect(Collectors.joining(", "));
+    if (attachments.gap().isEmpty()) {
+      return "currently attached to "
+          + (known.isEmpty() ? "no role, user, entity or group" : known);
+    }
+    String partial =
+        known.isEmpty() ? "attachments unknown" : "currently attached to at least " + known;
+    return switch (attachments.gap().get()) {
+      case DEFAULT_POLICY -> "attached to nearly every token";
+      case PERMISSION_DENIED ->
+          partial + " (your token can't read all roles, users, entities and groups)";
+      case NEEDS_SNAPSHOT ->
+          partial + " (there may be more; add --exact --dry-run to count them all)";
+    };
+  }
+
+  private static String describe(SecretId secretId, FullPath row) {
+    return "secret ID%s becomes valid again: accessor %s, created at %s%s"
+        .formatted(
+            secretId.role().equals(row.text()) ? "" : " of " + SafeText.word(secretId.role()),
+            SafeText.word(secretId.accessor()),
+            Printable.line(secretId.createdAt()),
+            secretId.metadata().isEmpty()
+                ? ""
+                : ", metadata " + SafeText.word(secretId.metadata()));
+  }
+
+  /**
+   * Returns advice on how to destroy the AppRole secret IDs that the changes made valid again, or
+   * nothing if there are none.
+   */
+  public static Optional<String> destroyAdvice(Collection<AccessChange> changes, String namespace) {
+    List<String> roles =
+        changes.stream()
+            .flatMap(change -> change.secretIds().stream())
+            .map(SecretId::role)
+            .toList();
+    if (roles.isEmpty()) {
+      return Optional.empty();
+    }
+    String role =
+        Set.copyOf(roles).size() == 1
+            ? new FullPath(roles.getFirst()).typedIn(namespace)
+            : "ROLE_PATH";
+    return Optional.of(
+        "%s became valid again. To destroy an unwanted secret ID, take its accessor from the plan and run:\n  vault write %s secret_id_accessor=ACCESSOR"
+            .formatted(
+                Amounts.count(roles.size(), "secret ID"),
+                SafeText.word(role + "/secret-id-accessor/destroy")));
+  }
+}

@@ -1,0 +1,178 @@
+package vaultsnapshot.cli.plan.notes;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/** The wording for caveats about a mount, or about a whole plan or result. */
+public final class NoticeTexts {
+  private static final String REMOVED_ROLES =
+      "Roles that you removed after the snapshot return with their auth method.";
+
+  private NoticeTexts() {}
+
+  static String of(Notice code, NoteText note) {
+    return switch (code) {
+      case WIDER_THAN_REQUESTED ->
+          "This plan covers more time than you asked for, because 'undo' can only work between snapshots. It may revert intended changes too. Review every path, and use --exclude for changes that you want to keep.\nThe plan marks KV v2 changes made outside your time range, but can't tell when other items changed. A value that no snapshot captured can't be recovered.";
+      case REVERTS_RUN ->
+          "This plan reverts an earlier run. It keeps what that run created, and passwords that were set since.";
+      case SERVER_UPGRADED ->
+          "The server was upgraded from %s to %s in this period, so the plan may list changes that the upgrade itself made. Use --exclude to keep those changes."
+              .formatted(
+                  Printable.line(note.note().text(0)), Printable.line(note.note().lastText()));
+      case OTHER_CLUSTER ->
+          "Warning: The snapshot is from another cluster, %s (ID %s). That is expected if you have rebuilt the cluster. Otherwise, check that VAULT_ADDR and the snapshot are the ones you meant."
+              .formatted(note.value(1), note.value(0));
+      case NEWER_SNAPSHOT ->
+          "This plan recovers an outdated copy of %s. A later snapshot has a more recent copy. To use that copy, skip the path now with --exclude, then %s"
+              .formatted(
+                  note.paths(),
+                  note.suggest()
+                      .undo(
+                          note.note().paths(), own -> own.between(note.note().text(0), own.to())));
+      case OUTDATED_ITEMS ->
+          "Warning: This plan recreates %s with older values than a plan that you skipped. To get the newer values, exclude those paths here, and then %s"
+              .formatted(firstPaths(note), recoverFromSkippedPlan(note));
+      case ITEMS_LEFT_BEHIND ->
+          "Warning: Unlike a plan that you skipped, this plan doesn't recreate %s. To recover that too, %s"
+              .formatted(firstPaths(note), recoverFromSkippedPlan(note));
+      case OVERWRITE_ASSUMED -> "This plan overwrites current values with those from the snapshot.";
+      case VERSION_CHOSEN_BY_DATE ->
+          "This plan uses version %s (written %s) from the secret's history in Vault. That version already existed when the snapshot was taken, but its value hasn't been compared with the snapshot. Without the keys, the CLI also can't check the secret's metadata, or that this is the same mount."
+              .formatted(note.value(0), note.value(1));
+      case NEW_IDS ->
+          "The entities, groups and CAs that this plan recreates get new IDs. Policies, MFA enforcements and OIDC assignments that use the old IDs won't apply to them.";
+      case EXACT_KEEPS_IDS ->
+          "To keep the original IDs, which needs brief downtime and an administrator's token, "
+              + note.suggest().adding(Flag.EXACT);
+      case ENABLES_ENGINE ->
+          "No secrets engine was found at %s, so this plan enables one. That is equivalent to:%s"
+              .formatted(note.paths(), "\n  " + note.unquoted());
+      case DIFFERENT_ENGINE ->
+          note.suggest().isOtherCluster()
+              ? "This plan writes the items to this cluster's own engine at %s."
+                  .formatted(note.paths())
+              : "The original secrets engine at %s has been replaced by a new one (or moved where your token can't see it). This plan writes the items to the new engine."
+                  .formatted(note.paths());
+      case KV_EXPIRY_CHANGED ->
+          "Warning: %s differs from the snapshot: its delete_version_after makes recovered secrets expire. If that is a mistake, revert the config, and then recover the secrets again. To revert it, %s"
+              .formatted(note.paths(), note.recoverOthers(Flag.OVERWRITE));
+      case WAS_KV_V1 ->
+          "%s was KV v1, but is KV v2 now, which has different API paths. Vault can't downgrade a mount. If your clients need v1, recover a copy, and swap the mounts with 'vault secrets move'. The copy lacks later writes. To create it, %s"
+              .formatted(
+                  note.otherPath(), note.suggest().copyMount(note.other(), note.note().lastPath()));
+      case WITHOUT_KV_HISTORY -> recoveredWithout("older versions and soft-deleted secrets", note);
+      case WITHOUT_PKI_HISTORY ->
+          recoveredWithout(
+              "its CRL, issued certificates, issuer IDs, and ACME and tidy settings. Without the CRL, revoked certificates become valid again",
+              note);
+      case WITHOUT_WRAPPING_KEY ->
+          recoveredWithout("its wrapping key for key imports (BYOK)", note);
+      case WHOLE_MOUNTS ->
+          !note.note().values().isEmpty()
+              ? REMOVED_ROLES
+              : "Each mount that is recovered whole gets exactly the contents that it had in the snapshot. Any users, secret IDs and certificates that you revoked since then become valid again, so revoke them again. Leases, tokens and any newer encryption key versions aren't recovered.";
+      case DATABASE_PASSWORDS ->
+          "If a database's root password has changed since the snapshot, Vault will have the old one: afterwards, write the current password to MOUNT/config/NAME. Static role passwords will be rotated.";
+      case ADDED_SINCE ->
+          "Kept %s added between the FROM snapshot and now, including later work. To list all remaining differences, run:%s"
+              .formatted(
+                  Amounts.count(note.note().paths().size(), "item"),
+                  note.suggest()
+                      .commands()
+                      .diff(note.suggest().snapshot(), Optional.empty(), List.of()));
+      case CREDENTIALS_CHANGED_SINCE ->
+          "These items keep their current passwords or keys, which differ from those in the snapshot that you reverted to: "
+              + firstPaths(note);
+      case ISSUED_SINCE ->
+          "'undo' didn't revoke the %s issued since the snapshot. After an attack, do that yourself."
+              .formatted(issued(note));
+      case TOKENS_REVOKED ->
+          "%s disappeared, counting logouts and backups. 'undo' can't revive tokens."
+              .formatted(note.count(0, "unexpired token"));
+      case ALREADY_MOUNTED ->
+          "%s is already mounted, so --whole doesn't replace it. This plan compares its items one by one instead."
+              .formatted(note.paths());
+      case POLICIES_MISSING ->
+          "Warning: This plan can lock users out, because it replaces their current policies with ones that don't exist: %s. To recover them too, %s"
+              .formatted(note.paths(), note.includingOthers());
+      case AFFECTS_OWN_TOKEN ->
+          "Warning: These changes could take access away from your own token: %s. The CLI can't tell which policy you depend on, so you could be locked out before the command finishes. To be safe, use a token with a POLICY that allows these writes, and that this plan doesn't change. An administrator with 'sudo' on auth/token/create can create it with 'vault token create -orphan -policy=POLICY -ttl=1h'."
+              .formatted(note.paths());
+      case ACCESS_CHANGES_BLOCKED ->
+          "A failed write has blocked other access changes, so the unwanted access may still be in effect. Fix the error and run the command again. Skipping the failed change is risky, because the remaining changes could then grant unintended access. To skip it anyway, plan again with:"
+              + excluding(note);
+      case LOST_WRITES ->
+          "Warning: Vault may have accepted writes during the recovery, and the recovery would have overwritten them. Check any paths listed above, and repeat the writes that are missing.";
+      case CLUSTER_NEEDS_ATTENTION ->
+          "The cluster needs attention. Follow the instructions above now. Until you do, clients may get HTTP 429 errors or outdated data.";
+    };
+  }
+
+  /**
+   * Returns a one-line version of a general caveat, for a plan that is shortened to fit the screen.
+   * Returns nothing if the notice has no short version.
+   */
+  public static Optional<String> brief(Note notice) {
+    return Optional.ofNullable(
+        switch (notice.code()) {
+          case Notice.WIDER_THAN_REQUESTED ->
+              "This plan covers more time than you asked for, and may revert intended changes.";
+          case Notice.TOKENS_REVOKED ->
+              "%s disappeared. 'undo' can't revive tokens."
+                  .formatted(Amounts.count(notice.number(0), "unexpired token"));
+          case Notice.NEW_IDS ->
+              "Recreated entities, groups and CAs get new IDs, which breaks references to them.";
+          case Notice.WHOLE_MOUNTS ->
+              !notice.values().isEmpty()
+                  ? REMOVED_ROLES
+                  : "Whole mounts regain revoked users and credentials, but no leases or newer keys.";
+          case Notice.DATABASE_PASSWORDS ->
+              "Databases get the snapshot's root passwords, and static roles are rotated.";
+          default -> null;
+        });
+  }
+
+  private static String firstPaths(NoteText note) {
+    return Problems.firstOf(note.note().paths().stream().map(note.suggest()::path).toList(), ", ");
+  }
+
+  private static String recoverFromSkippedPlan(NoteText note) {
+    return note.suggest().recoverFrom(note.note().text(0), note.note().paths());
+  }
+
+  private static String issued(NoteText note) {
+    List<String> nouns = List.of("secret ID", "token");
+    return Stream.of(0, 1)
+        .filter(index -> note.note().number(index) > 0)
+        .map(index -> note.count(index, nouns.get(index)))
+        .collect(Collectors.joining(" and "));
+  }
+
+  private static String recoveredWithout(String lost, NoteText note) {
+    String loss = "%s will be recovered without %s.".formatted(note.paths(), lost);
+    return note.suggest().isCopy()
+            || note.suggest().isOtherCluster()
+            || !note.note().values().isEmpty()
+        ? loss
+        : loss
+            + "\nA complete recovery needs --whole (brief downtime; works only in the cluster that took the snapshot). The mount must be missing or empty for that, so cancel this plan, and "
+            + note.recoverOthers(Flag.WHOLE);
+  }
+
+  private static String excluding(NoteText note) {
+    List<FullPath> failed = note.note().paths();
+    return note.suggest()
+        .command(own -> own.excluding(failed))
+        .orElse("\n  " + note.suggest().each("--exclude", failed));
+  }
+}

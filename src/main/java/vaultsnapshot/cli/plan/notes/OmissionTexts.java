@@ -1,0 +1,58 @@
+package vaultsnapshot.cli.plan.notes;
+
+import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
+import vaultsnapshot.recovery.plan.Omission;
+
+/** The wording for what a plan leaves out by design. */
+final class OmissionTexts {
+  private OmissionTexts() {}
+
+  static String of(Omission code, NoteText note) {
+    return switch (code) {
+      case ADDED -> "created after the snapshot that you are reverting to";
+      case DIFFERS -> "differs from the snapshot; add --overwrite to revert it";
+      case UNCOMPARED ->
+          note.suggest().isCopy()
+              ? "not copied, because Vault's API can't write it"
+              : "not compared, because that takes a snapshot of the cluster. If you suspect a change, pass this path by itself to 'recover' with "
+                  + note.suggest().snapshotOption();
+      case SCHEDULED_DELETION ->
+          "matches the snapshot, but Vault will delete it at %s (delete_version_after)"
+              .formatted(note.values());
+      case UNSUPPORTED_FIELDS ->
+          "recovered without %s, which this server's API can't set".formatted(note.values());
+      case UNSUPPORTED_RESTRICTION ->
+          "may allow more access than before, because this server doesn't support %s"
+              .formatted(note.values());
+      case UNREADABLE_TUNING ->
+          "the mount's tune settings may still differ from the snapshot, because your token can't read them all";
+      case UNREADABLE_LIMITS ->
+          "writing this version may permanently delete older ones: your token can't read the mount's config to check its max_versions";
+      case NEWER_KEY_VERSIONS ->
+          "gets only the key versions that are in the snapshot, not any created later";
+      case UNCHECKED_REFERENCE ->
+          "refers to %s by ID or accessor; check that this reference still works, because your token can't read that path"
+              .formatted(note.paths());
+      case ID_OF_COPY ->
+          "was deleted and recreated, so its ID has changed. To recover the original ID, "
+              + note.recover(Flag.EXACT, Flag.OVERWRITE);
+      case ID_IN_OTHER_CLUSTER ->
+          "keeps its current ID instead of the snapshot's, because the snapshot is from another cluster";
+      case ALIAS_IDS ->
+          "its alias IDs will differ from the snapshot's. To recover the original IDs, "
+              + note.recover(Flag.EXACT, Flag.OVERWRITE);
+      case MFA_SECRETS ->
+          "its MFA secrets aren't compared or recovered. Reverting them takes --exact --overwrite --old-credentials "
+              + note.suggest().snapshotOption();
+      case ISSUER_ID ->
+          "gets a new issuer ID. These roles still use the old ID, and can't issue certificates: %s. To recover them too, %s"
+              .formatted(note.paths(), note.includingOthers());
+      case ISSUER_REPLACED ->
+          "this role's certificates will be signed by a different CA, which has taken over the name %s. To use the original CA, rename the new one, then recover the original"
+              .formatted(note.values());
+      case ISSUER_NOT_RECOVERED ->
+          "its CA no longer exists, so certificate requests will fail or use the current default CA. To recover %s too, %s"
+              .formatted(note.paths(), note.includingOthers());
+    };
+  }
+}

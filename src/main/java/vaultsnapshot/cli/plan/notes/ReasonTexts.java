@@ -1,0 +1,227 @@
+package vaultsnapshot.cli.plan.notes;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
+import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.IdentityPath;
+
+/** The wording for why a change isn't reverted, and for how to resolve a conflict. */
+public final class ReasonTexts {
+  private ReasonTexts() {}
+
+  static String of(MergeSkipReason code, NoteText note) {
+    return switch (code) {
+      case EDITED_LATER ->
+          "edited again after the period being undone, so it keeps its current " + note.values();
+      case EDITED_BESIDE ->
+          "the later edit changed %s, and combining that edit with the old settings could be unsafe"
+              .formatted(note.values());
+      case DELETED_LATER -> "someone deleted it after the period being undone";
+      case CREATED_AGAIN -> "a new item with this name was created after the period being undone";
+      case SUCCESSOR_EDITED ->
+          "it was deleted and recreated in the period being undone, and edited since; reverting it would lose that edit";
+      case ENGINE_DISABLED -> "its mount was disabled after the period being undone";
+      case ENGINE_ELSEWHERE -> "its mount %s is now in another namespace".formatted(note.paths());
+      case NOT_COMPARED ->
+          "its mount was moved between namespaces, so the CLI can't check whether reverting it would overwrite later edits";
+      case BOUND_TO_PASSWORD ->
+          "the change to %s isn't reverted, because the old settings may not work with its new password or key"
+              .formatted(note.values());
+      case BOUND_TO_SETTINGS ->
+          "its policies aren't reverted, because a change to %s stays in place; together with that change, the old policies could grant unintended access"
+              .formatted(note.values());
+      case LIFTS_REVOCATION -> "reverting this CRL would let revoked certificates log in again";
+      case DESTROYED_LATER ->
+          "someone destroyed version %s after the period being undone, and reverting would bring that destroyed value back"
+              .formatted(note.values());
+      case TRIMMED ->
+          "key versions below %s were trimmed, so Vault can't decrypt their ciphertexts"
+              .formatted(note.values());
+      case NAME_TAKEN ->
+          note.other().equals(note.item())
+              ? "a different item now has its name"
+              : note.paths() + " now has its old name or path";
+      case ALIAS_TAKEN ->
+          "its original alias isn't recovered, because %s now has a conflicting alias for %s"
+              .formatted(
+                  note.other().equals(note.item()) ? "it" : note.otherPath(), note.lastPath());
+      case CYCLE ->
+          "not added back to %s: that would create a membership cycle".formatted(note.paths());
+      case LINK_TO_NAMESAKE ->
+          "the group membership isn't recovered, because %s was deleted and replaced by a different %s with the same name"
+              .formatted(
+                  note.suggest().path(note.other()), isEntity(note.other()) ? "entity" : "group");
+      case UNKNOWN_RECORD ->
+          "the CLI doesn't know what this kind of storage entry is for, so it can't tell whether reverting it is safe";
+      case AUDIT_DEVICE ->
+          "A broken audit device can block all requests, so audit devices are never recovered automatically. Run 'vault audit enable' with the options from your own configuration.";
+      case NAMESPACE_DELETED ->
+          "Only 'restore', which loses all later writes, recovers a deleted namespace with its auth methods and entire mounts. You can recover its secrets, transit keys, CAs and policies into a new namespace with the same name ('bao namespace create'): pass their paths to 'recover', without --whole.";
+      case NAMESPACE_CHANGED -> "Namespace settings must be reverted manually.";
+      case NAMESPACE_LOCKED ->
+          "The namespace is locked. Unlock it, then retry:\n  bao namespace unlock "
+              + SafeText.word(note.other().text().replaceFirst("/$", ""));
+      case DAMAGED_IN_SNAPSHOT ->
+          "This path can't be compared, because a snapshot has a damaged record there. Recover it from an older snapshot.";
+      case DAMAGED_IN_CLUSTER ->
+          "This path can't be compared, because the running cluster has a damaged record there. See docs/recover/damaged-records.md.";
+      case OWN_KEYS -> "The namespace has its own unseal keys, so only 'restore' can recover it.";
+      case FIXED_RECORD ->
+          "Reverting this storage entry alone could make newer data unreadable, because it may hold a salt or an engine's internal key. Use 'recover --whole' for the entire mount, or 'restore' for the entire cluster.";
+      case INCOMPLETE_ENGINE ->
+          "The FROM snapshot was taken while this mount was being disabled, so its data may be incomplete. Choose an earlier snapshot as FROM.";
+      case KV_UPGRADED -> "The mount was upgraded from KV v1 to v2, which Vault can't revert.";
+      case REVOKED ->
+          "This CA was revoked, and revocations are never reverted. Clients that check the CRL will reject its certificates, so issue a new CA certificate.";
+      case EDITED_OUTSIDE ->
+          "not reverted: it was only written outside your times (%s), and has been edited again since"
+              .formatted(note.values());
+      case KEPT_CREDENTIALS ->
+          note.note().keepsCredentials()
+              ? "keeps its current %s. Only if the current credentials are wrong, %s"
+                  .formatted(note.unquoted(), withOldCredentials(note))
+              : "was rotated, and keeps its new key versions so that recent data stays readable";
+      case METADATA_EDITED_AFTER_RUN ->
+          "its metadata was edited after the run, so it keeps its current " + note.unquoted();
+      case KEPT_SIGNING_KEYS_AFTER_RUN ->
+          "keeps its current signing keys, which may be newer than the run. To replace them anyway, "
+              + note.recover(Flag.OVERWRITE, Flag.OLD_CREDENTIALS);
+      case KEPT_SIGNING_KEYS ->
+          "keeps its current signing keys, because the old ones may have leaked. To trust the old keys again, "
+              + withOldCredentials(note);
+      case LINK_LEFT_OUT ->
+          "its link to %s (an alias or group membership) isn't recovered, because that path no longer exists or you excluded it"
+              .formatted(note.paths());
+      case LINKED_TO_COPY ->
+          "recovers the group membership for %s, which has a new ID but the original's name, settings and aliases; if that is really a different user or group, pass its path to --exclude"
+              .formatted(note.paths());
+      case ALREADY_DELETED ->
+          "was already soft-deleted in the snapshot, so it is left as it is now. Take care: naming this secret's own path in 'recover' replaces any current value with the soft-deleted value";
+      case EXPIRED ->
+          "not recovered, because it expired as scheduled (for example, through delete_version_after)";
+      case DESTROYED_VERSIONS ->
+          "its history isn't recovered (destroyed: version %s). To read an old version from the snapshot, %s"
+              .formatted(note.values(), readVersion(note));
+      case REMOVED_VERSIONS ->
+          "lowering max_versions removed older versions (%s). To read one from the snapshot, %s"
+              .formatted(note.values(), readVersion(note));
+    };
+  }
+
+  /**
+   * Returns advice for each conflict among the reasons why one path is skipped: how to revert the
+   * item anyway, and how to exclude it.
+   */
+  public static List<String> remedies(List<NoteText> reasons) {
+    Set<String> reverts = new LinkedHashSet<>();
+    Set<String> accepts = new LinkedHashSet<>();
+    for (NoteText note : reasons) {
+      if (note.note().code() instanceof MergeSkipReason reason
+          && reason.kind() == MergeSkipReason.Kind.CONFLICT) {
+        FullPath path = reason == MergeSkipReason.LINK_TO_NAMESAKE ? note.other() : note.item();
+        String caveat =
+            note.suggest().hasChangesBelow(path)
+                ? ", along with every path under it (revert those first if you need them)"
+                : "";
+        String goal =
+            reason == MergeSkipReason.LINK_TO_NAMESAKE ? "skip the membership" : "keep it as is";
+        reverts.add(revert(reason, note));
+        List<FullPath> excluded =
+            reason == MergeSkipReason.LINK_TO_NAMESAKE ? List.of(path) : note.peers();
+        accepts.add(
+            "To %s%s, add: %s".formatted(goal, caveat, note.suggest().each("--exclude", excluded)));
+      }
+    }
+    return Stream.concat(reverts.stream(), accepts.stream()).toList();
+  }
+
+  private static String revert(MergeSkipReason reason, NoteText note) {
+    Suggestions suggest = note.suggest();
+    List<FullPath> items = note.peers();
+    return switch (reason) {
+      case LINK_TO_NAMESAKE ->
+          "To add the membership anyway, run this afterwards:" + addMember(note);
+      case UNKNOWN_RECORD ->
+          "To revert it anyway, "
+              + (note.isUndo() ? suggest.undoUpToNow(items) : note.recover(Flag.OVERWRITE));
+      case BOUND_TO_PASSWORD ->
+          "To revert both the settings and the password or key, " + withOldCredentials(note);
+      case LIFTS_REVOCATION ->
+          "To revert it anyway, and let those certificates log in again, "
+              + note.recover(Flag.OVERWRITE);
+      case TRIMMED -> "To recover those versions as a separate key, " + note.copy("-untrimmed");
+      case ENGINE_DISABLED ->
+          "To recover the mount anyway, " + suggest.undoUpToNow(note.note().paths());
+      // Suggest an undo of the same period, not up to now. Only the name conflicts, so once it is
+      // free, the item can keep its later edits.
+      case NAME_TAKEN ->
+          note.other().isFolder()
+              ? "To revert it anyway, move or disable %s, and %s"
+                  .formatted(note.paths(), suggest.undoUpToNow(items))
+              : "To revert it anyway, rename or delete %s, and %s"
+                  .formatted(note.paths(), suggest.undo(items, own -> own));
+      case ALIAS_TAKEN ->
+          "To revert it anyway, look up the conflicting alias's ID, and delete that alias:%s\nThen %s%s"
+              .formatted(
+                  suggest.commands().deleteAlias(note.other()),
+                  suggest.undo(items, own -> own),
+                  ProblemTexts.ALIAS_WARNING);
+      // A recreated entity or group can't be replaced with the original while a later membership or
+      // policy refers to its new ID, so the user must remove those references first.
+      case CREATED_AGAIN, SUCCESSOR_EDITED ->
+          (WantedPath.of(note.item().text()).isIdentity()
+                  ? "To revert it anyway, remove any references to the new one, and "
+                  : note.item().text().matches("(.*/)?auth/.+/")
+                      ? "To revert it anyway, move or disable the new auth method, and "
+                      : "To revert it anyway, ")
+              + suggest.undoUpToNow(items);
+      case CYCLE ->
+          "To revert it anyway, remove the subgroup membership that causes the cycle, and "
+              + suggest.undoUpToNow(items);
+      case ENGINE_ELSEWHERE ->
+          "To revert it anyway, move the mount back to its original path, and "
+              + suggest.undoUpToNow(items);
+      default -> "To revert it anyway, " + suggest.undoUpToNow(items);
+    };
+  }
+
+  /**
+   * Returns a shell command that adds a member to an identity group. The command reads the current
+   * members first, because Vault's API replaces the whole member list.
+   */
+  private static String addMember(NoteText note) {
+    FullPath member = note.note().lastPath();
+    return "\n  "
+        + "vault read -format=json %1$s | jq --arg id \"$(vault read -field=id %2$s)\" '{%3$s: (.data.%3$s + [$id])}' | vault write %1$s -"
+            .formatted(
+                note.suggest().path(note.note().path(1)),
+                note.suggest().path(member),
+                isEntity(member) ? "member_entity_ids" : "member_group_ids");
+  }
+
+  private static boolean isEntity(FullPath path) {
+    return IdentityPath.byName(path.text())
+        .filter(identity -> identity.kind().equals("entity"))
+        .isPresent();
+  }
+
+  private static String withOldCredentials(NoteText note) {
+    return note.suggest().oldCredentials(note.peers());
+  }
+
+  private static String readVersion(NoteText note) {
+    Suggestions suggest = note.suggest();
+    return suggest
+        .commands()
+        .readVersion(note.item(), note.note().lastText(), suggest.snapshot())
+        .map("run:"::concat)
+        .orElse("use 'kv get' with --secret-version and " + suggest.snapshotOption());
+  }
+}

@@ -1,0 +1,89 @@
+package vaultsnapshot.cli.plan.policy;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reformats an HCL or JSON policy with one rule on each line, so that a diff shows each change with
+ * its path. It doesn't interpret the rules, and drops only whitespace and the commas between rules.
+ */
+final class PolicyFormatter {
+  private static final Pattern TOKEN =
+      Pattern.compile(
+          "\"(?:\\\\.|[^\"\\\\\\n])*+\"|(?:#|//)[^\\n]*|(?s:/\\*.*?\\*/)|[\\w.+-]++|[^ \\t\\r\\n]");
+
+  /**
+   * One rule or comment of a policy.
+   *
+   * @param line the rule, reformatted as a single line
+   * @param source the rule's text in the original policy
+   */
+  record Rule(String line, String source) {}
+
+  private final List<Rule> rules = new ArrayList<>();
+  private final StringBuilder line = new StringBuilder();
+  private final String policy;
+  private int start;
+
+  private PolicyFormatter(String policy) {
+    this.policy = policy;
+  }
+
+  /**
+   * Splits a policy into rules. Returns nothing if the policy has a heredoc, an interpolation or an
+   * unterminated string or comment, because whitespace may be significant there.
+   */
+  static Optional<List<Rule>> of(String policy) {
+    return policy.contains("${") ? Optional.empty() : new PolicyFormatter(policy).split();
+  }
+
+  private Optional<List<Rule>> split() {
+    // In a JSON policy, the rules are two levels deep: inside the top-level object and its "path"
+    // object.
+    int ruleDepth = policy.stripLeading().startsWith("{") ? 2 : 0;
+    int depth = 0;
+    String previous = "";
+    for (Matcher tokens = TOKEN.matcher(policy); tokens.find(); ) {
+      String token = tokens.group();
+      if (Set.of("\"", "<", "/").contains(token)) {
+        return Optional.empty();
+      }
+      if (token.startsWith("#") || token.startsWith("/")) {
+        // Give each comment a line of its own. Inside a rule's line, it could be mistaken for part
+        // of the rule, or seem to comment out the rest.
+        rules.add(new Rule(token.strip(), token));
+        start = line.isEmpty() ? tokens.end() : start;
+      } else if (token.equals(",") && line.isEmpty()) {
+        start = tokens.end();
+      } else {
+        append(previous, token);
+        depth += token.equals("{") ? 1 : token.equals("}") ? -1 : 0;
+        if (depth <= ruleDepth
+            && (token.equals("{") || token.equals("}") || previous.equals("="))) {
+          endLine(tokens.end());
+        }
+        previous = token;
+      }
+    }
+    endLine(policy.length());
+    return Optional.of(rules);
+  }
+
+  private void append(String previous, String token) {
+    boolean isTight =
+        line.isEmpty() || previous.equals("[") || Set.of("]", ",", ":").contains(token);
+    line.append(isTight ? "" : " ").append(token);
+  }
+
+  private void endLine(int end) {
+    if (!line.isEmpty()) {
+      rules.add(new Rule(line.toString(), policy.substring(start, end).strip()));
+    }
+    line.setLength(0);
+    start = end;
+  }
+}

@@ -1,0 +1,34 @@
+package vaultsnapshot.cli.plan.saved;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
+
+/** Writes a plan or a result to a file that only its owner can read. */
+public final class JsonFile {
+  private JsonFile() {}
+
+  /**
+   * Writes the document, replacing the file atomically so that a full disk can't leave half a
+   * document.
+   */
+  public static void write(Path file, JsonObject document) throws ExplainedException {
+    try {
+      Path temporary =
+          Files.createTempFile(file.toAbsolutePath().resolveSibling(""), ".plan-", ".tmp");
+      try {
+        Files.writeString(temporary, PlanJson.print(document));
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+      } finally {
+        Files.deleteIfExists(temporary);
+      }
+    } catch (IOException failure) {
+      throw new ExplainedException(
+          "Can't write %s: %s".formatted(file, Failures.message(failure)), failure);
+    }
+  }
+}

@@ -1,0 +1,270 @@
+package vaultsnapshot.cli.plan.saved;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import vaultsnapshot.cli.advice.CommandRenderer;
+import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.suggest.Exclusions;
+import vaultsnapshot.cli.plan.suggest.RecoverArguments;
+import vaultsnapshot.cli.plan.suggest.SuggestedCommand;
+import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
+import vaultsnapshot.cli.plan.suggest.SuggestedUndo;
+import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.plan.suggest.UndoArguments;
+import vaultsnapshot.cli.plan.text.PlanRenderer;
+import vaultsnapshot.cli.plan.text.ResultRenderer;
+import vaultsnapshot.cli.plan.text.Times;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.cli.terminal.Line;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.TextDecoder;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.TimeWindow;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * The contents of a saved plan, or of the JSON record of a finished or interrupted run. {@code
+ * show} and {@code --plan} both read the file with this class, so {@code --plan} can't approve
+ * anything that {@code show} doesn't display.
+ *
+ * @param result the run's result, or empty for a saved plan
+ */
+public record PlanFile(
+    PlanReport report,
+    Optional<RunResult> result,
+    Optional<String> user,
+    Optional<Instant> time,
+    JsonObject json) {
+  private static final int MAX_BYTES = 256 << 20;
+
+  private record Header(
+      PlanReport.Operation command,
+      PlanReport.Cluster cluster,
+      List<PlanReport.Snapshot> snapshots,
+      List<String> excluded,
+      Optional<PlanReport.Downtime> downtime) {}
+
+  /**
+   * Reads and validates a file.
+   *
+   * @param subject the option or command, such as {@code --plan}, that begins the error message if
+   *     the file is invalid
+   */
+  public static PlanFile read(Path file, String subject) throws InvalidInputException {
+    JsonObject json = parse(file, subject);
+    Optional<Long> version = Json.wholeNumber(json, "formatVersion");
+    if (version.isPresent() && version.get() > PlanJson.FORMAT_VERSION) {
+      throw invalid(
+          subject,
+          "%s was saved by a newer version of vault-snapshot. Use that version".formatted(file));
+    }
+    if (version.isEmpty() || !json.has("changes")) {
+      throw invalid(
+          subject,
+          "%s is not a saved plan. Create one with 'recover' or 'undo' and --out FILE"
+              .formatted(file));
+    }
+    return convert(subject, () -> of(json));
+  }
+
+  private static PlanFile of(JsonObject json) {
+    Header header = RecordJson.read(json, Header.class);
+    if (header.snapshots().isEmpty()) {
+      throw new JsonParseException("the snapshots are missing");
+    }
+
+    Plan plan = PlanReader.plan(json);
+    PlanReport report =
+        new PlanReport(
+            header.command(),
+            header.cluster(),
+            Optional.empty(),
+            header.snapshots(),
+            RecordJson.read(
+                Json.objectOrEmpty(Json.objectOrEmpty(json, "request"), "window"),
+                TimeWindow.class),
+            plan,
+            // Drop the downtime warnings. They are stored as free text, and describe the cluster as
+            // it was when the file was written.
+            header
+                .downtime()
+                .map(downtime -> new PlanReport.Downtime(downtime.seconds(), List.of())),
+            header.excluded().stream().map(FullPath::new).toList(),
+            new Suggestions(
+                CommandRenderer.plain(header.cluster().namespace()),
+                header.snapshots().getFirst().location(),
+                Json.object(json, "request").map(request -> commandOf(header, request)),
+                plan.paths().sorted().toList(),
+                /* canPick= */ false,
+                /* isOtherCluster= */ false));
+    Optional<JsonObject> run = json.has("request") ? Optional.empty() : Json.object(json, "result");
+    PlanFile file =
+        new PlanFile(
+            report,
+            run.map(PlanReader::result),
+            Json.text(run.orElse(json), run.isPresent() ? "user" : "savedBy"),
+            Json.text(run.orElse(json), run.isPresent() ? "startedAt" : "savedAt")
+                .map(Instant::parse),
+            json);
+    // Render the file once and discard the output. A file that 'show' fails on can't have been
+    // reviewed, so --plan must reject it too.
+    file.render(Layout.PLAIN, Instant.EPOCH);
+    return file;
+  }
+
+  private static SuggestedCommand commandOf(Header header, JsonObject request) {
+    List<String> snapshots =
+        header.snapshots().stream().map(PlanReport.Snapshot::location).toList();
+    Set<FullPath> withheld =
+        header.excluded().stream()
+            .map(FullPath::new)
+            .collect(Collectors.toCollection(HashSet::new));
+    Json.texts(request, "exclude").forEach(typed -> withheld.remove(new FullPath(typed)));
+    return switch (header.command()) {
+      case RECOVER ->
+          SuggestedRecover.of(
+              RecordJson.read(request, RecoverArguments.class), snapshots.getFirst(), withheld);
+      case UNDO ->
+          SuggestedUndo.of(
+              RecordJson.read(request, UndoArguments.class),
+              snapshots.getFirst(),
+              snapshots.stream().skip(1).findFirst(),
+              Exclusions.of(Set.of(), withheld));
+    };
+  }
+
+  /**
+   * Returns the command's arguments that a saved plan stores, parsed in the same way as for {@code
+   * --plan}. Returns nothing if the file isn't a saved plan.
+   */
+  public <T extends Record> Optional<T> request(Class<T> type, String subject)
+      throws InvalidInputException {
+    return convert(
+        subject, () -> Json.object(json, "request").map(request -> RecordJson.read(request, type)));
+  }
+
+  public List<Line> render(Layout layout, Instant now) {
+    List<Line> lines = new ArrayList<>(author(layout, now));
+    lines.addAll(new PlanRenderer(report, layout, now).details());
+    lines.addAll(outcome(layout, true));
+    return lines;
+  }
+
+  /**
+   * Returns an overview that fits on one screen: the lines in {@code first}, followed by the plan,
+   * shortened as at the approval prompt, and any result.
+   */
+  public List<Line> overview(List<Line> first, Layout layout, Instant now) {
+    List<Line> lines = new ArrayList<>(first);
+    lines.addAll(author(layout, now));
+    List<Line> outcome = outcome(layout, false);
+    int rows = layout.window().rows() - Line.height(lines, layout) - Line.height(outcome, layout);
+    Layout rest = new Layout(layout.width(), new Layout.Window(rows, layout.window().columns()));
+    lines.addAll(new PlanRenderer(report, rest, now).folded("press Enter"));
+    lines.addAll(outcome);
+    return lines;
+  }
+
+  private List<Line> author(Layout layout, Instant now) {
+    List<Line> lines = new ArrayList<>();
+    time.ifPresent(at ->
+        lines.addAll(
+            Line.wrap(
+                "",
+                "%s %s%s"
+                    .formatted(
+                        result.isPresent() ? "Started: " : "Saved:   ",
+                        Times.withAge(at, now),
+                        user.map(name -> ", by " + SafeText.word(name)).orElse("")),
+                Layout.Colour.NONE,
+                layout)));
+    return lines;
+  }
+
+  private List<Line> outcome(Layout layout, boolean listsAll) {
+    List<Line> lines = new ArrayList<>();
+    result.ifPresent(end -> {
+      ResultRenderer renderer = new ResultRenderer(report, end, layout, listsAll);
+      boolean wasKilled = end.equals(RunResult.of(RunResult.Status.UNFINISHED));
+      lines.add(Line.EMPTY);
+      lines.add(
+          new Line(
+              "Result: "
+                  + RecordJson.label(end.status())
+                  + (wasKilled ? ". Any part of the plan may have been written." : ""),
+              Layout.Colour.BOLD));
+      lines.addAll(renderer.summary());
+      lines.addAll(renderer.failures());
+    });
+    return lines;
+  }
+
+  static JsonObject parse(Path file, String subject) throws InvalidInputException {
+    byte[] bytes;
+    try (InputStream in = Files.newInputStream(file)) {
+      bytes = in.readNBytes(MAX_BYTES + 1);
+    } catch (IOException unreadable) {
+      throw invalid(subject, "%s doesn't exist or can't be read".formatted(file));
+    }
+    if (bytes.length > MAX_BYTES) {
+      throw invalid(
+          subject,
+          "%s is larger than %d MiB. Save several smaller plans, each for some of the paths"
+              .formatted(file, MAX_BYTES >> 20));
+    }
+    String text = TextDecoder.decode(bytes);
+    if (!TextDecoder.isValid(bytes)) {
+      throw invalid(
+          subject,
+          "%s is not UTF-8 text. Copy the original file, or create a new plan with --out"
+              .formatted(file));
+    }
+    return Json.object(text)
+        .orElseThrow(() ->
+            invalid(
+                subject,
+                "%s is truncated or is not valid JSON. Copy it again, or create a new plan with --out"
+                    .formatted(file)));
+  }
+
+  static <T> T convert(String subject, Supplier<T> reader) throws InvalidInputException {
+    try {
+      return reader.get();
+    } catch (Note.InvalidArgument wrong) {
+      throw invalid(subject, wrong.getMessage() + ". Create a new plan with --out");
+    } catch (JsonParseException
+        | DateTimeException
+        | ArithmeticException
+        | UnsupportedOperationException wrong) {
+      throw invalid(
+          subject, "a field in the file is missing or invalid. Create a new plan with --out");
+    }
+  }
+
+  static InvalidInputException invalid(String subject, String problem) {
+    return new InvalidInputException(subject, problem + ". Nothing was changed.");
+  }
+
+  @Override
+  public String toString() {
+    return "plan file";
+  }
+}

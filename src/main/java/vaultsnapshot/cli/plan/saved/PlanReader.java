@@ -1,0 +1,183 @@
+package vaultsnapshot.cli.plan.saved;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.recovery.access.AccessChange;
+import vaultsnapshot.recovery.access.SecretId;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.plan.WriteTimes;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Parses the JSON that {@link PlanJson} writes into a {@link Plan}. It reads each note's code and
+ * values, and never its stored message text.
+ *
+ * <p>People also review the JSON itself, so they rely on derived fields such as {@code
+ * irreversible} and a policy's {@code diff}. If such a field was edited to hide a fact, that fact
+ * is left out of the plan, so that it doesn't count as reviewed.
+ */
+public final class PlanReader {
+  private static final Map<String, Note.Code> CODES =
+      Stream.of(Note.Code.class.getPermittedSubclasses())
+          .flatMap(type -> Stream.of(type.getEnumConstants()))
+          .map(Note.Code.class::cast)
+          .collect(Collectors.toMap(PlanJson::label, code -> code));
+
+  private record Document(
+      List<Change> changes,
+      List<Skipped> skipped,
+      List<Noted> notices,
+      Optional<Integer> unchanged) {}
+
+  private record Change(
+      String path,
+      PlannedChange.Action action,
+      boolean access,
+      boolean irreversible,
+      boolean pause,
+      List<JsonObject> fields,
+      List<Noted> notes,
+      List<Instant> writtenOutside,
+      List<Instant> writtenAt,
+      Optional<AccessChange.Attachments> attachments,
+      List<SecretId> secretIds) {
+    @Override
+    public String toString() {
+      return path;
+    }
+  }
+
+  private record Skipped(
+      String path,
+      Skip.Category category,
+      String reason,
+      List<String> paths,
+      List<String> values,
+      List<JsonObject> fields) {
+    @Override
+    public String toString() {
+      return path;
+    }
+  }
+
+  private record Noted(String code, List<String> paths, List<String> values) {}
+
+  private record Result(
+      RunResult.Status status,
+      List<String> written,
+      List<Skipped> remaining,
+      List<Noted> notices) {}
+
+  private PlanReader() {}
+
+  /**
+   * Parses the plan in a JSON document.
+   *
+   * @throws JsonParseException if a field is missing or invalid
+   */
+  static Plan plan(JsonObject json) {
+    Document document = RecordJson.read(json, Document.class);
+    return new Plan(
+        document.changes().stream().map(PlanReader::change).toList(),
+        skips(document.skipped()),
+        notices(document.notices()),
+        document.unchanged().orElse(0));
+  }
+
+  static RunResult result(JsonObject json) {
+    Result result = RecordJson.read(json, Result.class);
+    return new RunResult(
+        result.status(),
+        result.written().stream().map(FullPath::new).toList(),
+        skips(result.remaining()),
+        notices(result.notices()));
+  }
+
+  /**
+   * Parses plan-wide notices, and rejects any other kind of note. Notices are printed without
+   * indentation, so an error note's free text could otherwise imitate lines of the plan.
+   */
+  private static List<Note> notices(List<Noted> entries) {
+    List<Note> notes = notes(entries);
+    if (!notes.stream().allMatch(note -> note.code() instanceof Notice)) {
+      throw new JsonParseException("a notice has the code of another kind of note");
+    }
+    return notes;
+  }
+
+  private static PlannedChange change(Change change) {
+    return new PlannedChange(
+        new FullPath(change.path()),
+        change.action(),
+        fields(change.fields()),
+        notes(change.notes()).stream()
+            .filter(note ->
+                change.irreversible()
+                    || !(note.code() instanceof SideEffect effect && effect.isIrreversible()))
+            .toList(),
+        change.access()
+            ? Optional.of(new AccessChange(change.attachments(), change.secretIds()))
+            : Optional.empty(),
+        change.pause(),
+        change.writtenOutside().isEmpty()
+            ? new WriteTimes(change.writtenAt(), false)
+            : new WriteTimes(change.writtenOutside(), true),
+        0);
+  }
+
+  private static List<Skip> skips(List<Skipped> entries) {
+    return Skip.join(
+        entries.stream()
+            .map(entry ->
+                new Skip(
+                    new FullPath(entry.path()),
+                    entry.category(),
+                    List.of(note(new Noted(entry.reason(), entry.paths(), entry.values()))),
+                    fields(entry.fields())))
+            .toList());
+  }
+
+  private static List<FieldDiff> fields(List<JsonObject> entries) {
+    return entries.stream()
+        .flatMap(json -> Stream.of(field(json)).filter(field -> PlanJson.field(field).equals(json)))
+        .toList();
+  }
+
+  public static FieldDiff field(JsonObject json) {
+    if (json.has("sensitive")) {
+      return RecordJson.read(json, FieldDiff.Sensitive.class);
+    }
+    if (json.has("diff")) {
+      return RecordJson.read(json, FieldDiff.Document.class);
+    }
+    return json.has("added")
+        ? RecordJson.read(json, FieldDiff.Members.class)
+        : RecordJson.read(json, FieldDiff.Value.class);
+  }
+
+  private static List<Note> notes(List<Noted> entries) {
+    return entries.stream().map(PlanReader::note).toList();
+  }
+
+  private static Note note(Noted entry) {
+    Note.Code code = CODES.get(entry.code());
+    if (code == null) {
+      throw new JsonParseException("a note has an unknown code");
+    }
+    return new Note(code, entry.paths().stream().map(FullPath::new).toList(), entry.values());
+  }
+}

@@ -1,0 +1,188 @@
+package vaultsnapshot.cli.plan.saved;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.terminal.SecretsInArguments;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.saved.ApprovedPlan;
+import vaultsnapshot.recovery.saved.PlanMacs;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * A plan that {@code --out} saved to a file, to be reviewed and later applied with {@code --plan}.
+ *
+ * @param request the original command's arguments as JSON, from which {@code --plan} recomputes the
+ *     plan
+ */
+public record SavedPlan(
+    PlanReport.Operation command,
+    PlanReport.Cluster cluster,
+    List<PlanReport.Snapshot> snapshots,
+    ApprovedPlan approved,
+    JsonObject request) {
+
+  private static final String OPTION = "--plan";
+
+  private record Macs(List<Mac> changes, Optional<String> excludedMac) {}
+
+  private record Mac(String path, String mac) {}
+
+  public static void write(
+      Path file, PlanReport report, JsonObject request, PlanMacs macs, Instant now)
+      throws ExplainedException {
+    requireWritable(file);
+    JsonObject json = new PlanJson(report).plan();
+    Iterator<PlannedChange> changes = report.plan().changes().iterator();
+    for (JsonObject entry : Json.objects(json, "changes")) {
+      PlannedChange change = changes.next();
+      entry.addProperty("mac", macs.ofChange(change.path(), change.state()));
+    }
+    json.addProperty("excludedMac", macs.ofExclusions(report.excluded()));
+    json.addProperty("savedBy", System.getProperty("user.name", ""));
+    json.addProperty("savedAt", now.truncatedTo(ChronoUnit.SECONDS).toString());
+    json.add("request", request);
+    JsonFile.write(file, json);
+  }
+
+  /**
+   * Fails unless a plan can be saved to this file. An existing file must be empty or a saved plan,
+   * so that a wrong tab completion can't overwrite a snapshot or a key file.
+   */
+  public static void requireWritable(Path file) throws InvalidInputException {
+    if (SecretsInArguments.hasSecret(file.toString())) {
+      throw new InvalidInputException(
+          "Can't save the plan", "the file name looks like a token or a key. Choose another name");
+    }
+    Path directory = file.toAbsolutePath().resolveSibling("");
+    if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+      throw new InvalidInputException(
+          "Can't save the plan",
+          "the directory of %s doesn't exist or isn't writable".formatted(file));
+    }
+    if (Files.exists(file)
+        && !(Files.isRegularFile(file) && (file.toFile().length() == 0 || isPlan(file)))) {
+      throw new InvalidInputException(
+          "Can't save the plan",
+          "%s exists and is not a saved plan. Choose another name".formatted(file));
+    }
+  }
+
+  private static boolean isPlan(Path file) {
+    try {
+      return PlanFile.parse(file, OPTION).has("request");
+    } catch (InvalidInputException other) {
+      return false;
+    }
+  }
+
+  public static SavedPlan read(Path file, PlanReport.Operation expected)
+      throws InvalidInputException {
+    PlanFile content = PlanFile.read(file, OPTION);
+    if (!content.json().has("request")) {
+      throw invalid(
+          "%s is not a saved plan. Create one with --out FILE; the output of --json can't be applied"
+              .formatted(file));
+    }
+    SavedPlan saved = PlanFile.convert(OPTION, () -> of(content.report(), content.json()));
+    if (saved.command != expected) {
+      throw invalid(
+          "%s is a plan for '%s'. Apply it with that command"
+              .formatted(file, RecordJson.label(saved.command)));
+    }
+
+    return saved;
+  }
+
+  private static SavedPlan of(PlanReport report, JsonObject json) {
+    Macs stored = RecordJson.read(json, Macs.class);
+    JsonObject request =
+        Json.object(json, "request")
+            .orElseThrow(() -> new JsonParseException("the request is invalid"));
+    Map<FullPath, String> macs = new HashMap<>();
+    for (Mac change : stored.changes()) {
+      if (macs.put(new FullPath(change.path()), change.mac()) != null) {
+        throw new JsonParseException("a path has two changes");
+      }
+    }
+    return new SavedPlan(
+        report.operation(),
+        report.cluster(),
+        report.snapshots(),
+        new ApprovedPlan(
+            report.plan(),
+            macs,
+            Set.copyOf(report.excluded()),
+            paths(Json.texts(request, "exclude")),
+            stored.excludedMac()),
+        request);
+  }
+
+  private static Set<FullPath> paths(List<String> texts) {
+    return texts.stream().map(FullPath::new).collect(Collectors.toSet());
+  }
+
+  public <T extends Record> T request(Class<T> type) throws InvalidInputException {
+    return PlanFile.convert(OPTION, () -> RecordJson.read(request, type));
+  }
+
+  /**
+   * Fails unless the running cluster has the cluster ID and namespace that the plan was saved for.
+   * Its address may differ, for example through a tunnel. A copy of the cluster can have the same
+   * ID, so only the user's confirmation guards against applying the plan to a copy.
+   */
+  public void requireCluster(PlanReport.Cluster actual) throws InvalidInputException {
+    // If the cluster ID is unknown, compare the addresses instead. A Vault listener can be
+    // configured to hide the ID.
+    if (!cluster.id().equals(actual.id())
+        || (actual.id().isEmpty() && !cluster.address().equals(actual.address()))) {
+      throw invalid(
+          "the plan is for another cluster: %s (ID %s). VAULT_ADDR points to %s (ID %s). Check VAULT_ADDR"
+              .formatted(
+                  SafeText.word(cluster.address()),
+                  SafeText.word(cluster.id()),
+                  actual.address(),
+                  SafeText.word(actual.id())));
+    }
+    if (!cluster.namespace().equals(actual.namespace())) {
+      throw invalid(
+          "the plan is for another namespace. Set VAULT_NAMESPACE="
+              + SafeText.word(cluster.namespace()));
+    }
+  }
+
+  public void requireSnapshots(List<PlanReport.Snapshot> actual) throws InvalidInputException {
+    for (int i = 0; i < actual.size(); i++) {
+      if (!actual.get(i).sha256().equals(snapshots.get(i).sha256())) {
+        throw invalid(
+            "%s is not the snapshot that the plan was made from: its SHA-256 differs. Create a new plan with --out"
+                .formatted(SafeText.word(actual.get(i).location())));
+      }
+    }
+  }
+
+  private static InvalidInputException invalid(String problem) {
+    return PlanFile.invalid(OPTION, problem);
+  }
+
+  @Override
+  public String toString() {
+    return "saved plan";
+  }
+}

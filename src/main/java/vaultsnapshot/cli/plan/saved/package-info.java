@@ -1,0 +1,7 @@
+/**
+ * Writes and reads saved plans, and plans and results as JSON. Start reading at {@code SavedPlan}.
+ */
+@NullMarked
+package vaultsnapshot.cli.plan.saved;
+
+import org.jspecify.annotations.NullMarked;

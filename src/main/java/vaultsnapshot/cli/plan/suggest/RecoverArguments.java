@@ -1,0 +1,67 @@
+package vaultsnapshot.cli.plan.suggest;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.model.Selection;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+
+/**
+ * A {@link RecoveryRequest} as a saved plan stores it. Its lists have a fixed order, because the
+ * request is an input to the MACs that detect an outdated saved plan.
+ */
+public record RecoverArguments(
+    List<WantedPath> paths,
+    List<String> exclude,
+    List<WantedPath> typed,
+    List<WantedPath> oldCredentials,
+    Optional<Long> secretVersion,
+    List<Permission> permissions) {
+
+  public RecoverArguments {
+    if (paths.isEmpty()) {
+      throw new IllegalArgumentException(
+          "A recovery request must have at least one path to recover");
+    }
+  }
+
+  public static RecoverArguments of(RecoveryRequest request) {
+    return new RecoverArguments(
+        request.selection().paths(),
+        request.selection().excluded().stream().sorted().toList(),
+        request.typed().paths(),
+        request.oldCredentials().paths(),
+        request.version(),
+        request.permissions().stream().sorted().toList());
+  }
+
+  public RecoveryRequest toRequest(DataApi api) {
+    return new RecoveryRequest(
+        api,
+        new Selection(paths, exclude),
+        Selection.of(typed),
+        Selection.of(oldCredentials),
+        secretVersion,
+        Set.copyOf(permissions));
+  }
+
+  public static void requireWithin(List<WantedPath> paths, WantedPath exclusion)
+      throws InvalidInputException {
+    if (!isWithin(paths, exclusion)) {
+      throw strayExclusion();
+    }
+  }
+
+  public static boolean isWithin(List<WantedPath> paths, WantedPath exclusion) {
+    return paths.stream().anyMatch(path -> path.contains(exclusion) || path.mayLinkTo(exclusion));
+  }
+
+  public static InvalidInputException strayExclusion() {
+    return new InvalidInputException(
+        "--exclude needs a full path under one of the PATH arguments. For example, to skip web when you recover secret/app/, use --exclude secret/app/web");
+  }
+}

@@ -1,0 +1,67 @@
+package vaultsnapshot.cli.plan.suggest;
+
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.cli.advice.CliCommand;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * A {@code recover} or {@code undo} command as a value. Every suggestion is derived from the
+ * running command, so that it keeps the user's snapshots, times and exclusions.
+ *
+ * <p>A derived command never selects more than the running one, plus the paths that are passed in.
+ * Where that can't be guaranteed, the methods return nothing.
+ */
+public sealed interface SuggestedCommand extends CliCommand
+    permits SuggestedRecover, SuggestedUndo {
+  /**
+   * The options without a value that a suggested {@code recover} can have. A suggested {@code undo}
+   * can have only {@code --exact}.
+   */
+  enum Flag {
+    WHOLE,
+    EXACT,
+    OVERWRITE,
+    OLD_CREDENTIALS;
+
+    String option() {
+      return "--" + RecordJson.label(this);
+    }
+  }
+
+  /**
+   * Returns the argument that selects the snapshot to recover from, which for {@code undo} is FROM.
+   */
+  String snapshot();
+
+  /** Returns the same command with more options. */
+  Optional<SuggestedCommand> again(Flag... more);
+
+  /** Returns the same command with more exclusions. */
+  Optional<SuggestedCommand> excluding(List<FullPath> more);
+
+  /** Returns a {@code recover} command for only these paths, which are paths in the snapshot. */
+  Optional<SuggestedCommand> recoverOnly(List<FullPath> paths, Flag... flags);
+
+  /**
+   * Returns a {@code recover} command for only these items, given by the paths that the plan lists.
+   * Those can differ from their paths in the snapshot, for example after a mount has moved.
+   */
+  default Optional<SuggestedCommand> recoverItems(List<FullPath> items, Flag... flags) {
+    return recoverOnly(items, flags);
+  }
+
+  /**
+   * Returns a command that recovers the {@code missing} paths. If possible, this is the same
+   * command with those paths added. Otherwise, it recovers only those paths.
+   */
+  default Optional<SuggestedCommand> including(List<FullPath> missing) {
+    return recoverOnly(missing);
+  }
+
+  /**
+   * Returns a {@code recover --to} command that copies one item from the snapshot to another path.
+   */
+  Optional<SuggestedCommand> copyTo(FullPath item, FullPath target);
+}

@@ -1,0 +1,240 @@
+package vaultsnapshot.cli.plan.suggest;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.advice.CommandRenderer;
+import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Builds the end of each sentence of advice in a plan, such as the part after "To replace it, ".
+ * The sentence ends with a {@link SuggestedCommand} if one is known to work. Otherwise, it only
+ * names the options and the snapshot.
+ *
+ * @param snapshot the argument that selects the snapshot to recover from
+ * @param run the command that made the plan. It is empty when {@code show} prints the JSON record
+ *     of a run, which doesn't store the command
+ * @param differing the sorted paths that differ between the FROM snapshot of {@code undo} and the
+ *     running cluster. The suggested command for one conflicting path uses them to avoid reverting
+ *     the paths below it
+ * @param canPick whether {@code undo} without times can be suggested. It lets the user pick an
+ *     interval, which needs a terminal and snapshots in the S3 bucket
+ * @param isOtherCluster whether another cluster took the snapshot, so that no pause or undo can use
+ *     it
+ */
+public record Suggestions(
+    CommandRenderer commands,
+    String snapshot,
+    Optional<SuggestedCommand> run,
+    List<FullPath> differing,
+    boolean canPick,
+    boolean isOtherCluster) {
+  private static final String ONLY_IN_OWN_CLUSTER =
+      "VAULT_ADDR must point to the cluster that took the snapshot.";
+
+  public static Suggestions of(
+      CommandRenderer commands, SuggestedCommand run, List<FullPath> differing, boolean canPick) {
+    return new Suggestions(
+        commands,
+        run.snapshot(),
+        Optional.of(run),
+        differing,
+        canPick,
+        /* isOtherCluster= */ false);
+  }
+
+  public Suggestions inOtherCluster() {
+    return new Suggestions(
+        commands, snapshot, run, differing, /* canPick= */ false, /* isOtherCluster= */ true);
+  }
+
+  private boolean cannotWorkHere(Flag... flags) {
+    return isOtherCluster
+        && Stream.of(flags).anyMatch(flag -> flag == Flag.WHOLE || flag == Flag.EXACT);
+  }
+
+  public String path(FullPath path) {
+    return commands.path(path);
+  }
+
+  /** Returns the option repeated for each path, as in "--exclude a --exclude b". */
+  public String each(String option, Collection<FullPath> paths) {
+    return paths.stream().map(path -> option + " " + path(path)).collect(Collectors.joining(" "));
+  }
+
+  /** Derives a command from the running one, and renders it. */
+  public Optional<String> command(Function<SuggestedCommand, Optional<SuggestedCommand>> derive) {
+    return run.flatMap(derive).flatMap(commands::render);
+  }
+
+  private Optional<SuggestedUndo> asUndo() {
+    return run.filter(SuggestedUndo.class::isInstance).map(SuggestedUndo.class::cast);
+  }
+
+  private Optional<SuggestedRecover> asRecover() {
+    return run.filter(SuggestedRecover.class::isInstance).map(SuggestedRecover.class::cast);
+  }
+
+  public boolean isCopy() {
+    return asRecover().filter(SuggestedRecover::isCopy).isPresent();
+  }
+
+  private static String options(Flag... flags) {
+    return Stream.of(flags).map(flag -> flag.option() + " ").collect(Collectors.joining());
+  }
+
+  public String snapshotOption() {
+    return "--snapshot " + SafeText.word(snapshot);
+  }
+
+  /**
+   * Returns the end of a sentence that advises repeating the command with another option. If no
+   * full command can be suggested, the advice for {@code recover} still names the snapshot, because
+   * a second run could otherwise select a newer one.
+   */
+  public String adding(Flag flag) {
+    return "add "
+        + flag.option()
+        + command(own -> own.again(flag))
+            .map(":"::concat)
+            .orElse(asRecover().isPresent() ? " " + snapshotOption() : ".");
+  }
+
+  /**
+   * Returns the end of a sentence that suggests a {@code recover} command, which {@code derive}
+   * builds from the running command.
+   *
+   * @param flags the options that the suggested command needs. If no command can be derived, the
+   *     sentence names them instead
+   */
+  public String recover(
+      Function<SuggestedCommand, Optional<SuggestedCommand>> derive, Flag... flags) {
+    if (cannotWorkHere(flags)) {
+      return ONLY_IN_OWN_CLUSTER;
+    }
+    if (isCopy() && !Stream.of(flags).allMatch(Flag.OVERWRITE::equals)) {
+      return "you need %sinstead of --to, which writes to the original path."
+          .formatted(options(flags));
+    }
+    return command(derive)
+        .map("run:"::concat)
+        .orElseGet(() ->
+            "run 'recover' for only that path, with %s%s%s"
+                .formatted(isCopy() ? "--to and " : "", options(flags), snapshotOption()));
+  }
+
+  /** Returns the end of a sentence that says how to recover a whole mount at another path. */
+  public String copyMount(FullPath mount, FullPath target) {
+    return asRecover()
+        .filter(own -> own.exclusions().equals(Exclusions.NONE))
+        .flatMap(_ -> commands.render(SuggestedRecover.copy(snapshot, mount, target)))
+        .map("run:"::concat)
+        .orElse("run 'recover' for the mount with --to NEW_PATH " + snapshotOption());
+  }
+
+  public String recoverItems(List<FullPath> items, Flag... flags) {
+    return recover(own -> own.recoverItems(items, flags), flags);
+  }
+
+  /**
+   * Returns the end of a sentence that says how to recover the items from the snapshot {@code
+   * other} instead of the plan's snapshot.
+   */
+  public String recoverFrom(String other, List<FullPath> items) {
+    return new Suggestions(
+            commands,
+            other,
+            asRecover().map(own -> own.from(other)),
+            differing,
+            canPick,
+            isOtherCluster)
+        .recoverItems(items);
+  }
+
+  /**
+   * Returns the end of a sentence that says how to revert only these paths, including their
+   * passwords and keys.
+   */
+  public String oldCredentials(List<FullPath> paths) {
+    return asUndo().isPresent()
+        ? undo(paths, own -> own.withOldCredentials(paths))
+        : recoverItems(paths, Flag.OVERWRITE, Flag.OLD_CREDENTIALS);
+  }
+
+  /**
+   * Returns the running {@code undo} command with {@code --old-credentials} added for these paths,
+   * so that one pause reverts the credentials along with everything else. Returns nothing for
+   * {@code recover}, which needs a separate run for them.
+   */
+  public Optional<String> undoWithOldCredentials(List<FullPath> paths) {
+    return asUndo().flatMap(own -> own.withOldCredentials(paths).again()).flatMap(commands::render);
+  }
+
+  /**
+   * Returns the end of a sentence that suggests an {@code undo} of only these paths.
+   *
+   * @param change the adjustment to make to the running command first, such as selecting another
+   *     period
+   */
+  public String undo(List<FullPath> paths, UnaryOperator<SuggestedUndo> change) {
+    Optional<SuggestedUndo> changed = asUndo().map(change);
+    return changed
+        .flatMap(own -> own.only(paths, this::hasChangesBelow))
+        .flatMap(commands::render)
+        .map("run:"::concat)
+        .orElseGet(() ->
+            "run 'undo' from %s, with a --paths file that lists only that path%s."
+                .formatted(
+                    SafeText.word(changed.map(SuggestedUndo::snapshot).orElse(snapshot)),
+                    changed
+                            .filter(own -> !Collections.disjoint(own.oldCredentials(), paths))
+                            .isPresent()
+                        ? ", and --old-credentials"
+                        : ""));
+  }
+
+  public String undoUpToNow(List<FullPath> paths) {
+    return undo(paths, own -> own.between(own.snapshot(), Optional.empty()));
+  }
+
+  /**
+   * Returns an {@code undo} command that lists the intervals with changes under the path prefixes
+   * passed to {@code recover}, and lets the user pick one to revert.
+   */
+  public Optional<String> pickOverwritten() {
+    return asRecover()
+        .filter(_ -> canPick)
+        .flatMap(SuggestedRecover::pickOverwritten)
+        .flatMap(commands::render);
+  }
+
+  /**
+   * Returns the end of a sentence that says how to undo a change under a path prefix, for which the
+   * user must pick or supply the time.
+   */
+  public String pickIncident(FullPath folder) {
+    if (isOtherCluster) {
+      return ONLY_IN_OWN_CLUSTER;
+    }
+    return commands
+        .render(SuggestedUndo.of("", Optional.empty(), List.of(folder)))
+        .filter(_ -> canPick)
+        .map("run:"::concat)
+        .orElse("run 'undo' with --path %s and a time before that change.".formatted(path(folder)));
+  }
+
+  public boolean hasChangesBelow(FullPath path) {
+    FullPath folder = path.asFolder();
+    // Find the first differing path below this one. No path contains a NUL character, so the binary
+    // search always misses, and its insertion point is the index to check.
+    int next = -Collections.binarySearch(differing, folder.resolve("\0")) - 1;
+    return next < differing.size() && folder.contains(differing.get(next));
+  }
+}

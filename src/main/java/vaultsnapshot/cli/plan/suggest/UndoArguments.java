@@ -1,0 +1,61 @@
+package vaultsnapshot.cli.plan.suggest;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.inspect.diff.Scope;
+import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.plan.TimeWindow;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * The arguments of {@code undo}, as a saved plan stores them. Paths include their namespace.
+ *
+ * @param paths the paths given with {@code --path}
+ * @param lines the paths listed in the {@code --paths} file
+ * @param revertsRun true if an earlier run listed all of those paths. Otherwise absent, so that the
+ *     MACs of older plans stay valid
+ */
+public record UndoArguments(
+    List<String> paths,
+    List<String> lines,
+    List<String> exclude,
+    List<String> oldCredentials,
+    boolean exact,
+    TimeWindow window,
+    Optional<Boolean> revertsRun) {
+
+  public UndoArguments excluding(FullPath path) {
+    return new UndoArguments(
+        paths,
+        lines,
+        Stream.concat(exclude.stream(), Stream.of(path.text())).toList(),
+        oldCredentials,
+        exact,
+        window,
+        revertsRun);
+  }
+
+  /**
+   * Returns the part of the cluster to compare: the requested paths, or the whole namespace if
+   * there are none.
+   */
+  public Scope scope(String namespace) {
+    return new Scope(
+        FullPath.prefixOf(namespace),
+        Stream.concat(paths.stream(), lines.stream())
+            .map(path -> new FullPath(path).typedIn(namespace))
+            .toList());
+  }
+
+  public UndoSelection toSelection(String namespace) {
+    return new UndoSelection(
+        namespace, asSet(paths), asSet(lines), asSet(exclude), asSet(oldCredentials), Set.of());
+  }
+
+  private static Set<FullPath> asSet(List<String> paths) {
+    return paths.stream().map(FullPath::new).collect(Collectors.toSet());
+  }
+}

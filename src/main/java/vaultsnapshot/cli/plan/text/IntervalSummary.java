@@ -1,0 +1,119 @@
+package vaultsnapshot.cli.plan.text;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.recovery.inspect.diff.Change;
+import vaultsnapshot.recovery.inspect.diff.Change.Kind;
+import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+
+/**
+ * A one-line summary of the changes from one readable snapshot to the next, for a terminal.
+ *
+ * @param first the first few changes, with deletions before other changes
+ * @param gaps descriptions of what couldn't be compared, such as "2 unreadable snapshots". If there
+ *     are any, changes may be missing from the summary
+ */
+public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<String> gaps) {
+  private static final int MAX_NAMED = 3;
+  private static final List<Kind> ORDER = List.of(Kind.DELETED, Kind.CHANGED, Kind.ADDED);
+
+  /**
+   * Summarizes the comparison of two snapshots.
+   *
+   * @param skipped the number of unreadable snapshots between the two
+   */
+  public static IntervalSummary of(SnapshotDiff diff, int skipped) {
+    List<String> gaps = new ArrayList<>(ofUnreadable(skipped).gaps());
+    if (!diff.unreadable().isEmpty()) {
+      gaps.add(Amounts.count(diff.unreadable().size(), "damaged item"));
+    }
+    List<Change> changes = diff.changes();
+    // Added items are only named if there are no other changes, because users look for what was
+    // lost.
+    boolean hasOnlyAdded = changes.stream().allMatch(change -> change.kind() == Kind.ADDED);
+    return new IntervalSummary(
+        changes.stream()
+            .filter(change -> hasOnlyAdded || change.kind() != Kind.ADDED)
+            .sorted(Comparator.comparingInt(change -> ORDER.indexOf(change.kind())))
+            .limit(MAX_NAMED)
+            .toList(),
+        changes.stream().collect(Collectors.groupingBy(Change::kind, Collectors.counting())),
+        gaps);
+  }
+
+  /**
+   * Returns a summary with no changes, only a count of unreadable snapshots. It stands for the
+   * snapshots before the first readable one or after the last.
+   */
+  public static IntervalSummary ofUnreadable(int snapshots) {
+    return new IntervalSummary(
+        List.of(),
+        Map.of(),
+        snapshots == 0 ? List.of() : List.of(Amounts.count(snapshots, "unreadable snapshot")));
+  }
+
+  /** Returns whether it is certain that nothing has changed. */
+  public boolean isEmpty() {
+    return counts.isEmpty() && gaps.isEmpty();
+  }
+
+  /**
+   * Returns the summary as one line, which names as many changed paths as fit on the screen, but at
+   * least one.
+   *
+   * @param indent the number of characters that precede the summary on its line
+   */
+  public String text(Layout layout, int indent) {
+    int named = first.size();
+    while (named > 1 && indent + text(named).length() > layout.window().columns()) {
+      named--;
+    }
+    return text(named);
+  }
+
+  private String text(int named) {
+    List<Change> shown = first.subList(0, named);
+    List<String> parts = new ArrayList<>(shown.stream().map(IntervalSummary::signed).toList());
+    List<String> rest = new ArrayList<>();
+    for (Kind kind : ORDER) {
+      long ofKind = shown.stream().filter(change -> change.kind() == kind).count();
+      long others = counts.getOrDefault(kind, 0L) - ofKind;
+      if (others > 0) {
+        rest.add(others + (ofKind > 0 ? " more " : " ") + RecordJson.label(kind));
+      }
+    }
+    if (!rest.isEmpty()) {
+      parts.add("and " + String.join(", ", rest));
+    }
+    gaps.forEach(gap -> parts.add("? " + gap));
+    return String.join(", ", parts);
+  }
+
+  /**
+   * Returns the changed path, preceded by + if it was added, ~ if it was changed, or - if it was
+   * deleted.
+   */
+  public static String signed(Change change) {
+    return switch (change.kind()) {
+          case ADDED -> "+ ";
+          case CHANGED -> "~ ";
+          case DELETED -> "- ";
+        }
+        + Printable.shellWord(change.path());
+  }
+
+  /** Returns the line that counts the intervals that a table omits because they have no changes. */
+  public static String ofHidden(long count, boolean areOthersShown) {
+    return "%s %s no changes."
+        .formatted(
+            Amounts.count(count, areOthersShown ? "other interval" : "interval"),
+            count == 1 ? "has" : "have");
+  }
+}

@@ -1,0 +1,319 @@
+package vaultsnapshot.cli.plan.text;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.plan.Hint;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.notes.NoteText;
+import vaultsnapshot.cli.plan.notes.NoticeTexts;
+import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.cli.terminal.Layout.Colour;
+import vaultsnapshot.cli.terminal.Line;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Renders a plan as text: a header, the sections with the risky ones first, caveats, and totals.
+ */
+public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
+
+  private static final int PROMPT_LINES = 2;
+  private static final int PROMPT_WIDTH = 80;
+
+  private static final int MAX_SAME_NOTICES = 2;
+  private static final int MAX_COMMAND_ROWS = 3;
+
+  /**
+   * How much of the notices and advice a plan prints after its changes: shortened, all but the
+   * routine notices, or everything.
+   */
+  private enum Caveats {
+    BRIEF,
+    USUAL,
+    ALL
+  }
+
+  /** Returns the plan with all of its items, but without routine notices. */
+  public List<Line> complete() {
+    return unfolded(Caveats.USUAL);
+  }
+
+  /**
+   * Returns the plan with all of its items and notices, including the routine notices that almost
+   * every plan has.
+   */
+  public List<Line> details() {
+    return unfolded(Caveats.ALL);
+  }
+
+  private List<Line> unfolded(Caveats caveats) {
+    return join(
+        header(),
+        Section.unfolded(new Sections(report).ofPlan(_ -> true), layout),
+        notices(caveats),
+        oldCredentials(caveats),
+        totals(caveats));
+  }
+
+  /**
+   * Returns the plan's rows for the matching paths with all details, without the header, notices or
+   * totals.
+   */
+  public List<Line> detailsOf(Predicate<FullPath> isShown) {
+    return Section.unfolded(new Sections(report).ofPlan(isShown), layout);
+  }
+
+  /**
+   * Returns the plan, shortened if necessary to fit on one screen.
+   *
+   * @param howToUnfold the words that complete the hint "To see everything, ...", such as "add
+   *     --all"
+   */
+  public List<Line> folded(String howToUnfold) {
+    int height =
+        layout.window().rows() - PROMPT_LINES * layout.window().rowsOf(" ".repeat(PROMPT_WIDTH));
+    if (report.plan().changes().size() + report.plan().skipped().size() < height
+        && Line.height(complete(), layout) <= height) {
+      return complete();
+    }
+    List<Line> footer =
+        join(notices(Caveats.BRIEF), oldCredentials(Caveats.BRIEF), totals(Caveats.BRIEF));
+    int room = height - Line.height(join(header(), footer), layout);
+    return join(
+        header(),
+        FoldedSections.fit(
+            new Sections(report).ofPlan(_ -> true),
+            layout,
+            room,
+            "This plan is shortened. To see everything, " + howToUnfold + "."),
+        footer);
+  }
+
+  private List<Line> header() {
+    PlanReport.Cluster cluster = report.cluster();
+    String name = report.clusterName().orElse(cluster.name());
+    String text =
+        "Cluster:  %s (%s%s)%s\n"
+            .formatted(
+                SafeText.word(name),
+                name.equals(cluster.name()) || cluster.name().isEmpty()
+                    ? ""
+                    : SafeText.word(cluster.name()) + ", ",
+                Printable.line(cluster.address()),
+                cluster.namespace().isEmpty()
+                    ? ""
+                    : ", only namespace " + SafeText.word(cluster.namespace()));
+    Instant first = report.snapshots().getFirst().takenAt();
+    text +=
+        switch (report.operation()) {
+          case RECOVER -> "Snapshot: " + Times.withAge(first, now);
+          case UNDO ->
+              "Reverts:  changes from %s to %s"
+                  .formatted(
+                      Times.full(first),
+                      report.snapshots().size() == 1
+                          ? "now"
+                          : Times.full(report.snapshots().getLast().takenAt()));
+        };
+    Stream<String> otherCluster =
+        report.plan().notices().stream()
+            .filter(notice -> notice.is(Notice.OTHER_CLUSTER))
+            .map(notice -> NoteText.ofNotice(report, notice));
+    return join(
+        Line.wrap("", text, Colour.NONE, layout), warnings(otherCluster), List.of(Line.EMPTY));
+  }
+
+  private List<Line> warnings(Stream<String> texts) {
+    return texts.flatMap(text -> Line.wrap("", text, Colour.YELLOW, layout).stream()).toList();
+  }
+
+  /**
+   * Returns whether a notice is too common to show by default. Each backup revokes its own Vault
+   * token, so exactly one revoked token between two snapshots is normal.
+   */
+  private boolean isRoutine(Note notice) {
+    return notice.equals(Notice.TOKENS_REVOKED.note(1)) && !report.plan().changes().isEmpty();
+  }
+
+  /**
+   * Returns advice on reverting the passwords and keys that the plan leaves unchanged. It is
+   * printed after the sections instead of in them, so that shortening a long plan can't hide it.
+   */
+  private List<Line> oldCredentials(Caveats caveats) {
+    List<FullPath> paths = report.plan().withCurrentCredentials();
+    if (paths.isEmpty()) {
+      return List.of();
+    }
+    Suggestions suggest = report.suggestions();
+    Optional<String> withAll = suggest.undoWithOldCredentials(paths).map("run:"::concat);
+    String command = withAll.orElseGet(() -> suggest.oldCredentials(paths));
+    boolean replacesPlan =
+        withAll.isPresent() || report.plan().paths().allMatch(Set.copyOf(paths)::contains);
+    boolean fits = caveats != Caveats.BRIEF || layout.window().rowsOf(command) <= MAX_COMMAND_ROWS;
+    return Line.wrap(
+        "",
+        "The passwords, keys or IDs of %s aren't reverted. %s"
+            .formatted(
+                Amounts.count(paths.size(), "item"),
+                fits
+                    ? "Only if the current ones are wrong, "
+                        + command.replaceFirst(
+                            "^run:", replacesPlan ? "run this instead:" : "run this too:")
+                    : "The full plan has the command for that."),
+        Colour.NONE,
+        layout);
+  }
+
+  private List<Line> notices(Caveats caveats) {
+    boolean isBrief = caveats == Caveats.BRIEF;
+    int limit = isBrief ? MAX_SAME_NOTICES : Integer.MAX_VALUE;
+    return report.plan().notices().stream()
+        .filter(notice -> !notice.is(Notice.OTHER_CLUSTER))
+        .filter(notice -> caveats == Caveats.ALL || !isRoutine(notice))
+        .collect(
+            Collectors.groupingBy(
+                Note::code,
+                LinkedHashMap::new,
+                Collectors.mapping(
+                    note ->
+                        NoticeTexts.brief(note)
+                            .filter(_ -> isBrief)
+                            .orElseGet(() -> NoteText.ofNotice(report, note)),
+                    Collectors.toList())))
+        .values()
+        .stream()
+        .flatMap(texts -> new Folding(limit).first(texts).stream())
+        .flatMap(text -> Line.wrap("", text, Colour.NONE, layout).stream())
+        .toList();
+  }
+
+  private List<Line> totals(Caveats caveats) {
+    Plan plan = report.plan();
+    List<String> counts =
+        new ArrayList<>(plan.changes().isEmpty() ? List.of("no changes") : List.of());
+    for (PlannedChange.Action action : PlannedChange.Action.values()) {
+      addCount(counts, change -> change.action() == action, "to " + RecordJson.label(action));
+    }
+    counts.addAll(ResultRenderer.countFailures(plan.failures()));
+    if (plan.unchanged() > 0) {
+      counts.add(plan.unchanged() + " already matching the snapshot");
+    }
+    String text =
+        "Plan: "
+            + String.join(", ", counts)
+            + "."
+            + (plan.canApply() && plan.changes().stream().noneMatch(PlannedChange::pause)
+                ? " No downtime."
+                : "");
+    return join(
+        warnings(report.hints().stream().filter(hint -> hint.item().isEmpty()).map(Hint::text)),
+        Line.wrap("", text + overlappingRisks(), Colour.BOLD, layout),
+        backup(caveats),
+        report.downtime().map(this::downtime).orElse(List.of()));
+  }
+
+  /** Returns the lines that say whether a backup comes first, and what it can't revert. */
+  public List<Line> backup() {
+    return backup(Caveats.BRIEF);
+  }
+
+  private List<Line> backup(Caveats caveats) {
+    List<String> limits =
+        report.takesBackup() ? RevertLimit.describe(report, caveats != Caveats.BRIEF) : List.of();
+    return join(backupLine(), warnings(limits.stream()));
+  }
+
+  private List<Line> backupLine() {
+    return report
+        .backup()
+        .map(backup ->
+            Line.wrap(
+                "",
+                "Backup: " + describe(backup),
+                report.takesBackup() ? Colour.NONE : Colour.YELLOW,
+                layout))
+        .orElse(List.of());
+  }
+
+  private String describe(PlanReport.Backup backup) {
+    String remedy = " To take one first, run: " + report.suggestions().commands().inline("backup");
+    return switch (backup) {
+      case TAKEN -> "taken before the first write, so that you can revert this run.";
+      case SKIPPED -> "none, because of --no-backup.";
+      case ONLY_OF_PAUSE -> "only the one that a pause always takes, because of --no-backup.";
+      case DENIED -> "none, because your token can't read sys/storage/raft/snapshot." + remedy;
+      case NO_ACTIVE_NODE -> "none, because the active node can't be reached from here." + remedy;
+      case LIMITED_TOKEN -> "none, because your token has a use limit." + remedy;
+      case UNKNOWN_TOKEN -> "none, because your token couldn't be checked." + remedy;
+    };
+  }
+
+  /**
+   * Returns a sentence that counts the irreversible changes that also affect access, or were
+   * written outside the requested period. Each change appears in only one section, so the sections
+   * for those two risks don't count them.
+   */
+  private String overlappingRisks() {
+    List<String> counts = new ArrayList<>();
+    addCount(
+        counts,
+        change -> change.isIrreversible() && change.access().isPresent(),
+        "affecting access");
+    addCount(
+        counts,
+        change -> change.isIrreversible() && change.writeTimes().areOutside(),
+        "written " + Times.outside(report.window()));
+    return counts.isEmpty()
+        ? ""
+        : "\nThe irreversible changes include " + String.join(" and ", counts) + ".";
+  }
+
+  private void addCount(List<String> counts, Predicate<PlannedChange> isCounted, String label) {
+    long count = report.plan().changes().stream().filter(isCounted).count();
+    if (count > 0) {
+      counts.add(count + " " + label);
+    }
+  }
+
+  private List<Line> downtime(PlanReport.Downtime downtime) {
+    return join(
+        Line.wrap(
+            "",
+            "Downtime: about %s. Clients get HTTP 429 while the [pause] items are written."
+                .formatted(duration(Duration.ofSeconds(downtime.seconds()))),
+            Colour.BOLD,
+            layout),
+        Line.wrap("", String.join("\n", downtime.warnings()), Colour.YELLOW, layout));
+  }
+
+  public static String duration(Duration time) {
+    long seconds = Math.max(1, time.plusMillis(500).toSeconds());
+    return seconds < 120 ? seconds + " s" : (seconds + 30) / 60 + " min";
+  }
+
+  @SafeVarargs
+  private static List<Line> join(List<Line>... parts) {
+    List<Line> lines = new ArrayList<>();
+    for (List<Line> part : parts) {
+      lines.addAll(part);
+    }
+    return lines;
+  }
+}

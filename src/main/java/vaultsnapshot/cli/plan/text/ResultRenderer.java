@@ -1,0 +1,390 @@
+package vaultsnapshot.cli.plan.text;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.notes.AccessTexts;
+import vaultsnapshot.cli.plan.notes.NoteText;
+import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
+import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.cli.terminal.Layout.Colour;
+import vaultsnapshot.cli.terminal.Line;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.RunResult.Status;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.plan.Skip.Category;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Renders what a run has written, what is left, and the next steps.
+ *
+ * @param listsAll whether to print lists in full, as for a script or with {@code --all}
+ * @param hasSentWrites whether the command has sent any write to Vault, for this plan or an earlier
+ *     one
+ * @param repeatsFailures whether standard error repeats the failures that the plan has already
+ *     listed
+ */
+public record ResultRenderer(
+    PlanReport report,
+    RunResult result,
+    Layout layout,
+    boolean listsAll,
+    boolean hasSentWrites,
+    boolean repeatsFailures) {
+  public ResultRenderer(PlanReport report, RunResult result, Layout layout, boolean listsAll) {
+    this(report, result, layout, listsAll, !result.written().isEmpty(), listsAll);
+  }
+
+  /** Returns the lines for standard output. Scripts look for the words "Recovered" and "Undone". */
+  public List<Line> summary() {
+    if (!report.plan().canApply()
+        || result.status() == Status.CANCELLED
+        || result.status() == Status.UNFINISHED
+        || result.status() == Status.OUT_OF_DATE) {
+      return result.status() == Status.COMPLETE || result.status() == Status.CANCELLED
+          ? text(nothingWritten(), Colour.NONE)
+          : List.of();
+    }
+    Sections sections = new Sections(report);
+    List<Section> kept =
+        new ArrayList<>(
+            sections.ofSkips(
+                notInSight(
+                    result.remaining().stream().filter(skip -> !skip.isFailure()).toList())));
+    kept.addAll(sections.ofExcluded());
+    List<Line> lines = new ArrayList<>(fit(kept));
+    AccessTexts.destroyAdvice(
+            report.plan().changes().stream()
+                .filter(PlannedChange::pause)
+                .flatMap(change -> change.access().stream())
+                .toList(),
+            report.cluster().namespace())
+        .ifPresent(advice -> lines.addAll(text(advice, Colour.NONE)));
+    result.notices().stream()
+        .filter(note -> !note.is(Notice.ACCESS_CHANGES_BLOCKED))
+        .forEach(note -> lines.addAll(text(NoteText.ofNotice(report, note), Colour.NONE)));
+    if (countNeedingOverwrite() > 0) {
+      lines.addAll(text(overwriteAdvice(), Colour.NONE));
+    }
+    boolean isUndo = report.operation() == PlanReport.Operation.UNDO;
+    if (isUndo && result.status() == Status.COMPLETE) {
+      lines.addAll(
+          text(
+              "Undone. Reverted %s to %s.%s"
+                  .formatted(
+                      Amounts.count(result.written().size(), "item"),
+                      Times.full(report.snapshots().getFirst().takenAt()),
+                      reminders()),
+              Colour.GREEN));
+    } else if (listsAll || !isUndo) {
+      lines.addAll(recovered());
+    }
+    List<FullPath> withCurrentCredentials =
+        written()
+            .filter(change -> change.notes().stream().anyMatch(Note::keepsCredentials))
+            .map(PlannedChange::path)
+            .toList();
+    if (!isUndo && !withCurrentCredentials.isEmpty()) {
+      lines.addAll(
+          text(
+              "The passwords, keys or IDs of %s weren't reverted. Only if the current ones are wrong, %s"
+                  .formatted(
+                      Amounts.count(withCurrentCredentials.size(), "item"),
+                      report.suggestions().oldCredentials(withCurrentCredentials)),
+              Colour.NONE));
+    }
+    return lines;
+  }
+
+  private List<Line> recovered() {
+    List<Line> lines = new ArrayList<>();
+    boolean hasOneApiWrite =
+        written().filter(change -> !change.pause()).map(PlannedChange::path).distinct().count()
+            == 1;
+    for (PlannedChange change : written().toList()) {
+      if (listsAll ? change.pause() || hasOneApiWrite : result.written().size() == 1) {
+        lines.add(
+            new Line(
+                "Recovered %s.".formatted(report.suggestions().path(change.path())), Colour.GREEN));
+      }
+    }
+    if (result.written().size() > 1) {
+      lines.add(
+          new Line(
+              "Recovered %s.".formatted(Amounts.count(result.written().size(), "item")),
+              Colour.GREEN));
+    }
+    return lines;
+  }
+
+  /**
+   * Returns advice on the items that were skipped because {@code --overwrite} wasn't given. It
+   * suggests {@code undo} where possible, which unlike {@code --overwrite} can revert a bad change
+   * and keep later work.
+   */
+  private String overwriteAdvice() {
+    return "Skipped %s whose current data differs from the snapshot, and may be newer work. %s"
+        .formatted(
+            Amounts.count(countNeedingOverwrite(), "item"),
+            undoAdvice()
+                .orElseGet(() ->
+                    "To replace that data anyway, " + report.suggestions().adding(Flag.OVERWRITE)));
+  }
+
+  private Optional<String> undoAdvice() {
+    return report
+        .suggestions()
+        .pickOverwritten()
+        .filter(_ -> !report.plan().keepsMovedMount())
+        .map("If something was overwritten by mistake, find and revert that change with:"::concat);
+  }
+
+  private String unchanged() {
+    return hasSentWrites ? "Nothing else was changed." : "Nothing was changed.";
+  }
+
+  private String nothingWritten() {
+    int credentials = report.plan().withCurrentCredentials().size();
+    String unchanged =
+        unchanged()
+            + (credentials == 0
+                ? ""
+                : " The old passwords or keys of %s weren't restored."
+                    .formatted(Amounts.count(credentials, "item")));
+    if (result.status() == Status.CANCELLED) {
+      return unchanged;
+    }
+    if (report.operation() == PlanReport.Operation.UNDO) {
+      return "There is nothing to undo." + reminders();
+    }
+    return unchanged
+        + (countNeedingOverwrite() > 0
+            ? " " + overwriteAdvice()
+            : undoAdvice().map(" "::concat).orElse(""));
+  }
+
+  private long countNeedingOverwrite() {
+    return result.remaining().stream().filter(skip -> skip.category() == Category.KEPT).count();
+  }
+
+  private Stream<PlannedChange> written() {
+    Set<FullPath> paths = new HashSet<>(result.written());
+    return report.plan().changes().stream().filter(change -> paths.contains(change.path()));
+  }
+
+  /**
+   * Returns the lines about failures, for standard error. Paths that the snapshot lacks are
+   * omitted, because the search through older snapshots reports them.
+   */
+  public List<Line> failures() {
+    List<Skip> failures =
+        result.remaining().stream()
+            .filter(skip -> skip.isFailure() && skip.category() != Category.ABSENT)
+            .toList();
+    List<String> counts = new ArrayList<>(countFailures(failures));
+    if (result.notices().contains(Notice.CLUSTER_NEEDS_ATTENTION.note())) {
+      counts.add("the cluster needs attention");
+    }
+    if (result.status() == Status.UNFINISHED) {
+      return unfinished(failures);
+    }
+    if (counts.isEmpty()) {
+      return List.of();
+    }
+    List<Skip> listed = notInSight(failures);
+    List<Line> lines = failureRows(listed);
+    if (result.status() == Status.OUT_OF_DATE) {
+      lines.addAll(
+          text(
+              "The saved plan is out of date, so nothing was changed. Create a new plan with --out, and review it again.",
+              Colour.RED));
+      return lines;
+    }
+    lines.addAll(blockedAdvice());
+    lines.addAll(ownAccessAdvice(failures));
+    if (!result.written().isEmpty()) {
+      counts.addFirst(result.written().size() + " written");
+    }
+    lines.addAll(
+        text(
+            "%sNot everything is %s: %s.%s%s"
+                .formatted(
+                    report.plan().canApply() ? "" : unchanged() + " ",
+                    report.operation() == PlanReport.Operation.UNDO ? "undone" : "recovered",
+                    String.join(", ", counts),
+                    listed.size() < failures.size() ? " See the plan above." : "",
+                    reminders()),
+            Colour.RED));
+    return lines;
+  }
+
+  /**
+   * Returns the summary of a run that an error stopped. The error itself is printed afterwards.
+   * Items that the run never reached are counted, but not listed.
+   */
+  private List<Line> unfinished(List<Skip> failures) {
+    List<Skip> reached =
+        failures.stream()
+            .filter(skip -> !skip.reasons().equals(List.of(Problem.UNTOUCHED.note())))
+            .toList();
+    if (reached.isEmpty() && result.written().isEmpty()) {
+      return List.of();
+    }
+    List<Line> lines = failureRows(reached);
+    lines.addAll(blockedAdvice());
+    lines.addAll(ownAccessAdvice(failures));
+    List<String> counts = new ArrayList<>(countFailures(failures));
+    counts.addFirst(result.written().size() + " written");
+    lines.addAll(
+        text(
+            "The run stopped before it had finished and verified its plan: %s."
+                .formatted(String.join(", ", counts)),
+            Colour.RED));
+    return lines;
+  }
+
+  /**
+   * Lists the failed items. The list isn't shortened if it contains commands for a manual repair,
+   * because a second run wouldn't print them again.
+   */
+  private List<Line> failureRows(List<Skip> failures) {
+    List<Section> sections = new Sections(report).ofSkips(failures);
+    boolean hasCommands =
+        failures.stream()
+            .anyMatch(skip ->
+                skip.category() == Category.NEEDS_REPAIR
+                    || skip.has(Problem.DELETE_AND_RETRY)
+                    || skip.has(Problem.UNDELETE_MANUALLY));
+    return new ArrayList<>(hasCommands ? Section.unfolded(sections, layout) : fit(sections));
+  }
+
+  /**
+   * Returns a hint that writes may have failed because this run changed the permissions of the
+   * user's own token. Vault's 403 response doesn't reveal that cause.
+   */
+  private List<Line> ownAccessAdvice(List<Skip> failures) {
+    boolean mayHaveChanged =
+        hasSentWrites
+            && report.plan().notices().stream().anyMatch(note -> note.is(Notice.AFFECTS_OWN_TOKEN));
+    return mayHaveChanged && failures.stream().anyMatch(skip -> skip.category() == Category.FAILED)
+        ? text(
+            "This run may have changed your token's permissions. If an item failed with 403, run the command again. If it is still denied, use a token that the plan doesn't affect.",
+            Colour.NONE)
+        : List.of();
+  }
+
+  private List<Line> blockedAdvice() {
+    return result.notices().stream()
+        .filter(note -> note.is(Notice.ACCESS_CHANGES_BLOCKED))
+        .flatMap(note -> text(NoteText.ofNotice(report, note), Colour.NONE).stream())
+        .toList();
+  }
+
+  /**
+   * Returns the skipped items that the result should list: those that the plan hasn't already
+   * printed, plus all failures if {@code repeatsFailures} is set.
+   */
+  private List<Skip> notInSight(List<Skip> skips) {
+    Set<Skip> planned = new HashSet<>(report.plan().skipped());
+    return skips.stream()
+        .filter(skip -> (repeatsFailures && skip.isFailure()) || !planned.contains(skip))
+        .toList();
+  }
+
+  public static List<String> countFailures(List<Skip> failures) {
+    return failures.stream()
+        .collect(Collectors.groupingBy(Skip::category, TreeMap::new, Collectors.counting()))
+        .entrySet()
+        .stream()
+        .map(count ->
+            switch (count.getKey()) {
+              case BLOCKER -> Amounts.count(count.getValue(), "blocker");
+              case CONFLICT -> Amounts.count(count.getValue(), "conflict");
+              case NEEDS_REPAIR -> count.getValue() + " to repair manually";
+              case ABSENT -> count.getValue() + " not in the snapshot";
+              case FAILED, KEPT, OMITTED, ADDED -> countUnwritten(failures, count.getValue());
+            })
+        .toList();
+  }
+
+  private static String countUnwritten(List<Skip> failures, long all) {
+    long partial = failures.stream().filter(skip -> skip.has(Problem.PARTLY_WRITTEN)).count();
+    long unknown = failures.stream().filter(skip -> skip.has(Problem.STATE_UNKNOWN)).count();
+    return Stream.of(
+            Map.entry(all - partial - unknown, "not written"),
+            Map.entry(partial, "partly written"),
+            Map.entry(unknown, "in an unknown state"))
+        .filter(count -> count.getKey() > 0)
+        .map(count -> count.getKey() + " " + count.getValue())
+        .collect(Collectors.joining(", "));
+  }
+
+  /**
+   * Returns sentences about what wasn't reverted, such as credentials and old KV versions. They are
+   * appended to the result's last line, because some users read only that line.
+   */
+  private String reminders() {
+    List<FullPath> credentials =
+        remaining(note -> note.keepsCredentials() || note.is(MergeSkipReason.KEPT_SIGNING_KEYS));
+    int versions = remaining(note -> note.is(MergeSkipReason.REMOVED_VERSIONS)).size();
+    List<String> outside =
+        remaining(note -> note.is(MergeSkipReason.EDITED_OUTSIDE)).stream()
+            .map(report.suggestions()::path)
+            .toList();
+    return (outside.isEmpty()
+            ? ""
+            : " Not reverted, because written %s: %s. If the incident includes that, use wider times."
+                .formatted(Times.outside(report.window()), Problems.firstOf(outside, ", ")))
+        + (versions == 0
+            ? ""
+            : " Older versions of %s are still missing; the plan shows how to read them."
+                .formatted(Amounts.count(versions, "secret")))
+        + (credentials.isEmpty()
+            ? ""
+            : " The passwords or keys of %s weren't reverted, because the old ones may have leaked or stopped working. %s"
+                .formatted(
+                    Amounts.count(credentials.size(), "item"),
+                    report.plan().canApply()
+                        ? "Only if the current ones are wrong, "
+                            + report.suggestions().oldCredentials(credentials)
+                        : "If the current ones are wrong, see the plan above."));
+  }
+
+  private List<FullPath> remaining(Predicate<Note> hasReason) {
+    return result.remaining().stream()
+        .filter(skip -> skip.reasons().stream().anyMatch(hasReason))
+        .map(Skip::path)
+        .distinct()
+        .toList();
+  }
+
+  private List<Line> fit(List<Section> sections) {
+    return listsAll
+        ? Section.unfolded(sections, layout)
+        : FoldedSections.fit(
+            sections,
+            layout,
+            Folding.RESULT_LINES / 2,
+            "This list is shortened. To see everything, run the command again with --all.");
+  }
+
+  private List<Line> text(String text, Colour colour) {
+    return Line.wrap("", text, colour, layout);
+  }
+}

@@ -1,0 +1,144 @@
+package vaultsnapshot.cli.plan.text;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.plan.policy.PolicyDiff;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.cli.terminal.Layout.Colour;
+import vaultsnapshot.cli.terminal.Line;
+import vaultsnapshot.recovery.plan.FieldDiff;
+
+/**
+ * One path in a plan or a result, with its details.
+ *
+ * @param path the item's Vault path, relative to the user's namespace and without shell quoting
+ * @param notes a supplier of the messages about the item, so that they are only built if the row's
+ *     details are rendered
+ */
+record Row(
+    Marker marker,
+    String path,
+    boolean pause,
+    List<FieldDiff> fields,
+    List<Times.Written> times,
+    Supplier<List<String>> notes) {
+  static final String DETAILS = "      ";
+
+  /**
+   * The longest one-line row in output for scripts, which has no terminal width. A longer row gets
+   * a separate line for each detail.
+   */
+  private static final int PLAIN_WIDTH = 100;
+
+  enum Marker {
+    CREATE("+", Colour.GREEN),
+    UPDATE("~", Colour.YELLOW),
+    REPLACE("-/+", Colour.YELLOW),
+    DELETE("-", Colour.RED),
+    FAILURE("!", Colour.RED),
+    UNTOUCHED(" ", Colour.NONE);
+
+    final String sign;
+    final Colour colour;
+
+    Marker(String sign, Colour colour) {
+      this.sign = sign;
+      this.colour = colour;
+    }
+
+    String before(String label, boolean pause) {
+      return "  " + sign + " " + label + (pause ? " [pause]" : "");
+    }
+  }
+
+  /** Returns the path with all details, on one line if they fit there. */
+  List<Line> lines(Layout layout) {
+    List<String> details = details();
+    String start = marker.before(SafeText.word(path), pause);
+    String joined = (start + "  " + String.join("; ", details)).stripTrailing();
+    List<Line> lines = new ArrayList<>();
+    if (joined.length() <= (layout.isPlain() ? PLAIN_WIDTH : layout.width())
+        && !joined.contains("\n")) {
+      lines.add(new Line(joined, marker.colour));
+    } else {
+      lines.add(new Line(start, marker.colour));
+      details.forEach(detail -> lines.addAll(Line.wrap(DETAILS, detail, Colour.NONE, layout)));
+    }
+    lines.addAll(policyDiff(layout));
+    return lines;
+  }
+
+  /** Returns the path with as much of its details as fits on one line. */
+  Line summary(Layout layout) {
+    List<Line> all = lines(layout);
+    if (all.size() == 1) {
+      return all.getFirst();
+    }
+    String start = marker.before(SafeText.word(path), pause);
+    String details = " " + String.join("; ", details()).lines().findFirst().orElse("") + " ";
+    int end =
+        Math.max(0, details.lastIndexOf(' ', layout.width() - start.length() - "  ...".length()));
+    return new Line(start + " " + details.substring(0, end) + " ...", marker.colour);
+  }
+
+  private List<String> details() {
+    return Stream.of(written(), edits(), notes.get().stream()).flatMap(texts -> texts).toList();
+  }
+
+  private Stream<String> written() {
+    return times.isEmpty()
+        ? Stream.empty()
+        : Stream.of(
+            times.stream()
+                .map(Times.Written::text)
+                .distinct()
+                .collect(Collectors.joining(", ", "written ", "")));
+  }
+
+  /**
+   * Returns a description of each changed field. A policy's text is omitted, because it is shown as
+   * a diff instead.
+   */
+  Stream<String> edits() {
+    return fields.stream().map(Row::describe).filter(text -> !text.isEmpty());
+  }
+
+  List<Line> policyDiff(Layout layout) {
+    return fields.stream()
+        .flatMap(field ->
+            field instanceof FieldDiff.Document policy
+                ? PolicyDiff.render(DETAILS, policy.before(), policy.after(), layout).stream()
+                : Stream.empty())
+        .toList();
+  }
+
+  private static String describe(FieldDiff field) {
+    String name = SafeText.word(field.name());
+    return switch (field) {
+      case FieldDiff.Value value ->
+          "%s: %s -> %s"
+              .formatted(name, SafeText.word(value.before()), SafeText.word(value.after()));
+      case FieldDiff.Members list when list.removed().isEmpty() && list.added().isEmpty() ->
+          name + " (reordered)";
+      case FieldDiff.Members list ->
+          name + ":" + members(" -", list.removed()) + members(" +", list.added());
+      case FieldDiff.Sensitive secret ->
+          switch (secret.edit()) {
+            case ADD -> "add " + name + " (sensitive)";
+            case CHANGE -> name + " (sensitive)";
+            case REMOVE -> "remove " + name + " (sensitive)";
+          };
+      case FieldDiff.Document _ -> "";
+    };
+  }
+
+  private static String members(String sign, List<String> members) {
+    return members.stream()
+        .map(member -> sign + SafeText.word(member))
+        .collect(Collectors.joining());
+  }
+}

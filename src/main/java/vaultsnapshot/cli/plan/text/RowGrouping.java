@@ -1,0 +1,163 @@
+package vaultsnapshot.cli.plan.text;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.cli.terminal.Line;
+import vaultsnapshot.recovery.snapshot.IdentityPath;
+
+/**
+ * Groups the similar rows of a plan's section, so that a shortened plan still shows the few unusual
+ * rows among many similar ones.
+ */
+final class RowGrouping {
+  /**
+   * The most rows in a very small group. In a shortened plan, such groups get a line for each row
+   * before larger groups get to list their item names.
+   */
+  static final int FEW = 3;
+
+  /**
+   * The longest gap between two KV writes in the same burst. A burst is a series of writes in quick
+   * succession, whose rows are grouped together.
+   */
+  private static final Duration BURST_GAP = Duration.ofMinutes(1);
+
+  /**
+   * The most bursts of writes, or distinct sets of field changes, that get a group each. The rows
+   * of any further ones share one group.
+   */
+  private static final int MAX_PATTERNS = 3;
+
+  private static final Pattern KIND =
+      Pattern.compile("(?:^|/)(?:auth/.+?/(user|role)s?|sys/policies/(?:acl|password))/.");
+
+  private List<RowGroup> groups;
+
+  private RowGrouping(List<Row> rows) {
+    this.groups = asGroups(by(rows, Row::marker));
+  }
+
+  /**
+   * Groups the rows, and returns the very small groups first.
+   *
+   * @param limit the maximum number of groups. It can be exceeded: rows with different markers
+   *     (such as + and -) are always separated, and unless the limit is 0, so are different kinds
+   *     of items and different bursts of writes
+   */
+  static List<RowGroup> of(List<Row> rows, int limit) {
+    RowGrouping grouping = new RowGrouping(rows);
+    if (limit > 0) {
+      grouping.split(group -> by(group.rows(), RowGrouping::kindOf), Integer.MAX_VALUE);
+      grouping.split(group -> byPattern(group.rows(), burstsOf(group.rows())), Integer.MAX_VALUE);
+      grouping.split(group -> byPattern(group.rows(), RowGrouping::editOf), limit);
+    }
+    for (int before = 0; before != grouping.groups.size(); ) {
+      before = grouping.groups.size();
+      grouping.split(group -> by(group.rows(), group::nextSegment), limit);
+    }
+    return grouping.groups.stream()
+        .sorted(
+            Comparator.comparing((RowGroup group) -> group.size() > FEW)
+                .thenComparing(group -> group.rows().getFirst().path()))
+        .toList();
+  }
+
+  /**
+   * Splits each group with {@code splitter}, unless that would make more than {@code limit} groups.
+   * Small groups are split first, so that a few policies are still shown separately beside many
+   * users.
+   */
+  private void split(Function<RowGroup, Collection<List<Row>>> splitter, int limit) {
+    List<RowGroup> result = new ArrayList<>();
+    int count = groups.size();
+    for (RowGroup group :
+        groups.stream().sorted(Comparator.comparingInt(RowGroup::size)).toList()) {
+      Collection<List<Row>> parts = splitter.apply(group);
+      if (parts.size() > 1 && count + parts.size() - 1 <= limit) {
+        count += parts.size() - 1;
+        result.addAll(asGroups(parts));
+      } else {
+        result.add(group);
+      }
+    }
+    groups = result;
+  }
+
+  /**
+   * Partitions rows by the value of {@code key}. The {@code MAX_PATTERNS} most common values get a
+   * partition each. Values with at most {@code FEW} rows share one partition, and all remaining
+   * values share another.
+   */
+  private static Collection<List<Row>> byPattern(List<Row> rows, Function<Row, Object> key) {
+    List<List<Row>> parts =
+        by(rows, key).stream().sorted(Comparator.comparingInt(part -> -part.size())).toList();
+    IdentityHashMap<Row, Integer> ranks = new IdentityHashMap<>();
+    for (int rank = 0; rank < parts.size(); rank++) {
+      for (Row row : parts.get(rank)) {
+        ranks.put(row, parts.get(rank).size() <= FEW ? -1 : Math.min(rank, MAX_PATTERNS));
+      }
+    }
+    return by(rows, row -> ranks.getOrDefault(row, -1));
+  }
+
+  /**
+   * Returns a function that maps a row to the start times of the bursts in which its item was
+   * written. A burst is a series of writes that are at most {@code BURST_GAP} apart.
+   */
+  private static Function<Row, Object> burstsOf(List<Row> rows) {
+    NavigableSet<Instant> starts = new TreeSet<>();
+    Instant end = Instant.MIN;
+    for (Instant time :
+        rows.stream()
+            .flatMap(row -> row.times().stream())
+            .map(Times.Written::time)
+            .sorted()
+            .toList()) {
+      if (time.isAfter(end)) {
+        starts.add(time);
+      }
+      end = time.plus(BURST_GAP);
+    }
+    return row ->
+        row.times().stream().map(written -> starts.floor(written.time())).distinct().toList();
+  }
+
+  /** Returns the noun for a row's kind of item. */
+  static String kindOf(Row row) {
+    Matcher kind = KIND.matcher(row.path());
+    return IdentityPath.byName(row.path())
+        .map(IdentityPath::kind)
+        .orElseGet(
+            () -> kind.find() ? Objects.requireNonNullElse(kind.group(1), "policy") : "item");
+  }
+
+  static List<String> editOf(Row row) {
+    return Stream.concat(row.edits(), row.policyDiff(Layout.PLAIN).stream().map(Line::text))
+        .toList();
+  }
+
+  private static Collection<List<Row>> by(List<Row> rows, Function<Row, Object> key) {
+    return rows.stream()
+        .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()))
+        .values();
+  }
+
+  private static List<RowGroup> asGroups(Collection<List<Row>> parts) {
+    return parts.stream().map(RowGroup::new).toList();
+  }
+}

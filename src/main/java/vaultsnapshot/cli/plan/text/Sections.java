@@ -1,0 +1,285 @@
+package vaultsnapshot.cli.plan.text;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.plan.Hint;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.notes.AccessTexts;
+import vaultsnapshot.cli.plan.notes.NoteText;
+import vaultsnapshot.cli.plan.notes.ReasonTexts;
+import vaultsnapshot.cli.plan.suggest.SuggestedCommand;
+import vaultsnapshot.cli.plan.text.Row.Marker;
+import vaultsnapshot.cli.terminal.SecretsInArguments;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.plan.Skip.Category;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Sorts a plan's changes and skipped items into sections. Each change appears once, in the section
+ * for its greatest risk.
+ */
+record Sections(PlanReport report, Map<FullPath, Hint> hints) {
+
+  /**
+   * The most reasons for skipping that get a section of their own, in each category of skipped
+   * items. Every section needs a heading, even in a shortened plan.
+   */
+  private static final int MAX_SHARED_REASONS = 3;
+
+  private enum Risk {
+    IRREVERSIBLE,
+    NEEDS_BACKUP,
+    OUTSIDE,
+    ACCESS,
+    NONE
+  }
+
+  Sections(PlanReport report) {
+    this(
+        report,
+        report.hints().stream()
+            .filter(hint -> hint.item().isPresent())
+            .collect(
+                Collectors.toMap(
+                    hint -> hint.item().orElseThrow(), hint -> hint, (first, _) -> first)));
+  }
+
+  List<Section> ofPlan(Predicate<FullPath> isShown) {
+    Map<Risk, List<Row>> rows =
+        report.plan().changes().stream()
+            .filter(change -> isShown.test(change.path()))
+            .collect(
+                Collectors.groupingBy(
+                    this::riskOf, Collectors.mapping(this::row, Collectors.toList())));
+    List<Skip> skipped =
+        report.plan().skipped().stream().filter(skip -> isShown.test(skip.path())).toList();
+    List<Section> all = new ArrayList<>();
+    all.add(
+        new Section("Irreversible changes", true, rows.getOrDefault(Risk.IRREVERSIBLE, List.of())));
+    all.add(
+        new Section(
+            "Irreversible without the backup",
+            true,
+            rows.getOrDefault(Risk.NEEDS_BACKUP, List.of())));
+    all.add(
+        new Section(
+            "Written " + Times.outside(report.window()) + ", but will be reverted too",
+            true,
+            rows.getOrDefault(Risk.OUTSIDE, List.of())));
+    all.add(new Section("Access changes", true, rows.getOrDefault(Risk.ACCESS, List.of())));
+    all.addAll(ofSkips(skipped.stream().filter(Skip::isFailure).toList()));
+    all.add(
+        new Section(
+            rows.size() > 1 ? "Other changes" : "Changes",
+            false,
+            rows.getOrDefault(Risk.NONE, List.of())));
+    all.addAll(ofSkips(skipped.stream().filter(skip -> !skip.isFailure()).toList()));
+    all.addAll(ofExcluded());
+    all.removeIf(section -> section.rows().isEmpty());
+    return all;
+  }
+
+  List<Section> ofSkips(List<Skip> skipped) {
+    return skipped.stream()
+        .collect(Collectors.groupingBy(Skip::category, TreeMap::new, Collectors.toList()))
+        .values()
+        .stream()
+        .flatMap(skips ->
+            skips.getFirst().category() == Category.ABSENT
+                ? Stream.of(ofAbsent(skips))
+                : byReason(skips).stream())
+        .toList();
+  }
+
+  /**
+   * Returns the section for requested paths that the snapshot lacks. It lists them without
+   * explanations, because a search of older snapshots may still find them. These paths are the
+   * user's own input, so anything that looks like a token or key is masked.
+   */
+  private Section ofAbsent(List<Skip> skips) {
+    return new Section(
+        title(Category.ABSENT),
+        true,
+        skips.stream()
+            .map(skip -> typed(skip.path()))
+            .map(path -> new SecretsInArguments(List.of(path)).hideIn(path))
+            .map(path -> new Row(Marker.FAILURE, path, false, List.of(), List.of(), List::of))
+            .toList());
+  }
+
+  /**
+   * Returns the sections for skipped items of one category. Items that are skipped for the same
+   * reason get a section of their own, which states the reason once.
+   */
+  private List<Section> byReason(List<Skip> skips) {
+    String title = title(skips.getFirst().category());
+    boolean isRisky = skips.getFirst().isFailure();
+    // Group the items by their messages. The messages are rendered with an empty list of paths, so
+    // that they don't differ merely by the path in their suggested commands.
+    Map<List<String>, List<Skip>> alike =
+        skips.stream()
+            .collect(
+                Collectors.groupingBy(
+                    skip -> notesOf(skip, List.of()), LinkedHashMap::new, Collectors.toList()));
+    alike.remove(List.<String>of());
+    List<List<Skip>> groups =
+        alike.values().stream()
+            .filter(group -> group.size() > 1)
+            .sorted(Comparator.comparingInt(group -> -group.size()))
+            .limit(MAX_SHARED_REASONS)
+            .toList();
+    Set<Skip> grouped = groups.stream().flatMap(List::stream).collect(Collectors.toSet());
+    List<Section> sections = new ArrayList<>();
+    sections.add(
+        new Section(
+            title,
+            isRisky,
+            skips.stream()
+                .filter(skip -> !grouped.contains(skip))
+                .map(skip -> row(skip, () -> notesOf(skip, List.of(skip.path()))))
+                .toList()));
+    for (List<Skip> group : groups) {
+      sections.add(
+          new Section(
+              title,
+              isRisky,
+              group.stream().map(skip -> row(skip, List::of)).toList(),
+              notesOf(group.getFirst(), group.stream().map(Skip::path).toList())));
+    }
+    sections.removeIf(section -> section.rows().isEmpty());
+    return sections;
+  }
+
+  List<Section> ofExcluded() {
+    List<Row> rows =
+        report.excluded().stream()
+            .map(path ->
+                new Row(Marker.UNTOUCHED, typed(path), false, List.of(), List.of(), List::of))
+            .toList();
+    return rows.isEmpty() ? List.of() : List.of(new Section("Excluded", false, rows));
+  }
+
+  private String title(Category category) {
+    return switch (category) {
+      case BLOCKER -> "Must be fixed before anything is written";
+      case CONFLICT -> "Conflicts, skipped";
+      case FAILED ->
+          report.operation() == PlanReport.Operation.UNDO ? "Not reverted" : "Not recovered";
+      case NEEDS_REPAIR -> "Needs manual repair";
+      case ABSENT -> "Not in the snapshot";
+      case KEPT -> "Skipped unless you add --overwrite";
+      case OMITTED -> "Left as is";
+      case ADDED -> "Added in this period, and kept";
+    };
+  }
+
+  private Risk riskOf(PlannedChange change) {
+    if (change.isIrreversible()) {
+      return report.takesBackup() && change.sideEffects().noneMatch(SideEffect::outlastsRevert)
+          ? Risk.NEEDS_BACKUP
+          : Risk.IRREVERSIBLE;
+    }
+    if (change.writeTimes().areOutside()) {
+      return Risk.OUTSIDE;
+    }
+    return change.access().isPresent() ? Risk.ACCESS : Risk.NONE;
+  }
+
+  private Row row(PlannedChange change) {
+    Marker marker =
+        switch (change.action()) {
+          case CREATE -> Marker.CREATE;
+          case UPDATE, MOVE -> Marker.UPDATE;
+          case REPLACE -> Marker.REPLACE;
+          case DELETE -> Marker.DELETE;
+        };
+    return new Row(
+        marker,
+        typed(change.path()),
+        change.pause(),
+        change.fields(),
+        Times.written(change.writeTimes().all(), report),
+        () -> notesOf(change));
+  }
+
+  private List<String> notesOf(PlannedChange change) {
+    List<String> notes = new ArrayList<>();
+    if (change.writeTimes().areOutside() && change.isIrreversible()) {
+      notes.add(Times.outside(report.window()));
+    }
+    List<Instant> written = change.writeTimes().all();
+    if (written.stream().anyMatch(report.window()::excludes)
+        && !written.stream().allMatch(report.window()::excludes)) {
+      notes.add("also reverts what was written " + Times.outside(report.window()));
+    }
+    if (change.access().isPresent() && change.isIrreversible()) {
+      notes.add("access change");
+    }
+    change.notes().forEach(note -> notes.add(new NoteText(report, change.path(), note).inRow()));
+    change
+        .access()
+        .ifPresent(access -> notes.addAll(AccessTexts.describe(change.path(), access, true)));
+    hintFor(change.path())
+        .filter(hint -> hint.policy().isEmpty())
+        .map(Hint::text)
+        .ifPresent(notes::add);
+    return notes;
+  }
+
+  private Optional<Hint> hintFor(FullPath path) {
+    return Optional.ofNullable(hints.get(path));
+  }
+
+  private Row row(Skip skip, Supplier<List<String>> notes) {
+    Optional<Hint> hint = hintFor(skip.path()).filter(_ -> skip.category() == Category.CONFLICT);
+    return new Row(
+        skip.isFailure() ? Marker.FAILURE : Marker.UNTOUCHED,
+        typed(skip.path()),
+        false,
+        Stream.concat(skip.fields().stream(), hint.flatMap(Hint::policy).stream()).toList(),
+        List.of(),
+        () -> Stream.concat(notes.get().stream(), hint.map(Hint::text).stream()).toList());
+  }
+
+  private List<String> notesOf(Skip skip, List<FullPath> peers) {
+    List<NoteText> reasons =
+        skip.reasons().stream()
+            // Omit these two reasons, because the section's heading already states them.
+            .filter(note -> !note.is(Omission.ADDED) && !note.is(Omission.DIFFERS))
+            .map(note ->
+                new NoteText(report.operation(), report.suggestions(), skip.path(), peers, note))
+            .toList();
+    List<String> notes = new ArrayList<>(reasons.stream().map(NoteText::inRow).toList());
+    notes.addAll(ReasonTexts.remedies(reasons));
+    // The user must first fix what blocks the mount, for example by registering a plugin or moving
+    // another mount. Suggest repeating the command afterwards.
+    if (skip.category() == Category.BLOCKER
+        && skip.path().isFolder()
+        && (skip.has(Problem.ERROR) || skip.has(Problem.PLUGIN_MISSING))) {
+      report
+          .suggestions()
+          .command(SuggestedCommand::again)
+          .ifPresent(command -> notes.add("Then run:" + command));
+    }
+    return notes;
+  }
+
+  private String typed(FullPath path) {
+    return path.typedIn(report.cluster().namespace());
+  }
+}

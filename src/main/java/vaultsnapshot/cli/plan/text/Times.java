@@ -1,0 +1,72 @@
+package vaultsnapshot.cli.plan.text;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.plan.TimeWindow;
+
+/** Formats the times in a plan. All are in UTC. */
+public final class Times {
+  private static final DateTimeFormatter FULL =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  private Times() {}
+
+  static String full(Instant time) {
+    return FULL.format(time) + " UTC";
+  }
+
+  public static String withAge(Instant time, Instant now) {
+    Duration age = Duration.between(time, now);
+    if (age.toMinutes() < 1) {
+      return full(time);
+    }
+    String amount =
+        age.toHours() < 2
+            ? Amounts.count(age.toMinutes(), "minute")
+            : Amounts.count(age.toHours(), "hour");
+    return "%s, %s ago"
+        .formatted(full(time), age.toDays() < 2 ? amount : Amounts.count(age.toDays(), "day"));
+  }
+
+  /** Describes the times outside a window, as in "outside 13:40-13:45" or "before 13:40". */
+  static String outside(TimeWindow window) {
+    Optional<String> start = window.start().map(time -> asTyped(time, window));
+    Optional<String> end = window.end().map(time -> asTyped(time, window));
+    if (start.isPresent() && end.isPresent()) {
+      return "outside " + start.get() + "-" + end.get();
+    }
+    return start
+        .map("before "::concat)
+        .or(() -> end.map("after "::concat))
+        .orElse("outside the requested times");
+  }
+
+  private static String asTyped(Instant time, TimeWindow window) {
+    return brief(time, window.start().orElse(time)).replaceFirst(":00$", "");
+  }
+
+  /** The time at which an item was written, and that time formatted for a plan. */
+  record Written(Instant time, String text) {}
+
+  static List<Written> written(List<Instant> times, PlanReport report) {
+    Instant day =
+        report
+            .window()
+            .start()
+            .or(report.window()::end)
+            .orElse(report.snapshots().getFirst().takenAt());
+    return times.stream().sorted().map(time -> new Written(time, brief(time, day))).toList();
+  }
+
+  /** Formats a time, without its date if {@code other} is on the same day. */
+  private static String brief(Instant time, Instant other) {
+    return FULL.format(time).replace(FULL.format(other).replaceFirst(" .*", " "), "");
+  }
+}

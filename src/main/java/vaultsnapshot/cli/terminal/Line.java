@@ -1,0 +1,58 @@
+package vaultsnapshot.cli.terminal;
+
+import java.io.PrintStream;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.terminal.Layout.Colour;
+import vaultsnapshot.core.text.Printable;
+
+/** One line of output, already wrapped. */
+public record Line(String text, Colour colour) {
+  public static final Line EMPTY = new Line("", Colour.NONE);
+
+  /**
+   * Word-wraps a text. A line that starts with a space is taken to be a command, and isn't wrapped.
+   */
+  public static List<Line> wrap(String indent, String text, Colour colour, Layout layout) {
+    return text.lines()
+        .map(Printable::line)
+        .flatMap(line ->
+            line.startsWith(" ") ? Stream.of(indent + line) : layout.wrap(indent + line).lines())
+        .map(line -> new Line(line, colour))
+        .toList();
+  }
+
+  /**
+   * Returns how many screen rows the lines take. A long command or path takes several, because the
+   * terminal wraps it.
+   */
+  public static int height(List<Line> lines, Layout layout) {
+    return lines.stream().mapToInt(line -> layout.window().rowsOf(line.text)).sum();
+  }
+
+  /**
+   * Returns as many of the leading lines as fit on the screen together with the question, but at
+   * least one line.
+   */
+  public static List<Line> page(List<Line> lines, String question, Layout layout) {
+    int room = layout.window().rows() - height(wrap("", question, Colour.NONE, layout), layout);
+    int count = 0;
+    while (count < lines.size() && (room -= layout.window().rowsOf(lines.get(count).text)) >= 0) {
+      count++;
+    }
+    return lines.subList(0, Math.max(1, count));
+  }
+
+  public static String join(List<Line> lines) {
+    return lines.stream().map(Line::text).collect(Collectors.joining("\n"));
+  }
+
+  public static void print(List<Line> lines, PrintStream stream, Layout layout) {
+    if (!layout.isPlain()) {
+      lines.forEach(line -> line.colour.println(stream, line.text));
+    } else if (!lines.isEmpty()) {
+      stream.println(join(lines));
+    }
+  }
+}

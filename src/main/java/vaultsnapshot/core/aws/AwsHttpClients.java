@@ -1,0 +1,47 @@
+package vaultsnapshot.core.aws;
+
+import java.util.Map;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.ProxyRoutes;
+import vaultsnapshot.core.config.ProxySettings;
+import vaultsnapshot.core.errors.Problems;
+
+/** Builds HTTP clients for the AWS SDK that follow the same proxy rules as the Vault client. */
+public final class AwsHttpClients {
+  private AwsHttpClients() {}
+
+  /** Returns a builder with the proxies of this process's environment. */
+  public static Apache5HttpClient.Builder builder() {
+    return builder(System.getenv());
+  }
+
+  /**
+   * Returns a builder with the proxies that the given environment variables select. The SDK's own
+   * handling of these variables isn't used, because it matches only exact host names in {@code
+   * NO_PROXY}. As in the SDK, {@code HTTP_PROXY} also applies to HTTPS if {@code HTTPS_PROXY} isn't
+   * set.
+   */
+  static Apache5HttpClient.Builder builder(Map<String, String> variables) {
+    Environment environment = new Environment(variables, new Problems());
+    ProxySettings http = ProxySettings.read(environment, "HTTP_PROXY");
+    ProxySettings https = ProxySettings.read(environment);
+    if (https.proxy().isEmpty()) {
+      https = http;
+    }
+    if (https.proxy().isEmpty()) {
+      // No proxy variable is set. Keep the SDK's defaults, which also read proxies from Java's
+      // system properties.
+      return Apache5HttpClient.builder();
+    }
+    return Apache5HttpClient.builder()
+        .proxyConfiguration(
+            ProxyConfiguration.builder()
+                .useEnvironmentVariableValues(false)
+                .useSystemPropertyValues(false)
+                .build())
+        .httpRoutePlanner(new ProxyRoutes(https, http))
+        .credentialsProvider(ProxyRoutes.credentials(https, http));
+  }
+}

@@ -1,0 +1,33 @@
+package vaultsnapshot.core.event;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A validated event of the backup function.
+ *
+ * @param scheduledAt the time in the snapshot's name, in whole seconds. It is the event's time, or
+ *     the current time if the event has no time or is more than a day old
+ * @param oldEventTime the event's time if it is more than a day old. If a snapshot is already
+ *     stored for that time but has no receipt, the run writes the receipt instead of taking a new
+ *     snapshot
+ * @param label the label of a manual snapshot; empty for a scheduled snapshot
+ * @param requestId the Lambda request ID, which stays the same when Lambda retries a failed event
+ */
+public record BackupRequest(
+    Action action,
+    Instant scheduledAt,
+    Optional<Instant> oldEventTime,
+    Optional<String> label,
+    String requestId) {
+  /** The label of a manual snapshot, unless the user chooses one. */
+  public static final String MANUAL_LABEL = "by-hand";
+
+  /** The two tasks of the backup function. */
+  public enum Action {
+    /** Take a snapshot, verify it and store it. */
+    BACKUP,
+    /** Test everything that a backup needs, without storing a snapshot. */
+    CHECK
+  }
+}

@@ -1,0 +1,28 @@
+package vaultsnapshot.core.event;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.config.StorageSettings;
+
+/**
+ * Converts the label that a user gives a manual snapshot to the form that appears in the snapshot's
+ * S3 key.
+ */
+public final class Labels {
+  public static final String ADVICE =
+      "Use 1 to 63 letters, digits, dots, dashes and underscores, starting with a letter or digit. Labels that resemble a Vault token (hvs.XXXX) are rejected, to avoid exposing a secret";
+
+  private static final Pattern TOKEN = Pattern.compile("\\b(hv)?[sbr]\\.[\\w-]{24}");
+
+  private Labels() {}
+
+  /**
+   * Returns the label in lower case, with dashes in place of dots and underscores. Returns empty if
+   * the label is invalid or resembles a Vault token.
+   */
+  public static Optional<String> normalise(String given) {
+    return Optional.of(given.toLowerCase(Locale.ROOT).replaceAll("[._]", "-"))
+        .filter(label -> StorageSettings.isValidLabel(label) && !TOKEN.matcher(given).find());
+  }
+}

@@ -1,0 +1,65 @@
+package vaultsnapshot.core.secret;
+
+import java.net.URI;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import vaultsnapshot.core.config.ClientCertificate;
+import vaultsnapshot.core.config.GatewayHeaders;
+import vaultsnapshot.core.config.HostPattern;
+import vaultsnapshot.core.config.ProxySettings;
+import vaultsnapshot.core.config.VaultSettings;
+import vaultsnapshot.core.errors.Problems;
+
+/**
+ * The content of a cluster's Secrets Manager secret: how to connect and log in. {@code
+ * docs/reference/secret.md} explains the fields.
+ *
+ * @param caCertificates the cluster's private CAs; empty if public CAs signed its certificates
+ * @param ignoredKeys the names of the secret's JSON keys that weren't used, in a form that is safe
+ *     to log
+ */
+public record ClusterSecret(
+    Login login,
+    List<X509Certificate> caCertificates,
+    Optional<String> tlsServerName,
+    List<HostPattern> allowedHosts,
+    Optional<ClientCertificate> clientCertificate,
+    GatewayHeaders headers,
+    List<String> ignoredKeys) {
+
+  /**
+   * Parses the value of a Secrets Manager secret. Use the result only if {@code problems} is empty.
+   * The problems never quote the secret's values.
+   *
+   * @param json the secret's value, a JSON object whose members are strings
+   * @param naming the function that maps a JSON key of the secret to the name that error messages
+   *     show for it, such as VAULT_CACERT for ca_cert
+   */
+  public static ClusterSecret read(String json, UnaryOperator<String> naming, Problems problems) {
+    return ClusterSecretReader.read(json, naming, problems);
+  }
+
+  /** Returns a warning if the Secrets Manager secret has unknown JSON keys. */
+  public Optional<String> warning() {
+    return ignoredKeys.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "Ignoring unknown keys in the Secrets Manager secret: %s. To clear this warning, remove them, or store them as tags of the secret."
+                .formatted(Problems.firstOf(ignoredKeys, ", ")));
+  }
+
+  /** Returns the settings for a client of the nodes at {@code addresses}. */
+  public VaultSettings settings(List<URI> addresses, ProxySettings proxy) {
+    return new VaultSettings(
+        addresses,
+        proxy,
+        caCertificates,
+        tlsServerName,
+        allowedHosts,
+        clientCertificate,
+        headers,
+        VaultSettings.Timeouts.DEFAULT);
+  }
+}

@@ -1,0 +1,316 @@
+package vaultsnapshot.core.secret;
+
+import static vaultsnapshot.core.secret.SecretKeyNames.letters;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.config.ClientCertificate;
+import vaultsnapshot.core.config.GatewayHeaders;
+import vaultsnapshot.core.config.HostPattern;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Json;
+
+/**
+ * Parses the JSON of a cluster's Secrets Manager secret. If a value is missing or invalid, the
+ * reader records a problem and continues with an empty value, so that it finds all problems.
+ */
+final class ClusterSecretReader {
+  private static final String METHODS = "token, approle, userpass, ldap, cert, aws or jwt";
+  private static final String HEADER_TEXT = "[!-~]+";
+
+  /**
+   * Obsolete JSON keys that older Secrets Manager secrets may still contain, and that are ignored.
+   * Vault's address comes from VAULT_ADDR.
+   */
+  private static final Set<String> FORMER_KEYS = Set.of("address", "namespace");
+
+  private static final Set<String> LISTS = Set.of(letters("allowed_hosts"), letters("ca_cert"));
+
+  /**
+   * The secret's values by normalized JSON key. Keys are normalized because users write role_id as
+   * {@code roleId} or {@code ROLE_ID} too.
+   */
+  private final JsonObject json = new JsonObject();
+
+  /**
+   * The JSON keys that haven't been read yet, as a map from the normalized key to the user's
+   * spelling.
+   */
+  private final Map<String, String> unused = new LinkedHashMap<>();
+
+  private final UnaryOperator<String> naming;
+  private final Problems problems;
+  private final Set<String> usedKeys = new TreeSet<>();
+  private final Set<String> blankKeys = new HashSet<>();
+
+  private ClusterSecretReader(UnaryOperator<String> naming, Problems problems) {
+    this.naming = naming;
+    this.problems = problems;
+  }
+
+  /** Parses the secret's JSON. Use the result only if {@code problems} is empty. */
+  static ClusterSecret read(String text, UnaryOperator<String> naming, Problems problems) {
+    Optional<JsonObject> json = Json.handWritten(text);
+    if (json.isEmpty()) {
+      problems.add(
+          "The Secrets Manager secret",
+          "isn't a JSON object, or has a duplicate key. Use a value such as {\"role_id\": \"...\", \"secret_id\": \"...\"}. Store it from a file, because some shells strip the quotes");
+    }
+    ClusterSecretReader reader = new ClusterSecretReader(naming, problems);
+    json.ifPresent(object -> object.entrySet().forEach(reader::add));
+    return json.isEmpty() ? reader.connection(new Login.Token(new Secret(""))) : reader.secret();
+  }
+
+  /**
+   * Stores one member of the secret's JSON under its normalized key. Null and blank values count as
+   * absent, because Terraform writes them for unset values.
+   */
+  private void add(Map.Entry<String, JsonElement> member) {
+    String key = letters(member.getKey());
+    JsonElement value = member.getValue();
+    if (value.isJsonPrimitive()) {
+      value = new JsonPrimitive(value.getAsString());
+    } else if (value.isJsonObject() && key.equals("headers")) {
+      value = new JsonPrimitive(value.toString());
+    } else if (value.isJsonArray() && LISTS.contains(key)) {
+      value =
+          new JsonPrimitive(
+              value.getAsJsonArray().asList().stream()
+                  .map(item -> item.isJsonPrimitive() ? item.getAsString() : item.toString())
+                  .collect(Collectors.joining(",")));
+    }
+    if (FORMER_KEYS.contains(member.getKey())) {
+      return;
+    }
+    if (value.isJsonNull() || (value.isJsonPrimitive() && value.getAsString().isBlank())) {
+      blankKeys.add(key);
+      return;
+    }
+    if (SecretKeyNames.isKnown(member.getKey()) && json.has(key) && !json.get(key).equals(value)) {
+      problems.add(show(member.getKey()), "is set twice, with different values. Remove one");
+    }
+    json.add(key, value);
+    unused.put(key, member.getKey());
+  }
+
+  private String show(String key) {
+    return SecretKeyNames.isSafeToLog(key) ? naming.apply(key) : "(hidden)";
+  }
+
+  private boolean has(String key) {
+    return json.has(letters(key));
+  }
+
+  private ClusterSecret secret() {
+    String method =
+        text("method").map(name -> name.toLowerCase(Locale.ROOT)).orElseGet(this::inferMethod);
+    ClusterSecret secret = connection(login(method));
+    List<String> unknown = new ArrayList<>();
+    for (String key : unused.values()) {
+      if (SecretKeyNames.isRemark(key)) {
+        continue;
+      }
+      findMistake(key, method)
+          .ifPresentOrElse(
+              mistake -> problems.add(show(key), mistake), () -> unknown.add(show(key)));
+    }
+    if (!unknown.isEmpty()) {
+      requireCompleteLogin(secret.login(), Problems.firstOf(unknown, ", "));
+    }
+    return secret;
+  }
+
+  private Optional<String> findMistake(String extraKey, String method) {
+    if (SecretKeyNames.isKnown(extraKey)) {
+      return Optional.of(
+          "isn't used by the %s auth method, which reads %s. Remove the key, or set 'method' to an auth method that uses it"
+              .formatted(method, String.join(", ", usedKeys)));
+    }
+    return SecretKeyNames.similarTo(extraKey)
+        .filter(known -> usedKeys.contains(known) && !has(known))
+        .findFirst()
+        .map(known ->
+            "looks like a misspelling of "
+                + naming.apply(known)
+                + ". Correct the key's name. If the key is for something else, rename or remove it");
+  }
+
+  /**
+   * Reports a problem if the secret has unknown JSON keys, and one of them could be a misnamed
+   * credential. That is possible for an AppRole login without secret_id, and for an AWS login that
+   * was chosen only because the secret has no other credentials.
+   */
+  private void requireCompleteLogin(Login login, String unknownKeys) {
+    String problem = "is missing, and the secret has unknown keys: " + unknownKeys + ". ";
+    if (login instanceof Login.AppRole && !has("secret_id")) {
+      problems.add(
+          naming.apply("secret_id"),
+          problem + "Add secret_id, or remove those keys if the AppRole needs no secret ID");
+    } else if (login instanceof Login.Aws
+        && Stream.of("method", "server_id", "sts_region").noneMatch(this::has)) {
+      problems.add(
+          naming.apply("method"),
+          problem
+              + "For IAM authentication, set method to aws. Other auth methods need role_id, username, client_cert, jwt or token");
+    }
+  }
+
+  private ClusterSecret connection(Login login) {
+    return new ClusterSecret(
+        login,
+        certificates("ca_cert"),
+        text("tls_server_name", "[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?", "a host name"),
+        text("allowed_hosts").stream()
+            .flatMap(hosts -> Stream.of(hosts.split(",")))
+            .flatMap(host ->
+                HostPattern.read(naming.apply("allowed_hosts"), host.strip(), problems).stream())
+            .toList(),
+        clientCertificate(login instanceof Login.Cert),
+        text("headers")
+            .map(headers -> GatewayHeaders.read(naming.apply("headers"), headers, problems))
+            .orElse(GatewayHeaders.NONE),
+        // Keep this argument last, because evaluating the arguments above removes the keys that
+        // they read from the map "unused".
+        unused.values().stream().map(this::show).toList());
+  }
+
+  private Optional<ClientCertificate> clientCertificate(boolean required) {
+    List<X509Certificate> chain = certificates("client_cert");
+    Optional<String> key = text("client_key");
+    if (!has("client_cert") && key.isEmpty() && !required) {
+      return Optional.empty();
+    }
+    for (String name : List.of("client_cert", "client_key")) {
+      if (!has(name)) {
+        problems.add(
+            naming.apply(name),
+            "is missing. A client certificate requires both the certificate and its private key");
+      }
+    }
+    return key.flatMap(pem -> Pem.privateKey(naming.apply("client_key"), new Secret(pem), problems))
+        .filter(_ -> !chain.isEmpty())
+        .map(privateKey -> new ClientCertificate(chain, privateKey));
+  }
+
+  private List<X509Certificate> certificates(String key) {
+    return text(key)
+        .map(pem -> Pem.certificates(naming.apply(key), pem, problems))
+        .orElse(List.of());
+  }
+
+  /**
+   * Returns the auth method that the secret's JSON keys imply, for a secret that doesn't set the
+   * method. A user name implies userpass, not ldap. The default is aws.
+   */
+  private String inferMethod() {
+    if (has("token")) {
+      return "token";
+    } else if (has("role_id")) {
+      return "approle";
+    } else if (has("username")) {
+      return "userpass";
+    } else if (has("jwt")) {
+      return "jwt";
+    } else if (has("secret_id")) {
+      return "approle";
+    } else if (has("password")) {
+      return "userpass";
+    } else if (has("client_cert")) {
+      return "cert";
+    }
+    return "aws";
+  }
+
+  private Login login(String method) {
+    String mount = text("mount").orElse(method).replaceFirst("^/?auth/", "");
+    return switch (method) {
+      case "token" ->
+          new Login.Token(
+              new Secret(
+                  text("token", HEADER_TEXT, "a token without spaces")
+                      .orElseGet(() -> missing("token", method))));
+      case "approle" ->
+          new Login.AppRole(mount, required("role_id", method), text("secret_id").map(Secret::new));
+      case "userpass" -> new Login.Userpass(mount, required("username", method), password(method));
+      case "ldap" -> new Login.Ldap(mount, required("username", method), password(method));
+      case "cert" -> new Login.Cert(mount, text("role"));
+      case "aws" ->
+          new Login.Aws(
+              mount,
+              text("role"),
+              text("server_id", HEADER_TEXT, "a string without spaces"),
+              text("sts_region", "[a-z]{2,4}(-[a-z]+)+-[0-9]{1,2}", "a Region such as eu-west-1"),
+              blankCredentials());
+      case "jwt" -> new Login.Jwt(mount, text("role"), new Secret(required("jwt", method)));
+      default -> {
+        problems.add(naming.apply("method"), "must be " + METHODS);
+        unused.clear();
+        yield new Login.Token(new Secret(""));
+      }
+    };
+  }
+
+  /** Returns the credentials that are blank, unless another key shows that aws is intended. */
+  private List<String> blankCredentials() {
+    if (Stream.of("method", "role", "server_id", "sts_region").anyMatch(this::has)) {
+      return List.of();
+    }
+    return Stream.of("token", "role_id", "secret_id", "username", "password", "jwt", "client_cert")
+        .filter(key -> blankKeys.contains(letters(key)))
+        .toList();
+  }
+
+  /**
+   * Returns the password with its leading and trailing spaces, which may be part of it. Removes
+   * trailing line breaks, which come from files and command output.
+   */
+  private Secret password(String method) {
+    required("password", method);
+    return new Secret(Json.text(json, "password").orElse("").replaceFirst("[\\r\\n]+$", ""));
+  }
+
+  private String required(String key, String method) {
+    return text(key).orElseGet(() -> missing(key, method));
+  }
+
+  private String missing(String key, String method) {
+    if (!has(key)) {
+      problems.add(naming.apply(key), "is missing. The " + method + " auth method requires it");
+    }
+    return "";
+  }
+
+  private Optional<String> text(String key, String pattern, String expected) {
+    Optional<String> text = text(key);
+    if (text.isPresent() && !text.get().matches(pattern)) {
+      problems.add(naming.apply(key), "must be " + expected);
+      return Optional.empty();
+    }
+    return text;
+  }
+
+  private Optional<String> text(String key) {
+    usedKeys.add(key);
+    unused.remove(letters(key));
+    Optional<String> text = Json.text(json, letters(key)).map(String::strip);
+    if (has(key) && text.isEmpty()) {
+      problems.add(naming.apply(key), "must be a string");
+    }
+    return text;
+  }
+}

@@ -1,0 +1,95 @@
+package vaultsnapshot.core.secret;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Recognises the JSON keys of a cluster's Secrets Manager secret, and decides which key names are
+ * safe to log.
+ */
+final class SecretKeyNames {
+  private static final List<String> KNOWN =
+      List.of(
+          "method",
+          "mount",
+          "token",
+          "role_id",
+          "secret_id",
+          "username",
+          "password",
+          "jwt",
+          "role",
+          "server_id",
+          "sts_region",
+          "ca_cert",
+          "client_cert",
+          "client_key",
+          "tls_server_name",
+          "allowed_hosts",
+          "headers");
+
+  private static final List<String> REMARKS = List.of("note", "notes", "comment", "description");
+
+  private static final int MAX_EDITS = 2;
+
+  /**
+   * Matches key names that consist only of harmless words, and are therefore safe to log. An
+   * arbitrary name could be a password that was entered as a key, because a password can look like
+   * any identifier.
+   */
+  private static final Pattern COMMON_WORDS =
+      Pattern.compile(
+          "(accessor|address|addr|at|by|cluster|comment|created|date|description|environment|env"
+              + "|expiration|expires|id|key|last|lease|managed|metadata|name|num|owner|previous|role"
+              + "|rotated|rotation|secret|timestamp|time|token|ttl|type|updated|url|uses|version)+");
+
+  private SecretKeyNames() {}
+
+  /**
+   * Normalizes a JSON key, so that spellings such as {@code role_id}, {@code roleId} and {@code
+   * VAULT_ROLE_ID} become the same string.
+   */
+  static String letters(String key) {
+    return key.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "").replaceFirst("^vault", "");
+  }
+
+  /** Returns whether the key holds text for people, and so is never a misspelled credential. */
+  static boolean isRemark(String key) {
+    return REMARKS.contains(letters(key));
+  }
+
+  static boolean isKnown(String key) {
+    return KNOWN.stream().map(SecretKeyNames::letters).anyMatch(letters(key)::equals);
+  }
+
+  /**
+   * Returns the known JSON keys of which {@code key} may be a misspelling: those within an edit
+   * distance of two, after normalization.
+   */
+  static Stream<String> similarTo(String key) {
+    String given = letters(key);
+    return KNOWN.stream().filter(known -> isWithin(MAX_EDITS, given, letters(known)));
+  }
+
+  static boolean isSafeToLog(String key) {
+    return key.matches("[A-Za-z_ -]{1,32}")
+        && (isRemark(key)
+            || COMMON_WORDS.matcher(letters(key)).matches()
+            || similarTo(key).findAny().isPresent());
+  }
+
+  private static boolean isWithin(int edits, String first, String second) {
+    if (Math.abs(first.length() - second.length()) > edits) {
+      return false;
+    } else if (first.isEmpty() || second.isEmpty()) {
+      return true;
+    } else if (first.charAt(0) == second.charAt(0)) {
+      return isWithin(edits, first.substring(1), second.substring(1));
+    }
+    return isWithin(edits - 1, first.substring(1), second.substring(1))
+        || isWithin(edits - 1, first.substring(1), second)
+        || isWithin(edits - 1, first, second.substring(1));
+  }
+}

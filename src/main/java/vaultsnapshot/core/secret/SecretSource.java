@@ -1,0 +1,27 @@
+package vaultsnapshot.core.secret;
+
+import java.time.Instant;
+import vaultsnapshot.core.errors.ExplainedException;
+
+/** Provides a cluster's Vault credentials and connection settings, usually from Secrets Manager. */
+@FunctionalInterface
+public interface SecretSource {
+  /**
+   * Reads the credentials and connection settings.
+   *
+   * @throws ExplainedException if the Secrets Manager secret can't be fetched, or its content is
+   *     invalid
+   */
+  ClusterSecret read(Instant deadline) throws ExplainedException;
+
+  /**
+   * Provides the token and connection settings that the CLI has read from its environment
+   * variables. Every other source reads Secrets Manager.
+   */
+  record Given(ClusterSecret secret) implements SecretSource {
+    @Override
+    public ClusterSecret read(Instant deadline) {
+      return secret;
+    }
+  }
+}

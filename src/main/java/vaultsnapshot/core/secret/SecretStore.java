@@ -1,0 +1,111 @@
+package vaultsnapshot.core.secret;
+
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import software.amazon.awssdk.arns.Arn;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
+import software.amazon.awssdk.services.secretsmanager.SecretsManagerClientBuilder;
+import software.amazon.awssdk.services.secretsmanager.model.GetSecretValueResponse;
+import vaultsnapshot.core.aws.AwsHttpClients;
+import vaultsnapshot.core.errors.AwsAnswer;
+import vaultsnapshot.core.errors.AwsSettingsError;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.TextDecoder;
+
+/**
+ * Reads a cluster's secret from Secrets Manager.
+ *
+ * @param secretId the secret's name or ARN
+ */
+public record SecretStore(SecretsManagerClient client, String secretId) implements SecretSource {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(15);
+
+  /** Returns a new client for the Region of the secret. The caller must close it. */
+  public static SecretsManagerClient client(String secretId) {
+    return client(secretId, Optional.empty());
+  }
+
+  /**
+   * Returns a new client for the Region of the secret, which uses {@code endpoint} if that is
+   * present. The caller must close the client.
+   */
+  public static SecretsManagerClient client(String secretId, Optional<URI> endpoint) {
+    SecretsManagerClientBuilder builder =
+        SecretsManagerClient.builder()
+            .httpClientBuilder(
+                AwsHttpClients.builder()
+                    .connectionTimeout(CONNECT_TIMEOUT)
+                    .socketTimeout(SOCKET_TIMEOUT));
+    Arn.tryFromString(secretId).flatMap(Arn::region).map(Region::of).ifPresent(builder::region);
+    endpoint.ifPresent(builder::endpointOverride);
+    return builder.build();
+  }
+
+  @Override
+  public ClusterSecret read(Instant deadline) throws ExplainedException {
+    Problems problems = new Problems();
+    GetSecretValueResponse response = fetch(deadline);
+    if (response.secretString() == null && response.secretBinary() == null) {
+      throw new ExplainedException(
+          "The Secrets Manager secret %s couldn't be read: the response had status 200, but no value. Check proxies and gateways between the function and Secrets Manager."
+              .formatted(secretId));
+    }
+    ClusterSecret secret = ClusterSecret.read(text(response), "'%s'"::formatted, problems);
+    problems.throwIfAny("The Secrets Manager secret " + secretId);
+    return secret;
+  }
+
+  private GetSecretValueResponse fetch(Instant deadline) throws ExplainedException {
+    Duration remaining = Duration.between(Instant.now(), deadline);
+    if (!remaining.isPositive()) {
+      throw new ExplainedException(
+          "The Secrets Manager secret %s wasn't read, because the run timed out. The log shows how long each stage took."
+              .formatted(secretId));
+    }
+    try {
+      return client.getSecretValue(request ->
+          request.secretId(secretId).overrideConfiguration(call -> call.apiCallTimeout(remaining)));
+    } catch (AwsServiceException error) {
+      AwsAnswer answer = new AwsAnswer(error);
+      throw failure(answer.describe() + advice(answer), error);
+    } catch (SdkClientException failure) {
+      throw failure(
+          AwsSettingsError.explain(failure)
+              .orElseGet(() ->
+                  "%s. A function in a VPC needs a NAT gateway or the interface endpoint 'secretsmanager', and a security group that allows port 443"
+                      .formatted(failure.getMessage())),
+          failure);
+    }
+  }
+
+  /** Returns the secret's value as text, even if it was stored as binary. */
+  public static String text(GetSecretValueResponse response) {
+    return Optional.ofNullable(response.secretString())
+        .map(TextDecoder::repair)
+        .orElseGet(() -> TextDecoder.decode(response.secretBinary().asByteArray()));
+  }
+
+  private ExplainedException failure(String reason, Exception cause) {
+    return new ExplainedException(
+        "The Secrets Manager secret " + secretId + " couldn't be read: " + reason + ".", cause);
+  }
+
+  private static String advice(AwsAnswer answer) {
+    if (answer.message().contains("staging label")) {
+      return ". The secret has no value yet. Store one with: aws secretsmanager put-secret-value";
+    } else if (answer.code().startsWith("ResourceNotFoundException")) {
+      return ". Correct CREDENTIALS_SECRET (stack parameter CredentialsSecretArn). For a secret in another account or Region, use the full ARN";
+    } else if (answer.code().startsWith("AccessDenied")
+        || answer.code().startsWith("DecryptionFailure")) {
+      return ". The function's role needs secretsmanager:GetSecretValue on the secret, and kms:Decrypt on its KMS key if it has one. Also check the resource policies of the secret and the key. The stack parameter CredentialsSecretArn must be the full ARN, which ends with the six random characters that Secrets Manager appends to the secret's name";
+    }
+    return "";
+  }
+}

@@ -1,0 +1,60 @@
+package vaultsnapshot.core.text;
+
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.charset.Charset;
+import java.util.Arrays;
+import java.util.regex.Pattern;
+
+/**
+ * Decodes text in the encodings that editors and Windows shells use. The text must begin with an
+ * ASCII character.
+ */
+public final class TextDecoder {
+  private static final char BYTE_ORDER_MARK = '\uFEFF';
+
+  /**
+   * Matches text that starts with a UTF-8 or UTF-16 byte order mark that was wrongly decoded as
+   * Windows-1252.
+   */
+  private static final Pattern MISREAD_MARK =
+      Pattern.compile("(\u00EF\u00BB\u00BF|\u00FF\u00FE|\u00FE\u00FF).*", Pattern.DOTALL);
+
+  private TextDecoder() {}
+
+  /** Decodes UTF-8 or UTF-16, and removes the byte order mark. */
+  public static String decode(byte[] bytes) {
+    String text = new String(bytes, charset(bytes));
+    return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
+  }
+
+  /**
+   * Returns whether the bytes are valid UTF-8 or UTF-16. Searching the decoded text for the
+   * replacement character U+FFFD wouldn't work, because valid text can contain it too.
+   */
+  public static boolean isValid(byte[] bytes) {
+    return Arrays.equals(new String(bytes, charset(bytes)).getBytes(charset(bytes)), bytes);
+  }
+
+  /**
+   * Repairs text that the AWS CLI read from a file. The AWS CLI keeps byte order marks, and on
+   * Windows it decodes every file as Windows-1252.
+   */
+  public static String repair(String text) {
+    boolean misread = MISREAD_MARK.matcher(text).matches();
+    return decode(text.getBytes(misread ? Charset.forName("windows-1252") : UTF_8));
+  }
+
+  /**
+   * Detects the encoding from the first two bytes. UTF-16 text starts with a byte order mark, or
+   * with an ASCII character, one of whose two bytes is zero.
+   */
+  private static Charset charset(byte[] bytes) {
+    if (bytes.length >= 2 && (bytes[0] == 0 || bytes[0] == (byte) 0xFE)) {
+      return UTF_16BE;
+    }
+    return bytes.length >= 2 && (bytes[1] == 0 || bytes[0] == (byte) 0xFF) ? UTF_16LE : UTF_8;
+  }
+}

@@ -1,0 +1,92 @@
+package vaultsnapshot.stack.check;
+
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
+import software.amazon.awssdk.services.cloudwatch.model.AlarmHistoryItem;
+import software.amazon.awssdk.services.cloudwatch.model.HistoryItemType;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.stack.BackupStack;
+import vaultsnapshot.stack.check.StackCheck.Finding;
+import vaultsnapshot.stack.check.StackCheck.Result;
+
+/**
+ * Checks whether CloudWatch could publish a stack's most recent alarm notification to SNS. If the
+ * policy of the topic or of its KMS key denies CloudWatch, the failure shows up only in the alarm's
+ * history.
+ */
+public record AlarmHistory(BackupStack stack) {
+  private static final String FAILED = "Failed to execute action ";
+  private static final String SUCCEEDED = "Successfully executed action ";
+
+  /**
+   * Returns a finding if CloudWatch's last attempt to publish a notification failed, or if the
+   * history can't be read. Returns none if the attempt succeeded or if there has been no attempt.
+   */
+  public List<Finding> check() {
+    try {
+      Collection<String> alarms = stack.resources("AWS::CloudWatch::Alarm").values();
+      String topic = stack.alarmTopic();
+      List<AlarmHistoryItem> actions =
+          stack
+              .account()
+              .call(
+                  CloudWatchClient.builder(),
+                  "cloudwatch:DescribeAlarmHistory",
+                  cloudWatch ->
+                      alarms.stream().flatMap(name -> actions(cloudWatch, name)).toList());
+      return lastFailure(actions, topic).map(failure -> explain(failure, topic)).stream().toList();
+    } catch (ExplainedException failure) {
+      return List.of(
+          Finding.unchecked(
+              AlarmTopicCheck.TOPIC, "CloudWatch delivered its last alarm notification", failure));
+    }
+  }
+
+  private static Stream<AlarmHistoryItem> actions(CloudWatchClient cloudWatch, String alarm) {
+    return cloudWatch
+        .describeAlarmHistoryPaginator(
+            request -> request.alarmName(alarm).historyItemType(HistoryItemType.ACTION))
+        .alarmHistoryItems()
+        .stream();
+  }
+
+  /**
+   * Returns the latest attempt to publish, if it failed. All alarms share one topic, so a
+   * successful test alert from any alarm clears the problem.
+   */
+  static Optional<AlarmHistoryItem> lastFailure(List<AlarmHistoryItem> actions, String topic) {
+    // Only count attempts to publish to the current topic. An alarm can have other actions, and the
+    // stack may have used another topic before.
+    Pattern attempt =
+        Pattern.compile(
+            "(?s)(%s|%s)%s(\\.? .*)?".formatted(FAILED, SUCCEEDED, Pattern.quote(topic)));
+    return actions.stream()
+        .filter(item -> attempt.matcher(String.valueOf(item.historySummary())).matches())
+        .max(Comparator.comparing(AlarmHistoryItem::timestamp))
+        .filter(item -> item.historySummary().startsWith(FAILED));
+  }
+
+  private static Finding explain(AlarmHistoryItem failure, String topic) {
+    String reason =
+        Json.object(String.valueOf(failure.historyData()))
+            .flatMap(data -> Json.text(data, "error"))
+            .orElse(failure.historySummary());
+    return new Finding(
+        Result.FAILED,
+        AlarmTopicCheck.TOPIC,
+        "CloudWatch couldn't send the notification for the alarm %s at %s: '%s'. Allow cloudwatch.amazonaws.com in the policies of the topic %s and of its KMS key. Then follow \"Send a test alert\" in docs/operate/alarms.md."
+            .formatted(
+                failure.alarmName(),
+                failure.timestamp().truncatedTo(ChronoUnit.SECONDS),
+                Printable.line(reason),
+                topic));
+  }
+}

@@ -1,0 +1,164 @@
+package vaultsnapshot.stack.check;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import software.amazon.awssdk.services.sns.SnsClient;
+import software.amazon.awssdk.services.sns.model.NotFoundException;
+import software.amazon.awssdk.services.sns.model.Subscription;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.stack.BackupStack;
+import vaultsnapshot.stack.check.StackCheck.Finding;
+import vaultsnapshot.stack.check.StackCheck.Result;
+
+/** Checks that the messages in a stack's SNS topic reach a person. */
+public record AlarmTopicCheck(BackupStack stack) {
+  static final String TOPIC = "alarm topic";
+
+  private static final String PENDING = "PendingConfirmation";
+
+  /**
+   * Reports an alarm topic that is encrypted with the AWS managed key {@code alias/aws/sns}.
+   * CloudWatch can't publish to such a topic, because that key's policy doesn't allow it and can't
+   * be changed.
+   */
+  List<Finding> checkKey() {
+    try {
+      String topic = stack.alarmTopic();
+      Map<String, String> attributes =
+          call(
+              "sns:GetTopicAttributes",
+              sns -> sns.getTopicAttributes(request -> request.topicArn(topic)).attributes());
+      if (!attributes.getOrDefault("KmsMasterKeyId", "").matches("(.*:)?alias/aws/sns")) {
+        return List.of();
+      }
+      return List.of(
+          new Finding(
+              Result.FAILED,
+              TOPIC,
+              "Alerts can't be delivered, because CloudWatch can't use the topic's key alias/aws/sns. Encrypt %s with a KMS key whose policy allows cloudwatch.amazonaws.com, or disable its encryption."
+                  .formatted(topic)));
+    } catch (ExplainedException failure) {
+      return List.of(Finding.unchecked(TOPIC, "CloudWatch can use the topic's key", failure));
+    }
+  }
+
+  /**
+   * Checks that the address in the AlarmEmail parameter has a confirmed subscription to the topic.
+   * If AlarmEmail is empty, any confirmed subscription passes.
+   *
+   * @param withAttributes whether to also note if the address can be unsubscribed without
+   *     authentication, which needs another permission
+   */
+  public List<Finding> checkSubscription(boolean withAttributes) {
+    try {
+      String topic = stack.alarmTopic();
+      List<String> states = new ArrayList<>();
+      boolean canBeEnded = false;
+      for (String state : subscriptions(topic)) {
+        Map<String, String> attributes =
+            !withAttributes || email().isEmpty() || !isArn(state) ? Map.of() : attributes(state);
+        // Check the attribute too, because LocalStack lists an ARN even for an unconfirmed
+        // subscription.
+        boolean pending = "true".equals(attributes.get(PENDING));
+        states.add(pending ? PENDING : state);
+        canBeEnded |= !pending && "false".equals(attributes.get("ConfirmationWasAuthenticated"));
+      }
+      Finding delivery = describe(email(), topic, states);
+      return canBeEnded ? List.of(delivery, unprotected()) : List.of(delivery);
+    } catch (ExplainedException failure) {
+      return List.of(withoutSubscriptions(failure));
+    }
+  }
+
+  private Finding unprotected() {
+    return new Finding(
+        Result.NOTE,
+        "unsubscribe link",
+        "Alerts to %s could stop by accident: the unsubscribe link in each email works without authentication, and email scanners open links automatically. Follow \"Protect the subscription\" in docs/operate/alarms.md."
+            .formatted(email()));
+  }
+
+  private static Finding withoutSubscriptions(ExplainedException failure) {
+    if (failure.getCause() instanceof NotFoundException) {
+      return new Finding(
+          Result.FAILED,
+          StackCheck.MAIL,
+          "No one receives alerts, because the SNS topic or its subscription was deleted. Create a topic, set AlarmTopicArn to its ARN, and redeploy.");
+    }
+    return Finding.unchecked(StackCheck.MAIL, "anyone receives alerts", failure);
+  }
+
+  /**
+   * Returns the state of each subscription of the AlarmEmail address, or of every subscription if
+   * AlarmEmail is empty. SNS gives the state as an ARN, {@code PendingConfirmation} or {@code
+   * Deleted}.
+   */
+  private List<String> subscriptions(String topic) throws ExplainedException {
+    return call(
+        "sns:ListSubscriptionsByTopic",
+        sns ->
+            sns
+                .listSubscriptionsByTopicPaginator(request -> request.topicArn(topic))
+                .subscriptions()
+                .stream()
+                .filter(one -> email().isEmpty() || email().equalsIgnoreCase(one.endpoint()))
+                .map(Subscription::subscriptionArn)
+                .toList());
+  }
+
+  private Map<String, String> attributes(String subscription) throws ExplainedException {
+    return call(
+        "sns:GetSubscriptionAttributes",
+        sns ->
+            sns.getSubscriptionAttributes(request -> request.subscriptionArn(subscription))
+                .attributes());
+  }
+
+  /**
+   * Returns the finding on whether anyone receives the topic's alerts, with advice if no one does.
+   *
+   * @param states the state of each subscription: its ARN if it is confirmed, and otherwise {@code
+   *     PendingConfirmation} or {@code Deleted}
+   */
+  Finding describe(String email, String topic, List<String> states) {
+    boolean confirmed = states.stream().anyMatch(AlarmTopicCheck::isArn);
+    String text;
+    if (email.isEmpty()) {
+      text =
+          (confirmed
+                  ? "The topic has a confirmed subscription: "
+                  : "No one receives alerts. Subscribe to the topic ")
+              + topic;
+    } else if (confirmed) {
+      text = email + " has confirmed its subscription.";
+    } else if (states.contains(PENDING)) {
+      text =
+          "%s won't receive alerts until the subscription is confirmed. Confirm it with the AWS CLI instead of clicking the emailed link, so that email scanners can't unsubscribe you later. Copy the Token parameter from the link in the email from AWS Notifications, and run: aws sns confirm-subscription %s --authenticate-on-unsubscribe true --topic-arn %s --token TOKEN"
+              .formatted(email, stack.account().cliOptions(), Printable.shellWord(topic));
+    } else {
+      text =
+          "%s doesn't receive alerts, because its subscription has expired or was removed. Subscribe again, then confirm as described in docs/setup/install.md. To subscribe, run: aws sns subscribe %s --protocol email --topic-arn %s --notification-endpoint %s"
+              .formatted(
+                  email,
+                  stack.account().cliOptions(),
+                  Printable.shellWord(topic),
+                  Printable.shellWord(email));
+    }
+    return new Finding(confirmed ? Result.PASSED : Result.FAILED, StackCheck.MAIL, text);
+  }
+
+  private static boolean isArn(String state) {
+    return state.startsWith("arn:");
+  }
+
+  private String email() {
+    return stack.parameter("AlarmEmail");
+  }
+
+  private <T> T call(String action, Function<SnsClient, T> request) throws ExplainedException {
+    return stack.account().call(SnsClient.builder(), action, request);
+  }
+}

@@ -1,0 +1,70 @@
+package vaultsnapshot.stack.check;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.stack.check.StackCheck.Finding;
+import vaultsnapshot.stack.check.StackCheck.Result;
+import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.stack.setup.DeployDefaults;
+
+/**
+ * Finds two risky settings in samconfig.toml: a {@code template_file} that makes SAM save its
+ * settings in the build directory, and an {@code s3_prefix} that is shared with another stack, so
+ * that {@code sam delete} removes the deployment package of both.
+ */
+public record SamConfigCheck(SamConfig config) {
+  public List<Finding> run() {
+    return Stream.concat(checkSavedAnswers().stream(), checkPrefix().stream()).toList();
+  }
+
+  private Optional<Finding> checkSavedAnswers() {
+    if (!config.setting("template_file").equals(Optional.of(DeployDefaults.BUILT_TEMPLATE))) {
+      return Optional.empty();
+    }
+    Path stray = config.file().resolveSibling(".aws-sam/build/samconfig.toml");
+    String advice =
+        "In %s, rename the key 'template_file' to 'template'. Otherwise, 'sam deploy --guided' and --save-params save your settings under .aws-sam/build, where the next build deletes them."
+            .formatted(config.file());
+    return Optional.of(
+        Files.exists(stray)
+            ? new Finding(
+                Result.WARNING,
+                "template_file",
+                "SAM saved settings in %s. Copy the values that you need into your own samconfig.toml. %s"
+                    .formatted(stray, advice))
+            : new Finding(Result.NOTE, "template_file", advice));
+  }
+
+  private Optional<Finding> checkPrefix() {
+    try {
+      for (SamConfig other : config.used()) {
+        if (!other.stackName().equals(config.stackName())
+            && packageLocation(other).equals(packageLocation(config))) {
+          return Optional.of(
+              new Finding(
+                  Result.NOTE,
+                  "s3_prefix",
+                  "This stack shares its deployment package with the stack of the SAM environment [%s], so running 'sam delete' on either stack deletes the package for both. Give each its own s3_prefix in %s, and deploy both."
+                      .formatted(other.environment(), config.file())));
+        }
+      }
+      return Optional.empty();
+    } catch (InvalidInputException unreadable) {
+      return Optional.of(
+          new Finding(
+              Result.NOTE,
+              "s3_prefix",
+              "Couldn't compare the stack with the SAM configuration. " + unreadable.getMessage()));
+    }
+  }
+
+  private static List<Optional<String>> packageLocation(SamConfig stack)
+      throws InvalidInputException {
+    return List.of(
+        stack.accountId(), stack.region(), stack.setting("s3_bucket"), stack.setting("s3_prefix"));
+  }
+}

@@ -1,0 +1,360 @@
+package vaultsnapshot.stack.samconfig;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import software.amazon.awssdk.arns.Arn;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.TextDecoder;
+import vaultsnapshot.stack.samconfig.Toml.Token;
+
+/** The settings of one stack in {@code samconfig.toml}. SAM calls them an environment. */
+public final class SamConfig {
+  public static final String DEFAULT = "default";
+  public static final String SECRET = "CredentialsSecretArn";
+  public static final String BOUNDARY = "PermissionsBoundaryArn";
+
+  private static final int MAX_BYTES = 1_000_000;
+  public static final String OVERRIDES = "parameter_overrides";
+
+  /**
+   * Matches one parameter in {@code parameter_overrides}, in either syntax that SAM accepts: {@code
+   * Name=value} or {@code ParameterKey=Name,ParameterValue=value}.
+   */
+  private static final Pattern PARAMETER =
+      Pattern.compile(
+          "(?<!\\S)(?:ParameterKey=)?[\"']?(\\w++)[\"']?(?:,ParameterValue)?=(\"(?:\\\\.|[^\"\\\\])*+\"|'[^']*+'|(?:\\\\.|[^\\s\"\\\\])*+)");
+
+  private final Path file;
+  private final Toml toml;
+  private final String environment;
+
+  public SamConfig(Path file, Toml toml, String environment) {
+    this.file = file;
+    this.toml = toml;
+    this.environment = environment;
+  }
+
+  /** Reads the file, and returns its default environment. */
+  public static SamConfig read(Path file) throws IOException {
+    String name = file.toString();
+    Optional<Path> yaml = findYaml(file);
+    if (yaml.isPresent()) {
+      throw new InvalidInputException(
+          yaml.get()
+              + " is YAML, but this command can only read and edit TOML. Write its settings into samconfig.toml, which SAM prefers if both exist.");
+    }
+    if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+      throw new InvalidInputException(
+          name
+              + " can't be read. Run this command in the directory that contains template.yaml and samconfig.toml.");
+    }
+    String text =
+        Files.size(file) > MAX_BYTES ? "\0" : TextDecoder.decode(Files.readAllBytes(file));
+    if (text.contains("\0") || text.contains("\uFFFD")) {
+      throw new InvalidInputException(name + " must be a UTF-8 text file of at most 1 MB.");
+    }
+    return new SamConfig(file, new Toml(name, text), DEFAULT);
+  }
+
+  /**
+   * Returns the YAML configuration that SAM would use for this path, if any: the file itself if it
+   * is YAML, or a samconfig.yaml or samconfig.yml if samconfig.toml is missing.
+   */
+  public static Optional<Path> findYaml(Path file) {
+    Stream<Path> candidates =
+        file.endsWith("samconfig.toml") && !Files.exists(file)
+            ? Stream.of("samconfig.yaml", "samconfig.yml").map(file::resolveSibling)
+            : Stream.of(file).filter(named -> named.toString().matches("(?i).*\\.ya?ml"));
+    return candidates.filter(Files::exists).findFirst();
+  }
+
+  public Path file() {
+    return file;
+  }
+
+  public String environment() {
+    return environment;
+  }
+
+  public SamConfig in(String other) {
+    return new SamConfig(file, toml, other);
+  }
+
+  public String text() {
+    return toml.text();
+  }
+
+  /** Returns all environments in the file that have been set up for a real cluster. */
+  public List<SamConfig> used() throws InvalidInputException {
+    List<SamConfig> used = new ArrayList<>();
+    for (String name : toml.topTables()) {
+      if (in(name).isUsed()) {
+        used.add(in(name));
+      }
+    }
+    return used;
+  }
+
+  /**
+   * Returns whether this environment has been set up for a real cluster, which normally means that
+   * it has a secret ARN other than the placeholder from the sample file.
+   */
+  public boolean isUsed() throws InvalidInputException {
+    String secret = parameters().getOrDefault(SECRET, "");
+    // Without a secret ARN, the environment still counts as set up if parameter_overrides is a TOML
+    // table. "sam deploy --save-params" writes such a table, and drops the parameters that weren't
+    // on its command line.
+    return secret.isEmpty() ? isTable(OVERRIDES) : !isExample();
+  }
+
+  /** Returns whether the environment still has the placeholder secret ARN from the sample file. */
+  public boolean isExample() throws InvalidInputException {
+    return parameters().getOrDefault(SECRET, "").matches(".*:123456789012:secret:.*-AbCdEf");
+  }
+
+  /**
+   * Returns the AWS account ID in the ARN of the environment's secret. If the environment isn't set
+   * up yet, uses the ARN of its CloudFormation service role or permissions boundary, which must be
+   * in the stack's account.
+   */
+  public Optional<String> accountId() throws InvalidInputException {
+    if (isUsed()) {
+      return secretArn().flatMap(Arn::accountId);
+    }
+    return Stream.of(setting("role_arn").orElse(""), parameters().getOrDefault(BOUNDARY, ""))
+        .flatMap(arn -> Arn.tryFromString(arn).flatMap(Arn::accountId).stream())
+        .filter(account -> !account.equals("aws"))
+        .findFirst();
+  }
+
+  public Optional<String> region() throws InvalidInputException {
+    return setting("region").isPresent() ? setting("region") : secretArn().flatMap(Arn::region);
+  }
+
+  private Optional<Arn> secretArn() throws InvalidInputException {
+    return Arn.tryFromString(parameters().getOrDefault(SECRET, ""));
+  }
+
+  public Optional<String> stackName() {
+    return setting("stack_name");
+  }
+
+  public String cluster() throws InvalidInputException {
+    return parameters().getOrDefault("ClusterName", "");
+  }
+
+  /** Returns a setting of {@code sam deploy}, such as {@code region}. */
+  public Optional<String> setting(String key) {
+    return value(key).map(tokens -> tokens.getFirst().text()).filter(text -> !text.isEmpty());
+  }
+
+  /**
+   * Returns the names of this environment's settings that apply to {@code sam deploy}: those in its
+   * global table and in its deploy table.
+   */
+  public List<String> settingNames() {
+    return Stream.of("global", "deploy")
+        .flatMap(command -> toml.keys(List.of(environment, command, "parameters")).stream())
+        .distinct()
+        .toList();
+  }
+
+  public Optional<List<Token>> value(String key) {
+    return toml.value(path(key));
+  }
+
+  /** Returns a setting's value as it is written in the file. */
+  Optional<String> source(String key) {
+    return value(key).map(toml::source);
+  }
+
+  /**
+   * Returns whether a setting is a TOML table, which is how {@code --save-params} writes parameters
+   * and tags.
+   */
+  public boolean isTable(String key) {
+    return !toml.keys(path(key)).isEmpty();
+  }
+
+  /**
+   * Returns which of the environment's tables has a setting: {@code deploy} or {@code global}.
+   * Returns {@code deploy} if neither has it.
+   */
+  private String commandOf(String key) {
+    return Stream.of("deploy", "global")
+        .filter(command -> toml.keys(List.of(environment, command, "parameters")).contains(key))
+        .findFirst()
+        .orElse("deploy");
+  }
+
+  private List<String> path(String key) {
+    return path(commandOf(key), key);
+  }
+
+  private List<String> parameterPath(String name) {
+    return Stream.concat(path(OVERRIDES).stream(), Stream.of(name)).toList();
+  }
+
+  private List<String> path(String command, String key) {
+    return List.of(environment, command, "parameters", key);
+  }
+
+  /**
+   * Returns the template parameters in {@code parameter_overrides}. As in SAM, the last value wins
+   * if a name is repeated.
+   */
+  public Map<String, String> parameters() throws InvalidInputException {
+    Map<String, String> all = new HashMap<>();
+    for (Token string : overrides()) {
+      PARAMETER
+          .matcher(string.text())
+          .results()
+          .forEach(found -> all.put(found.group(1), unquote(found.group(2))));
+    }
+    for (String name : toml.keys(path(OVERRIDES))) {
+      all.put(name, tableParameter(name));
+    }
+    return all;
+  }
+
+  private String tableParameter(String name) throws InvalidInputException {
+    List<Token> tokens = toml.value(parameterPath(name)).orElse(List.of());
+    if (tokens.size() != 1 || !name.matches("\\w+")) {
+      throw new InvalidInputException(
+          file.toString(),
+          "the parameter %s of [%s] can't be read. Write it as Name = \"value\"."
+              .formatted(name, environment));
+    }
+    return unquote(tokens.getFirst().text());
+  }
+
+  static String unquote(String text) {
+    return text.replaceAll("^([\"'])(.*)\\1$", "$2");
+  }
+
+  private List<Token> overrides() throws InvalidInputException {
+    List<Token> tokens = value(OVERRIDES).orElse(List.of());
+    for (Token token : tokens) {
+      if (!"s[,]".contains(token.kind()) || token.text().startsWith("file://")) {
+        throw toml.invalid(token.start(), "must list the parameters as \"Name=value\"");
+      }
+    }
+    return tokens.stream().filter(token -> token.kind().equals("s")).toList();
+  }
+
+  /**
+   * Returns a copy with this setting added to the environment's global table, which applies to all
+   * SAM commands. A setting that already has a value is left unchanged.
+   */
+  public SamConfig withSetting(String key, String text) throws InvalidInputException {
+    if (setting(key).isPresent()) {
+      return this;
+    }
+    Optional<List<Token>> empty = value(key);
+    return empty.isPresent()
+        ? replace(empty.get().getFirst(), text)
+        : with(toml.add(path("global", key), Toml.quote(text)));
+  }
+
+  /**
+   * Returns a copy in which a setting of {@code sam deploy} has this value.
+   *
+   * @param source the value in TOML syntax, so a string must include its quotes
+   */
+  public SamConfig withSource(String key, String source) throws InvalidInputException {
+    return with(toml.set(path(key), source));
+  }
+
+  /**
+   * Returns a copy that has another environment's value for this setting, in the same table (global
+   * or deploy) as in that environment.
+   */
+  public SamConfig withCopyOf(String key, SamConfig other) throws InvalidInputException {
+    return with(toml.set(path(other.commandOf(key), key), other.source(key).orElseThrow()));
+  }
+
+  /** Adds the {@code version} key if it is missing, because SAM requires it. */
+  public SamConfig withVersion() throws InvalidInputException {
+    return toml.value(List.of("version")).isPresent()
+        ? this
+        : with(toml.replace(0, 0, "version = 0.1" + toml.lineBreak()));
+  }
+
+  /**
+   * Returns a copy in which a template parameter has this value. The value must not contain spaces
+   * or double quotes.
+   */
+  public SamConfig withParameter(String name, String value) throws InvalidInputException {
+    if (value.equals(parameters().get(name))) {
+      return this;
+    }
+    if (isTable(OVERRIDES)) {
+      return with(toml.set(parameterPath(name), Toml.quote(unquote(value))));
+    }
+    for (Token string : overrides().reversed()) {
+      String text = string.text();
+      for (MatchResult found : PARAMETER.matcher(text).results().toList().reversed()) {
+        if (found.group(1).equals(name)) {
+          return replace(
+              string, text.substring(0, found.start(2)) + value + text.substring(found.end(2)));
+        }
+      }
+    }
+    return value(OVERRIDES).isPresent()
+        ? append(name, value)
+        : withSource(OVERRIDES, "[" + toml.lineBreak() + "]").append(name, value);
+  }
+
+  private SamConfig append(String name, String value) throws InvalidInputException {
+    List<Token> tokens = value(OVERRIDES).orElseThrow();
+    Token last = tokens.getLast();
+    if (tokens.size() == 1) {
+      // Match the existing syntax, because SAM can't mix Name=value and ParameterKey= in one
+      // string.
+      return replace(
+          last,
+          last.text()
+              + (last.text().contains("ParameterKey=")
+                  ? " ParameterKey=%s,ParameterValue=%s".formatted(name, value)
+                  : " %s=%s".formatted(name, value)));
+    }
+    Token before = tokens.get(tokens.size() - 2);
+    String line = "  " + Toml.quote(name + "=" + value) + "," + toml.lineBreak();
+    String comma = "[,".contains(before.kind()) ? "" : ",";
+    String comments = text().substring(before.end(), last.start());
+    return with(
+        toml.replace(/* start= */ before.end(), /* end= */ last.start(), comma + comments + line));
+  }
+
+  private SamConfig replace(Token string, String text) throws InvalidInputException {
+    return with(toml.replace(string.start(), string.end(), Toml.quote(text)));
+  }
+
+  private SamConfig with(Toml changed) {
+    return new SamConfig(file, changed, environment);
+  }
+
+  /** Replaces the file atomically, so that a full disk can't truncate it. */
+  public void write() throws IOException {
+    Path target = file.toRealPath();
+    Path copy =
+        target.resolveSibling(target.getFileName() + ".new-" + ProcessHandle.current().pid());
+    try {
+      Files.copy(target, copy, StandardCopyOption.COPY_ATTRIBUTES);
+      Files.writeString(copy, text());
+      Files.move(copy, target, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(copy);
+    }
+  }
+}

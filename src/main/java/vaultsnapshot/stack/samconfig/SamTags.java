@@ -1,0 +1,61 @@
+package vaultsnapshot.stack.samconfig;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.stack.samconfig.Toml.Token;
+
+/** Reads the {@code tags} setting of {@code sam deploy}. */
+public final class SamTags {
+  private static final String KEY = "tags";
+  private static final String QUOTED = "\"[^\"]*+\"|'[^']*+'";
+  private static final Pattern PAIR =
+      Pattern.compile("(" + QUOTED + "|[^\\s=\"']++)=(" + QUOTED + "|[^\\s\"']*+)(?!\\S)");
+
+  private SamTags() {}
+
+  public static Map<String, String> of(SamConfig config) throws InvalidInputException {
+    // Reject tags that are a TOML table. SAM can't read them either, although its own --save-params
+    // writes them that way.
+    if (config.isTable(KEY)) {
+      throw unreadable(config);
+    }
+    Map<String, String> tags = new LinkedHashMap<>();
+    for (Token token : config.value(KEY).orElse(List.of())) {
+      if (token.kind().equals("s")) {
+        tags.putAll(parse(token.text()).orElseThrow(() -> unreadable(config)));
+      } else if (!"[,]".contains(token.kind())) {
+        throw unreadable(config);
+      }
+    }
+    return tags;
+  }
+
+  private static Optional<Map<String, String>> parse(String text) {
+    // Treat a string with exactly one "=" as a single tag. As in SAM, it may then contain spaces
+    // without quotes.
+    String[] single = text.split("=", -1);
+    if (single.length == 2) {
+      return Optional.of(Map.of(plain(single[0]), plain(single[1])));
+    }
+    Map<String, String> tags = new LinkedHashMap<>();
+    PAIR.matcher(text)
+        .results()
+        .forEach(pair -> tags.put(plain(pair.group(1)), plain(pair.group(2))));
+    return PAIR.matcher(text).replaceAll("").isBlank() ? Optional.of(tags) : Optional.empty();
+  }
+
+  private static String plain(String text) {
+    return SamConfig.unquote(text).replace("\\ ", " ");
+  }
+
+  private static InvalidInputException unreadable(SamConfig config) {
+    return new InvalidInputException(
+        config.file().toString(),
+        "the tags of [%s] can't be read. Write them as a list, such as: tags = [\"team=platform\", \"cost center=42\"]"
+            .formatted(config.environment()));
+  }
+}

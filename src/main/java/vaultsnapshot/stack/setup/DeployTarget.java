@@ -1,0 +1,202 @@
+package vaultsnapshot.stack.setup;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import software.amazon.awssdk.arns.Arn;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import vaultsnapshot.account.AwsProfileChoice;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.stack.AwsAccount;
+import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.stack.samconfig.SamTags;
+
+/**
+ * The AWS account in which {@code setup} prepares a stack, and the settings that SAM will deploy it
+ * with.
+ *
+ * @param accountId the ID of the account that the user's credentials belong to, or empty if the STS
+ *     request failed
+ * @param config the stack's environment in samconfig.toml. For a new environment, it includes the
+ *     default and inherited settings that will be written
+ * @param mismatch an environment that belongs, or may belong, to a different account: this
+ *     environment itself, or the one that it inherits settings from. Empty if the accounts are
+ *     known to match
+ */
+public record DeployTarget(
+    AwsAccount account,
+    Optional<String> accountId,
+    SamConfig config,
+    Optional<InheritedSettings> inherited,
+    Optional<Mismatch> mismatch) {
+  /**
+   * An environment in samconfig.toml whose AWS account isn't known to be that of the user's
+   * credentials.
+   *
+   * @param accountId the account ID in the environment's ARNs, or "unknown"
+   */
+  public record Mismatch(SamConfig existing, String accountId) {}
+
+  /**
+   * Identifies the AWS account of the user's credentials, and determines the deployment settings
+   * for it.
+   *
+   * @param given the names of the template parameters that the user set on the command line, which
+   *     therefore aren't inherited
+   */
+  static DeployTarget find(AwsProfileChoice aws, SamConfig config, Set<String> given)
+      throws ExplainedException {
+    AwsAccount account;
+    Optional<String> accountId;
+    try {
+      account = AwsAccount.of(aws, config);
+      accountId = account.findId();
+    } catch (InvalidInputException noLogin) {
+      throw aws.typedProfile().isPresent() ? noLogin : withProfileHint(config, noLogin);
+    }
+    return of(config, given, account, accountId);
+  }
+
+  /**
+   * Extends an error about missing AWS credentials or a missing Region with a suggestion to use the
+   * profile of another SAM environment. That profile isn't used automatically, because it could
+   * create the secret in the wrong account.
+   */
+  private static InvalidInputException withProfileHint(
+      SamConfig config, InvalidInputException failure) throws InvalidInputException {
+    if (config.isUsed() || config.setting("profile").isPresent()) {
+      return failure;
+    }
+    for (SamConfig other : config.used()) {
+      Optional<String> profile = other.setting("profile");
+      if (profile.isPresent()) {
+        return new InvalidInputException(
+            "Can't determine which AWS account to use for this cluster",
+            "%s To use the same account as the SAM environment [%s], add --profile %s"
+                .formatted(
+                    Failures.sentence(failure),
+                    other.environment(),
+                    Printable.shellWord(profile.get())));
+      }
+    }
+    return failure;
+  }
+
+  static DeployTarget of(
+      SamConfig config, Set<String> given, AwsAccount account, Optional<String> accountId)
+      throws InvalidInputException {
+    if (config.isUsed()) {
+      return new DeployTarget(
+          account, accountId, config, Optional.empty(), compare(config, accountId));
+    }
+    Optional<Mismatch> ownMismatch =
+        config.accountId().isPresent() ? compare(config, accountId) : Optional.empty();
+    if (config.used().isEmpty()) {
+      return new DeployTarget(
+          account,
+          accountId,
+          DeployDefaults.addTo(config, account.region()),
+          Optional.empty(),
+          ownMismatch);
+    }
+    SamConfig source = closest(config.used(), accountId, account.region());
+    Optional<Mismatch> mismatch = compare(source, accountId);
+    // Save the AWS profile in the new SAM environment. With several clusters in one samconfig.toml,
+    // the shell's default profile may not suit all of them.
+    SamConfig own =
+        account.profile().isPresent()
+            ? config.withSetting("profile", account.profile().get())
+            : config;
+    Set<String> alreadySet = new HashSet<>(given);
+    alreadySet.addAll(own.settingNames());
+    alreadySet.addAll(own.parameters().keySet());
+    InheritedSettings inherited =
+        InheritedSettings.of(
+            source,
+            alreadySet,
+            mismatch.isEmpty(),
+            source.region().equals(Optional.of(account.region())));
+    return new DeployTarget(
+        account,
+        accountId,
+        DeployDefaults.addTo(inherited.applyTo(own), account.region()),
+        Optional.of(inherited),
+        ownMismatch.or(() -> mismatch));
+  }
+
+  /**
+   * Chooses the existing SAM environment from which a new one inherits its settings. It prefers one
+   * in the same account and Region, then one in the same account, and otherwise takes the first.
+   */
+  private static SamConfig closest(List<SamConfig> used, Optional<String> accountId, String region)
+      throws InvalidInputException {
+    List<SamConfig> sameAccount = new ArrayList<>();
+    for (SamConfig other : used) {
+      if (compare(other, accountId).isEmpty()) {
+        if (other.region().equals(Optional.of(region))) {
+          return other;
+        }
+        sameAccount.add(other);
+      }
+    }
+    return (sameAccount.isEmpty() ? used : sameAccount).getFirst();
+  }
+
+  private static Optional<Mismatch> compare(SamConfig existing, Optional<String> accountId)
+      throws InvalidInputException {
+    return accountId.isPresent() && accountId.equals(existing.accountId())
+        ? Optional.empty()
+        : Optional.of(new Mismatch(existing, existing.accountId().orElse("unknown")));
+  }
+
+  /**
+   * Returns the AWS profile that is saved in the SAM environment, if {@code --profile} overrides it
+   * with a different one.
+   */
+  public Optional<String> overriddenProfile() {
+    return account
+        .profile()
+        .flatMap(used -> config.setting("profile").filter(own -> !own.equals(used)));
+  }
+
+  /**
+   * Adds a hint to the error from reading the Secrets Manager secret if that secret is in another
+   * AWS account. The account isn't checked in advance, because a cross-account secret can be
+   * readable.
+   */
+  ExplainedException withAccountHint(String secret, ExplainedException failure) {
+    Optional<String> owner = Arn.tryFromString(secret).flatMap(Arn::accountId);
+    boolean refused =
+        failure.getCause() instanceof AwsServiceException error && error.statusCode() < 500;
+    if (!refused || owner.isEmpty() || accountId.isEmpty() || owner.equals(accountId)) {
+      return failure;
+    }
+    return new ExplainedException(
+        """
+        Can't read the Secrets Manager secret of [%1$s] in %4$s: the secret is in AWS account %2$s, but your current account is %3$s. Nothing was changed.
+        - If you are using the wrong account, select %2$s with --profile.
+        - Otherwise, follow "If the secret is in the wrong account" in docs/setup/sam.md.
+        Cause: %5$s\
+        """
+            .formatted(
+                config.environment(),
+                owner.get(),
+                accountId.get(),
+                config.file(),
+                Failures.sentence(failure)),
+        failure);
+  }
+
+  /**
+   * Returns the AWS tags that SAM applies to the stack. A new Secrets Manager secret gets them too.
+   */
+  public Map<String, String> tags() throws InvalidInputException {
+    return SamTags.of(config);
+  }
+}

@@ -1,0 +1,341 @@
+package vaultsnapshot.stack.setup;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import vaultsnapshot.account.AwsProfileChoice;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.VaultAddressParser;
+import vaultsnapshot.core.config.VaultSettings;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.secret.ClusterSecret;
+import vaultsnapshot.core.secret.Login;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.http.VaultOperation;
+import vaultsnapshot.core.vault.login.RevocationResult;
+import vaultsnapshot.stack.samconfig.SamConfig;
+import vaultsnapshot.stack.setup.SetupPlan.Part;
+
+/**
+ * Creates the backup function's Vault credentials, and writes the stack's parameters into {@code
+ * samconfig.toml}. It only creates what is missing, so a run that failed can be repeated.
+ *
+ * @param vault the user's connection settings for the cluster, such as its addresses and CA
+ *     certificates
+ */
+public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aws) {
+  /** The maximum length that template.yaml allows for the VaultAddr parameter. */
+  private static final int MAX_ADDRESSES_LENGTH = 1_000;
+
+  /**
+   * Works out what setup must create or change in Vault, AWS and samconfig.toml. Changes nothing.
+   */
+  public SetupPlan plan(SetupRequest request) throws IOException, InterruptedException {
+    SamConfig config = request.readConfig();
+    DeployTarget target = DeployTarget.find(aws, config, request.parameters().keySet());
+    Optional<String> secret = findSecret(config, target);
+    Map<String, String> present = config.parameters();
+    Map<String, String> wanted = new LinkedHashMap<>(Map.of("ClusterName", request.cluster()));
+    // Keep an existing environment's VaultAddr, which can differ from the user's VAULT_ADDR on
+    // purpose. This requires an existing secret, because only its credentials, which are verified
+    // below, prove that both addresses lead to the same cluster.
+    boolean keepsAddresses =
+        config.isUsed() && secret.isPresent() && present.containsKey("VaultAddr");
+    wanted.put("VaultAddr", keepsAddresses ? present.get("VaultAddr") : functionAddresses());
+    wanted.putAll(request.parameters());
+    boolean hasTopic = !present.getOrDefault("AlarmTopicArn", "").isEmpty();
+    if (!wanted.containsKey("AlarmEmail")
+        && present.getOrDefault("AlarmEmail", "").matches("|you@example\\.com")
+        && !config.isUsed()) {
+      if (!hasTopic) {
+        throw new InvalidInputException(
+            "--email is missing. Setup requires an email address to alert when backups stop. Add --email ADDRESS.");
+      }
+      wanted.put("AlarmEmail", "\"\"");
+    }
+    List<URI> addresses = parse(wanted.getOrDefault("VaultAddr", ""));
+
+    SnapshotRole role = new SnapshotRole(admin, request.role());
+    Set<Part> missing = role.findMissing();
+    boolean hasHeaders = false;
+    Optional<URI> unverifiedServer = Optional.empty();
+    if (secret.isEmpty()) {
+      missing.add(Part.SECRET);
+      LoginSecret.cas(vault);
+      target.tags();
+    } else {
+      Optional<ClusterSecret> stored = readSecret(secret.get(), target);
+      if (stored.filter(found -> !(found.login() instanceof Login.AppRole)).isPresent()) {
+        throw unusableSecret(
+            config,
+            secret.get(),
+            "uses an auth method other than AppRole, which setup doesn't manage",
+            "To test its credentials, run 'vault-snapshot check'. To change a setting, edit samconfig.toml.");
+      }
+      if (missing.contains(Part.ROLE) || stored.isEmpty() || !role.accepts(stored.get().login())) {
+        throw unusableSecret(
+            config,
+            secret.get(),
+            "has no valid credentials for the AppRole '%s' on this cluster"
+                .formatted(request.role()),
+            "Check VAULT_ADDR, --cluster-name and --role-name. If they are correct, follow \"Rotate the credentials\" in docs/setup/login.md, which updates the existing secret without a redeploy.");
+      }
+      wanted.put(SamConfig.SECRET, secret.get());
+      hasHeaders = !stored.get().headers().isEmpty();
+      unverifiedServer = findUnverifiedServer(stored.get());
+    }
+    role.requirePermissions(missing);
+    wanted.entrySet().removeIf(value -> value.getValue().equals(present.get(value.getKey())));
+
+    SetupPlan plan =
+        new SetupPlan(
+            request,
+            config,
+            target,
+            missing,
+            secret,
+            wanted,
+            addresses,
+            keepsAddresses ? List.of() : findNodes(),
+            config.isUsed() ? Map.of() : findShared(config, addresses),
+            wanted.containsKey("SubnetIds") || !present.getOrDefault("SubnetIds", "").isEmpty(),
+            hasHeaders,
+            unverifiedServer);
+    // Detect problems with samconfig.toml before anything is created.
+    Path file = request.file().toRealPath();
+    if (!edit(plan, secret.orElse("arn")).text().equals(config.text())
+        && !(Files.isWritable(file) && Files.isWritable(file.resolveSibling("")))) {
+      throw new InvalidInputException(
+          file + " can't be updated. Check the permissions of the file and its directory.");
+    }
+    return plan;
+  }
+
+  /**
+   * Connects to the active node with the secret's CAs, and returns its address if they reject it.
+   */
+  private Optional<URI> findUnverifiedServer(ClusterSecret secret) throws InterruptedException {
+    if (secret.caCertificates().equals(vault.caCertificates())) {
+      return Optional.empty();
+    }
+    // All other settings stay the user's, which work, so that only the CAs can cause a failure.
+    VaultSettings settings =
+        new VaultSettings(
+            vault.addresses(),
+            vault.proxy(),
+            secret.caCertificates(),
+            vault.tlsServerName(),
+            vault.allowedHosts(),
+            vault.clientCertificate(),
+            vault.headers(),
+            vault.timeouts());
+    URI address = admin.node().address();
+    try (VaultClient client =
+        new VaultClient(settings, Instant.now().plus(vault.timeouts().stall()))) {
+      client.system().sealStatus(address);
+      return Optional.empty();
+    } catch (VaultException failure) {
+      return Optional.of(address)
+          .filter(_ ->
+              Failures.chain(failure).stream().anyMatch(CertificateException.class::isInstance));
+    }
+  }
+
+  private String functionAddresses() throws InvalidInputException {
+    String addresses = SetupPlan.join(vault.addresses());
+    if (addresses.contains("http://") || addresses.length() > MAX_ADDRESSES_LENGTH) {
+      throw new InvalidInputException(
+          "Configuration error",
+          "The function needs https addresses in VAULT_ADDR, at most 1,000 characters in total");
+    }
+    return addresses;
+  }
+
+  private static Optional<String> findSecret(SamConfig config, DeployTarget target)
+      throws IOException {
+    String arn = config.parameters().getOrDefault(SamConfig.SECRET, "");
+    Optional<String> named;
+    try {
+      named = config.isUsed() ? new LoginSecret(target.account(), arn).find() : Optional.empty();
+    } catch (ExplainedException failure) {
+      throw target.withAccountHint(arn, failure);
+    }
+    return named.isPresent()
+        ? named
+        : new LoginSecret(target.account(), SetupRequest.stack(config)).find();
+  }
+
+  private static Optional<ClusterSecret> readSecret(String arn, DeployTarget target)
+      throws ExplainedException {
+    try {
+      return new LoginSecret(target.account(), arn).read();
+    } catch (ExplainedException failure) {
+      throw target.withAccountHint(arn, failure);
+    }
+  }
+
+  /**
+   * Returns the error for an existing Secrets Manager secret that setup can't use. A new SAM
+   * environment finds its secret only by name, so in that case the error warns that the secret may
+   * belong to another cluster.
+   */
+  private static InvalidInputException unusableSecret(
+      SamConfig config, String arn, String problem, String adviceIfOwn)
+      throws InvalidInputException {
+    String advice =
+        config.isUsed()
+            ? adviceIfOwn
+            : """
+            The secret may belong to another cluster, so don't overwrite it.
+            - For a new cluster, add --config-env NEW_NAME, which gives it its own secret and stack.
+            - For a cluster that you have already set up, check VAULT_ADDR and --role-name, and use its original samconfig.toml.\
+            """;
+    return new InvalidInputException(
+        "Can't use the existing Secrets Manager secret",
+        "%s %s. Nothing was changed. %s".formatted(arn, problem, advice));
+  }
+
+  private static Map<URI, String> findShared(SamConfig config, List<URI> addresses)
+      throws InvalidInputException {
+    Map<URI, String> shared = new TreeMap<>();
+    for (SamConfig other : config.used()) {
+      parse(other.parameters().getOrDefault("VaultAddr", "")).stream()
+          .filter(addresses::contains)
+          .forEach(address -> shared.put(address, other.environment()));
+    }
+    return shared;
+  }
+
+  /**
+   * Returns the API addresses of the cluster's individual nodes that the Lambda function could use
+   * in addition to {@code VAULT_ADDR}. Vault lists its nodes since version 1.10.
+   */
+  private List<URI> findNodes() throws IOException, InterruptedException {
+    boolean local = VaultAddressParser.isLoopback(vault.addresses().getFirst());
+    List<URI> nodes =
+        admin.read(VaultOperation.NODES).stream()
+            .flatMap(status -> Json.objects(status, "nodes").stream())
+            .flatMap(node -> parse(Json.text(node, "api_address").orElse("")).stream())
+            .map(admin.vault()::locate)
+            .filter(node -> node.getScheme().equals("https") && !vault.addresses().contains(node))
+            .filter(node ->
+                !node.toString().contains("[") && (local || !VaultAddressParser.isLoopback(node)))
+            .distinct()
+            .sorted()
+            .toList();
+    String all = SetupPlan.join(Stream.concat(vault.addresses().stream(), nodes.stream()).toList());
+    return all.length() > MAX_ADDRESSES_LENGTH ? List.of() : nodes;
+  }
+
+  private static List<URI> parse(String addresses) {
+    return VaultAddressParser.read(
+        new Environment(Map.of("VAULT_ADDR", addresses), new Problems()));
+  }
+
+  private static SamConfig edit(SetupPlan plan, String secretArn) throws InvalidInputException {
+    SamConfig config = plan.target().config();
+    for (Map.Entry<String, String> value : plan.parameters().entrySet()) {
+      config = config.withParameter(value.getKey(), value.getValue());
+    }
+    return config.withParameter(SamConfig.SECRET, secretArn);
+  }
+
+  /**
+   * Applies the plan, and returns the ARN of the Secrets Manager secret with the Vault credentials.
+   */
+  public String write(SetupPlan plan) throws IOException, InterruptedException {
+    // Plan again: things may have changed while the prompt was open, and Vault overwrites a policy
+    // or role without warning.
+    SetupPlan now = plan(plan.request());
+    if (!now.missing().equals(plan.missing())
+        || !now.secretArn().equals(plan.secretArn())
+        || !now.config().text().equals(plan.config().text())) {
+      throw new ExplainedException(
+          "Vault, the Secrets Manager secret or %s has changed since the plan was made, so setup stopped without writing anything. Run the command again."
+              .formatted(plan.request().file()));
+    }
+    try {
+      SnapshotRole role = new SnapshotRole(admin, plan.request().role());
+      role.create(plan.missing());
+      String arn = plan.secretArn().isPresent() ? plan.secretArn().get() : storeLogin(plan, role);
+      SamConfig edited = edit(plan, arn);
+      if (!edited.text().equals(plan.config().text())) {
+        edited.write();
+      }
+      return arn;
+    } catch (IOException failure) {
+      throw new ExplainedException(
+          Failures.sentence(failure)
+              + " The setup isn't complete. You can safely run the command again: it reuses what it already created.",
+          failure);
+    }
+  }
+
+  private String storeLogin(SetupPlan plan, SnapshotRole role)
+      throws IOException, InterruptedException {
+    Login.AppRole login = role.newLogin();
+    boolean sent = false;
+    try {
+      tryLogin(login);
+      sent = true;
+      return new LoginSecret(plan.account(), plan.stack())
+          .create(
+              LoginSecret.content(login, vault, plan.hasHeaders()),
+              plan.request().cluster(),
+              plan.target().tags());
+    } catch (IOException failure) {
+      // Destroy the new AppRole secret ID only if it certainly wasn't stored in Secrets Manager. If
+      // it was stored, the next run will use it.
+      if (!sent
+          || (failure.getCause() instanceof AwsServiceException error
+              && error.statusCode() < 500)) {
+        try {
+          role.destroy(login);
+        } catch (IOException stays) {
+          // Report the original failure. The secret ID that couldn't be destroyed does no harm,
+          // because it wasn't stored anywhere.
+          failure.addSuppressed(stays);
+        }
+      }
+      throw failure;
+    }
+  }
+
+  private void tryLogin(Login login) throws IOException, InterruptedException {
+    VaultSession session =
+        SnapshotRole.retryIfRefused(() -> admin.vault().login(admin.node(), login));
+    List<String> capabilities;
+    RevocationResult revocation;
+    try {
+      capabilities =
+          SnapshotRole.retryIfRefused(() -> session.capabilities("sys/storage/raft/snapshot"));
+    } finally {
+      revocation = session.end();
+    }
+    if (revocation instanceof RevocationResult.Failed failed) {
+      throw new ExplainedException(failed.reason());
+    } else if (!capabilities.contains("read")) {
+      throw new ExplainedException(
+          "The new Vault credentials aren't allowed to read snapshots. The AppRole's policy must grant 'read' on sys/storage/raft/snapshot. On that path, the token has the capabilities "
+              + capabilities
+              + ".");
+    }
+  }
+}

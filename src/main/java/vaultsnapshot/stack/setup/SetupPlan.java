@@ -1,0 +1,122 @@
+package vaultsnapshot.stack.setup;
+
+import java.net.URI;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.stack.AwsAccount;
+import vaultsnapshot.stack.samconfig.SamConfig;
+
+/**
+ * What {@link Setup} will do. The plan contains no credentials.
+ *
+ * @param config the cluster's environment in samconfig.toml, before setup changes it
+ * @param missing the resources to create. The other resources already exist with the right content
+ * @param secretArn the ARN of the existing Secrets Manager secret, or empty if it must be created
+ * @param parameters the template parameters to add or change in samconfig.toml, except for the ARN
+ *     of a secret that doesn't exist yet
+ * @param addresses the Vault addresses that the function will use
+ * @param nodes the addresses of individual Vault nodes, which the user can choose to add
+ * @param shared the Vault addresses of a new stack that another SAM environment also uses, mapped
+ *     to that environment's name
+ * @param hasSubnets whether the function will run in VPC subnets
+ * @param hasHeaders whether the secret has HTTP headers for a gateway in front of Vault, or will be
+ *     created with the user's headers
+ * @param unverifiedServer the Vault address whose certificate the existing secret's CAs don't
+ *     verify
+ */
+public record SetupPlan(
+    SetupRequest request,
+    SamConfig config,
+    DeployTarget target,
+    Set<Part> missing,
+    Optional<String> secretArn,
+    Map<String, String> parameters,
+    List<URI> addresses,
+    List<URI> nodes,
+    Map<URI, String> shared,
+    boolean hasSubnets,
+    boolean hasHeaders,
+    Optional<URI> unverifiedServer) {
+  /**
+   * The resources that the backup function needs to authenticate to Vault: an ACL policy, the
+   * AppRole auth method, a role, and the Secrets Manager secret with the role's credentials.
+   */
+  public enum Part {
+    POLICY,
+    LOGIN_METHOD,
+    ROLE,
+    SECRET
+  }
+
+  /** Returns the name of the stack. A new Secrets Manager secret gets the same name. */
+  public String stack() {
+    return SetupRequest.stack(config);
+  }
+
+  public AwsAccount account() {
+    return target.account();
+  }
+
+  /**
+   * Returns whether this run ties the cluster to an AWS account, by creating the Secrets Manager
+   * secret or by writing a new secret ARN to samconfig.toml.
+   */
+  public boolean choosesAccount() {
+    return secretArn.isEmpty() || parameters.containsKey(SamConfig.SECRET);
+  }
+
+  public boolean changesNothing() {
+    return missing.isEmpty() && parameters.isEmpty();
+  }
+
+  /**
+   * Returns a copy of this plan that appends the individual nodes' addresses to the VaultAddr
+   * parameter.
+   */
+  public SetupPlan withNodes() {
+    List<URI> all = Stream.concat(addresses.stream(), nodes.stream()).toList();
+    Map<String, String> changed = new LinkedHashMap<>(parameters);
+    changed.put("VaultAddr", join(all));
+    return new SetupPlan(
+        request,
+        config,
+        target,
+        missing,
+        secretArn,
+        changed,
+        all,
+        List.of(),
+        shared,
+        hasSubnets,
+        hasHeaders,
+        unverifiedServer);
+  }
+
+  /**
+   * Returns a copy of this plan that also stores the user's custom HTTP headers in the new secret.
+   */
+  public SetupPlan withHeaders() {
+    return new SetupPlan(
+        request,
+        config,
+        target,
+        missing,
+        secretArn,
+        parameters,
+        addresses,
+        nodes,
+        shared,
+        hasSubnets,
+        true,
+        unverifiedServer);
+  }
+
+  public static String join(List<URI> addresses) {
+    return addresses.stream().map(URI::toString).collect(Collectors.joining(","));
+  }
+}

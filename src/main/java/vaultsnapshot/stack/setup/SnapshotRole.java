@@ -1,0 +1,267 @@
+package vaultsnapshot.stack.setup;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.secret.Login;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.stack.setup.SetupPlan.Part;
+
+/**
+ * Checks and creates the backup function's AppRole and its ACL policy. Both are in the root
+ * namespace, because only that namespace serves snapshots.
+ */
+record SnapshotRole(VaultSession admin, String name) {
+  static final String POLICY =
+      """
+      path "sys/storage/raft/snapshot" { capabilities = ["read"] }
+      path "sys/capabilities-self" { capabilities = ["update"] }
+      path "auth/token/revoke-self" { capabilities = ["update"] }
+      """;
+
+  private static final String MOUNT = "approle";
+
+  /**
+   * How often to retry a request that Vault refused. This is low because five failed logins would
+   * lock out the AppRole.
+   */
+  private static final int RETRIES = 2;
+
+  private static final Duration STANDBY_DELAY = Duration.ofSeconds(1);
+
+  /**
+   * The AppRole settings that must be unset, because they would make the function's credentials
+   * expire or work only from certain IP addresses.
+   */
+  private static final List<String> LIMITS =
+      List.of(
+          "secret_id_ttl",
+          "secret_id_num_uses",
+          "secret_id_bound_cidrs",
+          "token_bound_cidrs",
+          "token_num_uses",
+          "token_max_ttl",
+          "token_explicit_max_ttl",
+          "token_period");
+
+  JsonObject settings() {
+    return Json.of(
+        "token_policies",
+        List.of(name),
+        "token_no_default_policy",
+        true,
+        "token_ttl",
+        1800,
+        "bind_secret_id",
+        true);
+  }
+
+  /**
+   * Returns which of the ACL policy, the AppRole auth method and the role are missing in Vault.
+   * Fails if one of them exists with different settings.
+   */
+  Set<Part> findMissing() throws IOException, InterruptedException {
+    require("read", List.of(policyPath(), "sys/auth", rolePath(), rolePath() + "/role-id"));
+    Set<Part> missing = EnumSet.noneOf(Part.class);
+    Optional<String> policy =
+        data().read(policyPath()).flatMap(found -> Json.text(found, "policy"));
+    if (policy.isEmpty()) {
+      missing.add(Part.POLICY);
+    } else if (!rules(policy.get()).equals(rules(POLICY))) {
+      throw conflict("The policy '" + name + "'", "has different rules than setup needs");
+    }
+    Optional<JsonObject> mount =
+        data().read("sys/auth").flatMap(all -> Json.object(all, MOUNT + "/"));
+    if (mount.isPresent() && !Json.text(mount.get(), "type").equals(Optional.of(MOUNT))) {
+      throw new InvalidInputException(
+          "Setup needs AppRole at auth/approle/, but a different type of auth method is mounted there. Nothing was changed. To mount AppRole at another path, follow docs/setup/manual-setup.md.");
+    }
+    Optional<JsonObject> role = mount.isEmpty() ? Optional.empty() : data().read(rolePath());
+    if (mount.isEmpty()) {
+      missing.add(Part.LOGIN_METHOD);
+    }
+    if (role.isEmpty()) {
+      missing.add(Part.ROLE);
+    } else if (!differences(role.get()).isEmpty()) {
+      throw conflict(
+          "The AppRole '" + name + "'",
+          "has different values than setup needs for "
+              + String.join(", ", differences(role.get())));
+    }
+    return missing;
+  }
+
+  /**
+   * Normalizes a policy for comparison, ignoring comments, whitespace and the order of the rules.
+   */
+  private static List<String> rules(String policy) {
+    String bare = policy.replaceAll("(\"[^\"]*\")|#.*|//.*|[\\s,]", "$1");
+    return Stream.of(bare.split("(?<=})")).sorted().toList();
+  }
+
+  private List<String> differences(JsonObject role) {
+    JsonObject wanted = settings();
+    return Stream.concat(
+            wanted.keySet().stream().filter(key -> !wanted.get(key).equals(role.get(key))),
+            LIMITS.stream().filter(key -> isSet(role.get(key))))
+        .toList();
+  }
+
+  private static boolean isSet(@Nullable JsonElement value) {
+    return !Set.of("null", "0", "[]").contains(String.valueOf(value));
+  }
+
+  private static InvalidInputException conflict(String subject, String problem) {
+    return new InvalidInputException(
+        subject
+            + " exists and %s. Nothing was changed. Choose another name with --role-name."
+                .formatted(problem));
+  }
+
+  /** Fails unless the user's Vault token has the capabilities to create all missing resources. */
+  void requirePermissions(Set<Part> missing) throws IOException, InterruptedException {
+    require("create|update", missing.stream().map(this::path).toList());
+    if (missing.contains(Part.LOGIN_METHOD)) {
+      require("sudo", List.of(path(Part.LOGIN_METHOD)));
+    }
+  }
+
+  private void require(String capability, List<String> paths)
+      throws IOException, InterruptedException {
+    List<String> denied = new ArrayList<>();
+    for (String path : paths) {
+      if (capabilities(path).stream().noneMatch(has -> has.matches("root|" + capability))) {
+        denied.add(path);
+      }
+    }
+    if (!denied.isEmpty()) {
+      throw new ExplainedException(
+          "Your token lacks the capability '%s' for %s. Nothing was changed. Log in to the root namespace as an administrator."
+              .formatted(capability.replace("|", "' or '"), String.join(", ", denied)));
+    }
+  }
+
+  private List<String> capabilities(String path) throws IOException, InterruptedException {
+    try {
+      return admin.capabilities(path);
+    } catch (VaultException failure) {
+      // This is the first request that uses the user's token, so an expired token fails here.
+      // Unless the failure is temporary, tell the user to log in.
+      throw failure.canRetry()
+          ? failure
+          : new ExplainedException(
+              "Your token couldn't be checked. Log in to the root namespace as an administrator. "
+                  + Failures.sentence(failure),
+              failure);
+    }
+  }
+
+  /**
+   * Returns whether these are valid credentials for this AppRole. It looks up the secret ID instead
+   * of logging in, because five failed logins would lock out the role.
+   */
+  boolean accepts(Login login) throws IOException, InterruptedException {
+    return login instanceof Login.AppRole(String mount, String roleId, Optional<Secret> secretId)
+        && mount.replaceAll("^/|/$", "").equals(MOUNT)
+        && roleId.equals(roleId())
+        && secretId.isPresent()
+        && !send("lookup", secretId.get()).isEmpty();
+  }
+
+  void create(Set<Part> missing) throws IOException, InterruptedException {
+    if (missing.contains(Part.POLICY)) {
+      data().write(policyPath(), Json.of("policy", POLICY));
+    }
+    if (missing.contains(Part.LOGIN_METHOD)) {
+      data().write(path(Part.LOGIN_METHOD), Json.of("type", MOUNT));
+    }
+    if (missing.contains(Part.ROLE)) {
+      retryIfRefused(() -> data().write(rolePath(), settings()));
+    }
+  }
+
+  Login.AppRole newLogin() throws IOException, InterruptedException {
+    String roleId = retryIfRefused(this::roleId);
+    JsonObject issued = retryIfRefused(() -> data().write(path(Part.SECRET), Json.of()));
+    return new Login.AppRole(MOUNT, roleId, Optional.of(new Secret(field(issued, "secret_id"))));
+  }
+
+  /**
+   * Runs a request, and retries it if Vault refuses it. A load balancer can choose an OpenBao
+   * standby that doesn't have the new mount, role or credentials yet. Other failures aren't
+   * retried, because only a refused request is certain to have changed nothing.
+   */
+  static <T> T retryIfRefused(Task<T> request) throws IOException, InterruptedException {
+    for (int attempt = 0; attempt < RETRIES; attempt++) {
+      try {
+        return request.run();
+      } catch (ExplainedException failure) {
+        // Don't retry if canRetry() is true: it indicates an outage, during which Vault may have
+        // processed the request.
+        boolean isRefused =
+            !failure.canRetry() && !(failure instanceof VaultException.AwaitsApproval);
+        if (!isRefused) {
+          throw failure;
+        }
+      }
+      Thread.sleep(STANDBY_DELAY);
+    }
+    return request.run();
+  }
+
+  void destroy(Login.AppRole login) throws IOException, InterruptedException {
+    send("destroy", login.secretId().orElseThrow());
+  }
+
+  private JsonObject send(String action, Secret secretId) throws IOException, InterruptedException {
+    JsonObject body = Json.of("secret_id", secretId.value());
+    return data().write(path(Part.SECRET) + "/" + action, body, body);
+  }
+
+  private String roleId() throws IOException, InterruptedException {
+    return field(data().read(rolePath() + "/role-id").orElseGet(JsonObject::new), "role_id");
+  }
+
+  private String field(JsonObject answer, String key) throws ExplainedException {
+    return Json.text(answer, key)
+        .orElseThrow(
+            () -> new ExplainedException("Vault sent no %s for %s.".formatted(key, rolePath())));
+  }
+
+  private String path(Part part) {
+    return switch (part) {
+      case POLICY -> policyPath();
+      case LOGIN_METHOD -> "sys/auth/" + MOUNT;
+      case ROLE -> rolePath();
+      case SECRET -> rolePath() + "/secret-id";
+    };
+  }
+
+  private String policyPath() {
+    return "sys/policies/acl/" + name;
+  }
+
+  private String rolePath() {
+    return "auth/" + MOUNT + "/role/" + name;
+  }
+
+  private DataApi data() {
+    return admin.data("");
+  }
+}

@@ -1,0 +1,199 @@
+package vaultsnapshot.cli.plan.suggest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.cli.advice.CommandRenderer;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.notes.NoteText;
+import vaultsnapshot.cli.plan.notes.ReasonTexts;
+import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
+import vaultsnapshot.core.tasks.ParallelCalls;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+final class SuggestedCommandTest {
+  private static final String T1 = "2026-12-24T13:40Z";
+  private static final String T2 = "2026-12-24T13:45Z";
+  private static final CommandRenderer RENDERER =
+      new CommandRenderer(
+          "vs", "", Map.of(), false, "", ParallelCalls.DEFAULT_THREADS, Optional.empty());
+
+  private static List<FullPath> paths(String... texts) {
+    return Stream.of(texts).map(FullPath::new).toList();
+  }
+
+  private static Suggestions after(SuggestedCommand run, String... differing) {
+    return Suggestions.of(RENDERER, run, paths(differing), /* canPick= */ true);
+  }
+
+  private static SuggestedUndo undo(Exclusions exclusions) {
+    return new SuggestedUndo(T1, Optional.of(T2), Set.of(), Set.of(), false, exclusions, false);
+  }
+
+  private static SuggestedRecover recover(Exclusions exclusions, WantedPath... paths) {
+    return new SuggestedRecover(
+        "s.snap",
+        new LinkedHashSet<>(List.of(paths)),
+        Optional.empty(),
+        Set.of(),
+        exclusions,
+        false);
+  }
+
+  private static SuggestedRecover recover(String... paths) {
+    return SuggestedRecover.of("s.snap", paths(paths));
+  }
+
+  private static Exclusions excluded(String... paths) {
+    return Exclusions.of(paths(paths), List.of());
+  }
+
+  private static String text(Suggestions suggest, String item, Note note) {
+    PlanReport.Operation operation =
+        suggest.run().orElseThrow() instanceof SuggestedUndo
+            ? PlanReport.Operation.UNDO
+            : PlanReport.Operation.RECOVER;
+    NoteText words = new NoteText(operation, suggest, new FullPath(item), note);
+    return words.text() + "\n" + String.join("\n", ReasonTexts.remedies(List.of(words)));
+  }
+
+  private static List<String> commands(Suggestions suggest, String item, Note note) {
+    return text(suggest, item, note)
+        .lines()
+        .filter(line -> line.startsWith("  vs "))
+        .map(line -> line.substring("  vs ".length()))
+        .toList();
+  }
+
+  @Test
+  void repeatedUndoKeepsItsTimesAndExclusions() {
+    Suggestions suggest = after(undo(excluded("kv/later")));
+
+    assertThat(suggest.undoWithOldCredentials(paths("auth/u/ann")))
+        .hasValue(
+            "\n  vs undo %s %s --exclude kv/later --old-credentials auth/u/ann".formatted(T1, T2));
+    assertThat(suggest.adding(Flag.EXACT))
+        .endsWith("%s %s --exclude kv/later --exact".formatted(T1, T2));
+  }
+
+  @Test
+  void narrowedUndoKeepsOnlyTheExclusionsThatItNeeds() {
+    Suggestions suggest = after(undo(excluded("kv/later", "old/kept", "identity/entity/name/bob")));
+
+    assertThat(
+            commands(suggest, "old/a", MergeSkipReason.ENGINE_DISABLED.about(new FullPath("old/"))))
+        .containsExactly("undo " + T1 + " --path old/ --exclude old/kept");
+    assertThat(commands(suggest, "identity/group/name/dev", MergeSkipReason.DELETED_LATER.note()))
+        .containsExactly(
+            "undo " + T1 + " --path identity/group/name/dev --exclude identity/entity/name/bob");
+  }
+
+  @Test
+  void exclusionThatCannotBeTypedLeavesOnlyUnrelatedCommands() {
+    Suggestions suggest = after(undo(Exclusions.of(List.of(), paths("moved/a"))));
+
+    assertThat(suggest.adding(Flag.EXACT)).isEqualTo("add --exact.");
+    assertThat(suggest.undoUpToNow(paths("moved/"))).contains(T1).doesNotContain("\n");
+    assertThat(suggest.undoUpToNow(paths("kv/a"))).endsWith("--path kv/a");
+  }
+
+  @Test
+  void changesBelowAConflictAreNotSelected() {
+    Suggestions suggest = after(undo(Exclusions.NONE), "kv/app", "kv/app/db");
+    Note conflict = MergeSkipReason.DELETED_LATER.note();
+
+    assertThat(commands(suggest, "kv/app", conflict))
+        .containsExactly("undo " + T1 + " --path kv/app --exclude kv/app/");
+    assertThat(commands(suggest, "kv/", conflict)).isEmpty();
+  }
+
+  @Test
+  void overwriteNeverSpreadsToAFolder() {
+    Suggestions suggest = after(recover("kv/app/", "sys/policies/acl/web"));
+    FullPath group = new FullPath("identity/group/name/dev");
+
+    assertThat(
+            commands(
+                suggest, "sys/policies/acl/web", Problem.DEAD_REFERENCE.about(group, "IDENTITY")))
+        .containsExactly("recover identity/group/name/dev --exact --overwrite --snapshot s.snap");
+    assertThat(
+            commands(
+                suggest, "sys/policies/acl/web", Problem.BREAKS_REFERENCE.about(group, "IDENTITY")))
+        .containsExactly(
+            "recover sys/policies/acl/web identity/group/name/dev --exact --overwrite --snapshot s.snap");
+    assertThat(commands(suggest, "sys/policies/acl/web", Problem.NEEDS_OVERWRITE.note()))
+        .containsExactly("recover sys/policies/acl/web --overwrite --snapshot s.snap");
+  }
+
+  @Test
+  void copyIsOnlyEverRepeated() {
+    Suggestions folder = after(recover(Exclusions.NONE, WantedPath.of("t/", Optional.of("copy/"))));
+    Suggestions item = after(recover(Exclusions.NONE, WantedPath.of("kv/a", Optional.of("kv/b"))));
+
+    assertThat(
+            Stream.of(
+                Problem.DIFFERENT_KEY.note(),
+                Problem.KEY_TRIMMED.note(2),
+                Problem.RETRY_WITH_OVERWRITE.note(),
+                Problem.NEEDS_EXACT.note("exportable"),
+                Problem.ISSUER_MISSING.about(new FullPath("t/issuer/a")),
+                Notice.WITHOUT_KV_HISTORY.about(new FullPath("copy/"))))
+        .allSatisfy(note -> assertThat(commands(folder, "copy/keys/a", note)).isEmpty());
+    assertThat(folder.pickOverwritten()).isEmpty();
+    assertThat(commands(item, "kv/b", Problem.NEEDS_OVERWRITE.note()))
+        .containsExactly("recover kv/a --to kv/b --overwrite --snapshot s.snap");
+  }
+
+  @Test
+  void itemInAMovedMountIsNotRecoveredByItsNewPath() {
+    assertThat(commands(after(recover("old/a")), "new/a", Problem.NEEDS_OVERWRITE.note()))
+        .containsExactly("recover old/a --overwrite --snapshot s.snap");
+    assertThat(text(after(recover("old/a", "old/b")), "new/a", Problem.NEEDS_OVERWRITE.note()))
+        .contains("--overwrite --snapshot s.snap")
+        .doesNotContain("vs recover");
+  }
+
+  @Test
+  void excludedPathIsNeverSuggested() {
+    Suggestions suggest = after(recover(excluded("pki/issuer/"), WantedPath.of("pki/")));
+
+    assertThat(
+            commands(
+                suggest,
+                "pki/roles/web",
+                Problem.ISSUER_MISSING.about(new FullPath("pki/issuer/a"))))
+        .isEmpty();
+    assertThat(suggest.pickOverwritten()).isEmpty();
+  }
+
+  @Test
+  void whatWasNotComparedGetsNoCommand() {
+    assertThat(
+            Stream.of(
+                MergeSkipReason.ALREADY_DELETED.note(),
+                Omission.UNCOMPARED.note(),
+                Omission.MFA_SECRETS.note(),
+                Problem.DEAD_REFERENCE.about(new FullPath("auth/approle/role/a"), "ROLE")))
+        .allSatisfy(note -> assertThat(commands(after(recover("kv/")), "kv/a", note)).isEmpty());
+  }
+
+  @Test
+  void pathOutsideTheNamespaceCannotBeTyped() {
+    assertThat(recover("other/kv/a").words("team")).isEmpty();
+    assertThat(recover("kv//a").words("")).isEmpty();
+    assertThat(recover("team/-kv/a").words("team"))
+        .hasValue(List.of("recover", "/-kv/a", "--snapshot", "s.snap"));
+  }
+}

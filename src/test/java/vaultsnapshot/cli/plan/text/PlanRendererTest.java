@@ -1,0 +1,324 @@
+package vaultsnapshot.cli.plan.text;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.plan.SamplePlans.change;
+import static vaultsnapshot.cli.plan.SamplePlans.incident;
+import static vaultsnapshot.cli.plan.SamplePlans.plan;
+import static vaultsnapshot.cli.plan.SamplePlans.report;
+
+import com.google.gson.JsonObject;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.PlanReport.Operation;
+import vaultsnapshot.cli.plan.SamplePlans;
+import vaultsnapshot.cli.plan.notes.NoteText;
+import vaultsnapshot.cli.plan.notes.ReasonTexts;
+import vaultsnapshot.cli.plan.policy.PolicyDiff;
+import vaultsnapshot.cli.plan.saved.PlanJson;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.cli.terminal.Line;
+import vaultsnapshot.cli.terminal.SafeOutput;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.PlannedChange.Action;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.support.GoldenFile;
+
+/**
+ * Compares screens with the files in {@code src/test/resources/plans}. {@code -Dgolden=update}
+ * rewrites them.
+ */
+final class PlanRendererTest {
+  private static final Layout TERMINAL = new Layout(80);
+
+  private static void assertGolden(String name, String actual) throws IOException {
+    GoldenFile.assertMatches("src/test/resources/plans/" + name, actual.strip() + "\n");
+  }
+
+  private static List<Line> screen(PlanReport report) {
+    return new PlanRenderer(report, TERMINAL, SamplePlans.NOW).folded("type d");
+  }
+
+  private static RunResult resultOf(Plan plan, List<Skip> remaining) {
+    return RunResult.of(
+        plan.changes().stream().map(PlannedChange::path).toList(), remaining, List.of());
+  }
+
+  @Test
+  void policyHasALineDiff() throws IOException {
+    assertGolden("policy.txt", Line.join(screen(SamplePlans.policy())));
+  }
+
+  @Test
+  void planThatFitsIsNotFolded() throws IOException {
+    assertGolden("small-undo.txt", Line.join(screen(incident(1))));
+  }
+
+  @Test
+  void foldedPlanStillNamesTheRiskyChanges() throws IOException {
+    assertGolden("large-undo.txt", Line.join(screen(incident(30))));
+  }
+
+  @Test
+  void unusualChangesStandOutInASmallWindow() throws IOException {
+    Layout window = new Layout(100, new Layout.Window(35, 100));
+    List<Line> lines =
+        new PlanRenderer(SamplePlans.badApply(), window, SamplePlans.NOW).folded("type d");
+
+    assertThat(Line.height(lines, window)).isLessThanOrEqualTo(33);
+    assertThat(Line.join(lines))
+        .contains(
+            "svc-17/db  written 13:36", "svc-58/db  written 13:46", "-'*'", "- path \"secret/*\"");
+    assertGolden("bad-apply.txt", Line.join(lines));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100})
+  void pageCountsWrappedLines(int width) {
+    List<Line> lines = Collections.nCopies(50, new Line("x".repeat(101), Layout.Colour.NONE));
+
+    assertThat(Line.page(lines, "More?", new Layout(width, new Layout.Window(35, 100))))
+        .hasSize(17);
+  }
+
+  @Test
+  void jsonHasThePlanAndTheResult() throws IOException {
+    PlanJson json = new PlanJson(incident(0));
+    JsonObject document = json.plan();
+    document.add(
+        "result", json.result(resultOf(json.report().plan(), json.report().plan().failures())));
+    assertGolden("undo.json", PlanJson.print(document));
+  }
+
+  @Test
+  void resultCountsTheItemsThatNeedOverwrite() {
+    PlanReport report = SamplePlans.policy();
+    Skip kept = new Skip(new FullPath("secret/a"), Skip.Category.KEPT, Omission.DIFFERS.note());
+    RunResult result = resultOf(report.plan(), List.of(kept));
+
+    assertThat(Line.join(new ResultRenderer(report, result, Layout.PLAIN, true).summary()))
+        .containsSubsequence("Skipped 1 item", "add --overwrite", "Recovered ");
+  }
+
+  @Test
+  void tokenOfTheBackupIsOnlyInTheDetailsAndInAnEmptyPlan() {
+    List<Note> token = List.of(Notice.TOKENS_REVOKED.note(1));
+    Plan plan = SamplePlans.policy().plan();
+
+    assertThat(Line.join(renderer(plan.withNotices(token)).complete())).doesNotContain("token");
+    assertThat(Line.join(renderer(plan.withNotices(token)).details()))
+        .contains("1 unexpired token");
+    assertThat(Line.join(renderer(plan().withNotices(token)).complete()))
+        .contains("1 unexpired token");
+    assertThat(
+            Line.join(
+                renderer(plan.withNotices(List.of(Notice.TOKENS_REVOKED.note(2)))).complete()))
+        .contains("2 unexpired tokens");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 14, 500})
+  void sharedReasonAppearsOnceEvenInAFoldedPlan(int size) {
+    List<Skip> conflicts =
+        IntStream.range(0, size)
+            .mapToObj(i ->
+                new Skip(
+                    new FullPath("secret/" + i),
+                    Skip.Category.CONFLICT,
+                    MergeSkipReason.EDITED_LATER.note("value")))
+            .toList();
+    PlanRenderer renderer = renderer(Plan.of(List.of(), conflicts, List.of(), 0));
+
+    assertThat(Line.join(renderer.complete()))
+        .containsOnlyOnce("edited again")
+        .contains("--path secret/0 --path secret/1", "--exclude secret/" + (size - 1));
+    assertThat(Line.join(renderer.folded("type d"))).containsOnlyOnce("edited again");
+    assertThat(Line.height(renderer.folded("type d"), TERMINAL)).isLessThanOrEqualTo(38);
+  }
+
+  private static PlanRenderer renderer(Plan plan) {
+    return new PlanRenderer(report(Operation.UNDO, plan), TERMINAL, SamplePlans.NOW);
+  }
+
+  @Test
+  void resultsListWhatIsExcludedAndWhatIsLeft() throws IOException {
+    PlanReport report = incident(1).excluding(List.of(new FullPath("auth/userpass/users/ken")));
+    List<String> screens = new ArrayList<>();
+    for (Layout layout : List.of(TERMINAL, Layout.PLAIN)) {
+      for (List<Skip> remaining : List.of(List.<Skip>of(), report.plan().skipped())) {
+        ResultRenderer result =
+            new ResultRenderer(
+                report, resultOf(report.plan(), remaining), layout, layout.isPlain());
+        screens.add((Line.join(result.summary()) + "\n" + Line.join(result.failures())).strip());
+      }
+    }
+    assertGolden("results.txt", String.join("\n=====\n", screens));
+  }
+
+  @Test
+  void everyCodeHasItsWording() throws IOException {
+    StringBuilder text =
+        new StringBuilder(
+            """
+            # Note codes
+
+            These are the values of `code` and `reason` in [plans and results](../dev/formats.md#plan-and-result). Match on them, because messages
+            can change. In the sample messages, `ITEM` is the path that the note is listed under, `OTHER` stands for its `paths`, and names
+            such as `VERSION` stand for its `values`. `PlanRendererTest` generates this page.
+            """);
+    Map<Class<?>, String> headings =
+        Map.of(
+            SideEffect.class,
+            "Side effects of a change",
+            Omission.class,
+            "Left out by design",
+            Problem.class,
+            "Problems",
+            Notice.class,
+            "Notices about a mount or a run",
+            MergeSkipReason.class,
+            "Reasons why a change isn't reverted");
+    for (Class<?> type : Note.Code.class.getPermittedSubclasses()) {
+      text.append("\n## %s\n\n```text\n".formatted(headings.get(type)));
+      for (Object code : type.getEnumConstants()) {
+        // These notices list items of the plan itself.
+        FullPath other =
+            new FullPath(
+                code == Notice.OUTDATED_ITEMS || code == Notice.ITEMS_LEFT_BEHIND
+                    ? "ITEM"
+                    : "OTHER");
+        SampleValues sample = SampleValues.of((Note.Code) code);
+        Note note =
+            new Note(
+                (Note.Code) code,
+                code == MergeSkipReason.ALIAS_TAKEN || code == Problem.ALIAS_IN_USE
+                    ? List.of(
+                        new FullPath("identity/entity/name/OTHER"), new FullPath("auth/userpass/"))
+                    : Collections.nCopies(code == MergeSkipReason.LINK_TO_NAMESAKE ? 3 : 1, other),
+                sample.values());
+        NoteText words =
+            new NoteText(
+                Set.of(
+                            Problem.NEEDS_OVERWRITE,
+                            Problem.DELETE_AND_RETRY,
+                            Notice.EXACT_KEEPS_IDS,
+                            Notice.OUTDATED_ITEMS,
+                            Notice.ITEMS_LEFT_BEHIND)
+                        .contains(code)
+                    ? SamplePlans.policy()
+                    : incident(0),
+                new FullPath("ITEM"),
+                note);
+        text.append(PlanJson.label(note.code()))
+            .append(": ")
+            .append(sample.withNames(words.text()))
+            .append('\n');
+        ReasonTexts.remedies(List.of(words))
+            .forEach(remedy -> text.append("  ").append(sample.withNames(remedy)).append('\n'));
+      }
+      text.append("```\n");
+    }
+    GoldenFile.assertMatches("docs/reference/codes.md", text.toString());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 5, 9, 90, 5_000})
+  void planOfAnySizeFitsOnAScreenWithItsRisks(int size) {
+    List<Line> lines = screen(incident(size));
+
+    assertThat(Line.height(lines, TERMINAL)).isLessThanOrEqualTo(38);
+    assertThat(Line.join(lines))
+        .containsSubsequence(
+            "Irreversible changes (1)",
+            "legacy/db",
+            "stripe",
+            "Access changes (" + (size + Math.min(size, 11) + 1),
+            "bob",
+            "Conflicts, skipped (1)");
+  }
+
+  @Test
+  void longPolicyDiffFillsTheScreen() {
+    List<Line> lines =
+        screen(
+            report(
+                Operation.RECOVER,
+                plan(
+                    change(
+                        Action.CREATE,
+                        "sys/policies/acl/a",
+                        new FieldDiff.Document("policy", "", "# rule\n".repeat(500))))));
+
+    assertThat(lines).hasSize(38);
+    assertThat(Line.join(lines)).contains("+ # rule", "more lines", "type d");
+  }
+
+  @Test
+  void onlyTerminalsGetColours() {
+    for (Layout layout : List.of(TERMINAL, Layout.PLAIN)) {
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      Line.print(screen(SamplePlans.policy()), new SafeOutput(out), layout);
+      assertThat(out.toString(UTF_8).contains("\u001b[32m      + path"))
+          .isEqualTo(!layout.isPlain());
+    }
+  }
+
+  /** Padding would move the rest of a text to the start of the terminal's next row. */
+  @Test
+  void textFromTheClusterCannotFakeALine() {
+    List<String> tricks =
+        new ArrayList<>(List.of("\n", "\r", "\u001b[2K", "\u2028", "\u0085", "\u202e"));
+    IntStream.range(1, 160)
+        .forEach(count -> tricks.addAll(List.of(" ".repeat(count), "x".repeat(count))));
+    for (String trick : tricks) {
+      String fake = "vault " + trick + "Plan: fake";
+      PlannedChange change =
+          change(
+                  Action.UPDATE,
+                  "sys/" + fake,
+                  new FieldDiff.Value(fake, fake, fake),
+                  new FieldDiff.Members(fake, List.of(fake), List.of()),
+                  new FieldDiff.Document("policy", "", fake))
+              .noting(List.of(SideEffect.JOINS_GROUPS.note(fake)));
+      for (Line line : screen(report(Operation.UNDO, plan(change)))) {
+        assertThat(line.text()).matches("[ -~]*").doesNotMatch("(.{80})*Plan: fake.*");
+      }
+    }
+  }
+
+  @Test
+  void diffKeepsThePathOfAChangedRule() {
+    String policy = "path \"a\" {\n}\npath \"b\" {\n#1\n#2\n#3\n#4\n  capabilities = [\"read\"]\n}";
+
+    assertThat(PolicyDiff.lines(policy, policy.replace("read", "sudo")))
+        .containsExactly(
+            "  ...",
+            "  path \"b\" {",
+            "  ...",
+            "  #3",
+            "  #4",
+            "-   capabilities = [\"read\"]",
+            "+   capabilities = [\"sudo\"]",
+            "  }");
+  }
+}
