@@ -83,6 +83,7 @@ public record SafetyBackup(CommandContext context, Optional<StorageSettings> fol
       } catch (BackupException failure) {
         context.note(
             failure.getMessage() + " Storing the pre-restore backup in a local file instead.");
+        context.cluster().keyAdviceFor(failure, context.variables()).ifPresent(context::note);
       }
     }
     Path file = createFile(context);
