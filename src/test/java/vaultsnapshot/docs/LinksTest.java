@@ -27,6 +27,7 @@ final class LinksTest {
           ".ci",
           ".github",
           ".gitignore",
+          "CHANGELOG.md",
           "CONTRIBUTING.md",
           "README.md",
           "SECURITY.md",
