@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class FirstRunChecklistTest {
   @Test
   void eachUntriedRowAboutAwsNamesStepsThatSayWhatMustBeSeen() throws IOException {
-    Page checklist = Page.read("docs/dev/releasing.md");
+    Page checklist = Page.read("docs/setup/first-run.md");
     List<String> rows =
         Page.read("docs/reference/untried.md")
             .section("In AWS")
