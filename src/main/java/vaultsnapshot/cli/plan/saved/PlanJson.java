@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * Renders a plan and its result as JSON. Scripts depend on the field names, which formats.md lists.
+ * Renders a plan and its result as JSON. Scripts depend on the field names, which codes.md lists.
  */
 public record PlanJson(PlanReport report) {
   static final int FORMAT_VERSION = 1;

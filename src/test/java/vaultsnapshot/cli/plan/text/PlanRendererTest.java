@@ -177,15 +177,8 @@ final class PlanRendererTest {
 
   @Test
   void everyCodeHasItsWording() throws IOException {
-    StringBuilder text =
-        new StringBuilder(
-            """
-            # Note codes
-
-            These are the values of `code` and `reason` in [plans and results](../dev/formats.md#plan-and-result). Match on them, because messages
-            can change. In the sample messages, `ITEM` is the path that the note is listed under, `OTHER` stands for its `paths`, and names
-            such as `VERSION` stand for its `values`. `PlanRendererTest` generates this page.
-            """);
+    StringBuilder text = new StringBuilder();
+    CodesPage page = new CodesPage();
     Map<Class<?>, String> headings =
         Map.of(
             SideEffect.class,
@@ -199,7 +192,7 @@ final class PlanRendererTest {
             MergeSkipReason.class,
             "Reasons why a change isn't reverted");
     for (Class<?> type : Note.Code.class.getPermittedSubclasses()) {
-      text.append("\n## %s\n\n```text\n".formatted(headings.get(type)));
+      text.append("## %s\n".formatted(headings.get(type)));
       for (Object code : type.getEnumConstants()) {
         // These notices list items of the plan itself.
         FullPath other =
@@ -229,6 +222,7 @@ final class PlanRendererTest {
                     : incident(0),
                 new FullPath("ITEM"),
                 note);
+        page.add(headings.get(type), note.code(), sample.withNames(words.text()));
         text.append(PlanJson.label(note.code()))
             .append(": ")
             .append(sample.withNames(words.text()))
@@ -236,9 +230,9 @@ final class PlanRendererTest {
         ReasonTexts.remedies(List.of(words))
             .forEach(remedy -> text.append("  ").append(sample.withNames(remedy)).append('\n'));
       }
-      text.append("```\n");
     }
-    GoldenFile.assertMatches("docs/reference/codes.md", text.toString());
+    GoldenFile.assertMatches("src/test/resources/note-messages.txt", text.toString());
+    page.assertIsCurrent();
   }
 
   @ParameterizedTest

@@ -1,0 +1,70 @@
+package vaultsnapshot.cli.plan.text;
+
+import static java.util.Map.entry;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import vaultsnapshot.cli.plan.saved.PlanJson;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.support.GoldenFile;
+
+/** Generates the manual's tables of note codes from the first sentence of each message. */
+final class CodesPage {
+  private static final String PATH = "docs/reference/codes.md";
+  private static final String MARKER = "<!-- PlanRendererTest generates the rest. -->\n";
+
+  /** The meanings of the codes whose first sentence doesn't explain them out of context. */
+  private static final Map<Note.Code, String> MEANINGS =
+      Map.ofEntries(
+          entry(SideEffect.MATCHED_BY_NAME, "Recovers the membership of OTHER, matched only by name"),
+          entry(SideEffect.REATTACHES_QUOTA, "The quota will limit its original mount again"),
+          entry(Omission.UNCHECKED_REFERENCE, "Your token can't check the reference to OTHER"),
+          entry(Problem.ERROR, "An error occurred, which MESSAGE describes"),
+          entry(Problem.PATH_SYNTAX, "The path may be mistyped, or has a wildcard"),
+          entry(Problem.SAME_NAME_ELSEWHERE, "The snapshot has the same name at OTHER"),
+          entry(Problem.QUOTA_FROM_PAUSE, "The snapshot has the lowered quotas of a pause"),
+          entry(Problem.MOUNT_PATH_TAKEN, "The mount can't move back from OTHER, because its path is taken"),
+          entry(Problem.UNDELETE_MANUALLY, "VERSIONS may still be scheduled for deletion"),
+          entry(Problem.RETRY_WITH_OVERWRITE, "A second run may need --overwrite"),
+          entry(Problem.VERSION_STILL_HELD, "Vault still has version VERSION, from before the snapshot"),
+          entry(Problem.ALIAS_IN_USE, "Another entity has a conflicting alias"),
+          entry(MergeSkipReason.ALIAS_TAKEN, "Another entity has a conflicting alias"),
+          entry(Notice.EXACT_KEEPS_IDS, "With --exact, the items would keep their original IDs"),
+          entry(Notice.ADDED_SINCE, "Items that were added since the FROM snapshot are kept"),
+          entry(Notice.CLUSTER_NEEDS_ATTENTION, "Clients may get HTTP 429 or outdated data until you follow the printed instructions"));
+
+  private final Map<String, Map<String, String>> tables = new LinkedHashMap<>();
+
+  void add(String heading, Note.Code code, String message) {
+    tables
+        .computeIfAbsent(heading, _ -> new TreeMap<>())
+        .put(PlanJson.label(code), MEANINGS.getOrDefault(code, firstSentence(message)));
+  }
+
+  void assertIsCurrent() throws IOException {
+    String page = Files.readString(GoldenFile.of(PATH));
+    assertThat(page).contains(MARKER);
+    StringBuilder text = new StringBuilder(page.substring(0, page.indexOf(MARKER)) + MARKER);
+    tables.forEach((heading, rows) -> {
+      text.append("\n### %s\n\n| Code | Meaning |\n|---|---|\n".formatted(heading));
+      rows.forEach((code, meaning) -> text.append("| `%s` | %s. |\n".formatted(code, meaning)));
+    });
+    GoldenFile.assertMatches(PATH, text.toString());
+  }
+
+  private static String firstSentence(String message) {
+    String sentence = message.replaceFirst("^Warning: ", "").split("[.;](\\s|$)|\\n", 2)[0];
+    return sentence.matches("[a-z]+_.*")
+        ? sentence
+        : Character.toUpperCase(sentence.charAt(0)) + sentence.substring(1);
+  }
+}
