@@ -69,6 +69,7 @@ final class ToStringTest {
           Map.entry(Long.class, 1L),
           Map.entry(boolean.class, true),
           Map.entry(URI.class, URI.create("https://vault.example.com:8200")),
+          Map.entry(Boolean.class, true),
           Map.entry(Path.class, Path.of("plain")),
           Map.entry(Duration.class, Duration.ofSeconds(1)),
           Map.entry(Instant.class, Instant.EPOCH),

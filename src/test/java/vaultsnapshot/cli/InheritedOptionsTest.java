@@ -2,12 +2,17 @@ package vaultsnapshot.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import vaultsnapshot.cli.advice.CommandRenderer;
 
 final class InheritedOptionsTest {
+  /** These are never suggested, or only without inherited options. */
+  private static final Set<String> EXEMPT =
+      Set.of("setup", "spare-key", "help", "version", "completion", "generate-completion");
+
   @ParameterizedTest
   @CsvSource({
     "SPARE_KEY, --spare-key",
@@ -19,6 +24,7 @@ final class InheritedOptionsTest {
   void suggestedCommandInheritsExactlyTheOptionsThatItHas(
       CommandRenderer.Inherited setting, String option) {
     assertThat(HelpTest.commands().getSubcommands().values())
+        .filteredOn(command -> !EXEMPT.contains(command.getCommandName()))
         .filteredOn(command ->
             has(command, option)
                 != CommandRenderer.inheritedBy(command.getCommandName()).contains(setting))

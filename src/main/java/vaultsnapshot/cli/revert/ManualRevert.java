@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.VaultCommands;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.plan.FormerVersion;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -74,13 +75,11 @@ final class ManualRevert {
     }
   }
 
-  RevertStep rollbacks(Predicate<FullPath> isWritten) {
+  private RevertStep rollbacks(Predicate<FullPath> isWritten) {
     List<String> commands =
         changes(isWritten)
             .flatMap(change -> change.formerVersion().stream())
-            .filter(former -> staysInPlace(former.secret()))
-            .flatMap(former ->
-                vault.rollback(former.namespace(), former.secret(), former.number()).stream())
+            .flatMap(former -> rollback(former).stream())
             .toList();
     return new RevertStep(
         "If this run was a mistake, you can roll back %s. This doesn't ask, and also replaces later writes:"
@@ -88,7 +87,53 @@ final class ManualRevert {
         commands);
   }
 
-  RevertStep deletions(Predicate<FullPath> isWritten) {
+  private Optional<String> rollback(FormerVersion former) {
+    return vault
+        .rollback(former.namespace(), former.secret(), former.number())
+        .filter(_ -> !former.expires() && staysInPlace(former.secret()));
+  }
+
+  /** Returns the secrets that the run may have overwritten, and for which there is no command. */
+  private List<String> otherValues(
+      Predicate<FullPath> mayBeWritten, Predicate<FullPath> isWritten) {
+    return changes(mayBeWritten)
+        .flatMap(change ->
+            change
+                .formerVersion()
+                .filter(former -> !isWritten.test(change.path()) || rollback(former).isEmpty())
+                .stream())
+        .map(former ->
+            "%s (version %d)"
+                .formatted(report.suggestions().commands().path(former.secret()), former.number()))
+        .toList();
+  }
+
+  /**
+   * Returns the instructions for the writes that were sent.
+   *
+   * @param undo the command that reverts the run from its snapshots, which also covers KV values
+   */
+  RevertInstructions after(Set<FullPath> sent, Set<FullPath> confirmed, Optional<RevertStep> undo) {
+    return new RevertInstructions(
+        List.of(
+            undo.orElseGet(() -> rollbacks(confirmed::contains)), deletions(confirmed::contains)),
+        undo.isPresent() ? List.of() : otherValues(sent::contains, confirmed::contains),
+        otherAccess(sent::contains, confirmed::contains));
+  }
+
+  /** Returns the instructions for the whole plan, except to delete what it may never create. */
+  RevertInstructions planned(Optional<RevertStep> undo) {
+    return new RevertInstructions(
+        List.of(undo.orElseGet(() -> rollbacks(_ -> true))),
+        undo.isPresent() ? List.of() : otherValues(_ -> true, _ -> true),
+        otherAccess(_ -> true, _ -> false));
+  }
+
+  boolean createsLogins() {
+    return !deletions(_ -> true).commands().isEmpty();
+  }
+
+  private RevertStep deletions(Predicate<FullPath> isWritten) {
     return new RevertStep(
         "If this run was a mistake, delete the users and login roles that it created. This doesn't ask, and doesn't revoke their tokens:",
         changes(isWritten).flatMap(change -> deletion(change).stream()).toList());
@@ -98,7 +143,8 @@ final class ManualRevert {
    * Returns the paths of the access that the run may have created, and for which there is no
    * command.
    */
-  List<String> otherAccess(Predicate<FullPath> mayBeWritten, Predicate<FullPath> isWritten) {
+  private List<String> otherAccess(
+      Predicate<FullPath> mayBeWritten, Predicate<FullPath> isWritten) {
     return changes(mayBeWritten)
         .filter(change -> change.access().isPresent())
         .filter(change ->

@@ -2,15 +2,19 @@ package vaultsnapshot.cli.revert;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.Problems;
 
 /**
  * How to revert a run, for the terminal and for {@code revert.txt}.
  *
+ * @param otherValues the overwritten KV secrets for which no step has a command, with their former
+ *     versions
  * @param otherAccess the paths of created access for which no step has a command
  */
-record RevertInstructions(List<RevertStep> steps, List<String> otherAccess) {
+record RevertInstructions(
+    List<RevertStep> steps, List<String> otherValues, List<String> otherAccess) {
   static final String CLUSTER = "Cluster ID: ";
   static final String STARTED = "Started: ";
 
@@ -23,20 +27,21 @@ record RevertInstructions(List<RevertStep> steps, List<String> otherAccess) {
     steps = steps.stream().filter(step -> !step.commands().isEmpty()).toList();
   }
 
-  boolean hasCommands() {
-    return !steps.isEmpty();
+  boolean isWorthSaving() {
+    return !steps.isEmpty() || !otherValues.isEmpty();
   }
 
-  /** Returns the paragraphs to print. Long lists are shortened only if the file has them. */
+  /** Returns the paragraphs to print. Commands are omitted only if the file has them. */
   List<String> forTerminal(boolean isSaved) {
-    return paragraphs(isSaved ? MAX_SHOWN : Integer.MAX_VALUE, Problems.firstOf(otherAccess, ", "));
+    return paragraphs(
+        isSaved ? MAX_SHOWN : Integer.MAX_VALUE, paths -> Problems.firstOf(paths, ", "));
   }
 
   List<String> forFile() {
-    return paragraphs(Integer.MAX_VALUE, String.join(", ", otherAccess));
+    return paragraphs(Integer.MAX_VALUE, paths -> String.join(", ", paths));
   }
 
-  private List<String> paragraphs(int maxCommands, String accessPaths) {
+  private List<String> paragraphs(int maxCommands, Function<List<String>, String> list) {
     List<String> paragraphs = new ArrayList<>();
     for (RevertStep step : steps) {
       int omitted = step.commands().size() - maxCommands;
@@ -47,10 +52,15 @@ record RevertInstructions(List<RevertStep> steps, List<String> otherAccess) {
                   ? "\n%s has %d more.".formatted(RunDirectory.INSTRUCTIONS, omitted)
                   : ""));
     }
+    if (!otherValues.isEmpty()) {
+      paragraphs.add(
+          "This run may have overwritten secrets that have no rollback command. If it was a mistake, write their former versions back by hand: "
+              + list.apply(otherValues));
+    }
     if (!otherAccess.isEmpty()) {
       paragraphs.add(
           "If this run was a mistake, review the access that it created. Deleting it can lift a denial: "
-              + accessPaths);
+              + list.apply(otherAccess));
     }
     return paragraphs;
   }

@@ -22,6 +22,7 @@ import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
@@ -130,19 +131,21 @@ public final class RunBackup {
     return before.isPresent();
   }
 
-  /** Saves the instructions for the whole plan, except to delete what it may never create. */
   private boolean savePlanned() {
     try {
-      RevertStep first =
-          before.isPresent() ? undo(selection, Optional.empty()) : manual.rollbacks(_ -> true);
-      if (first.commands().isEmpty() && manual.deletions(_ -> true).commands().isEmpty()) {
+      RevertInstructions planned =
+          manual.planned(
+              before.isPresent()
+                  ? Optional.of(undo(selection, Optional.empty()))
+                  : Optional.empty());
+      if (!planned.isWorthSaving() && !manual.createsLogins()) {
         return false;
       }
       if (before.isPresent()) {
         savePaths(selection);
       }
       return save(
-          new RevertInstructions(List.of(first), manual.otherAccess(_ -> true, _ -> false)),
+          planned,
           List.of(
               "This was saved before the first write. The run may have applied only part of its plan."));
     } catch (IOException unwritable) {
@@ -170,15 +173,10 @@ public final class RunBackup {
     Set<FullPath> confirmed =
         runner.result().written().stream().filter(sent::contains).collect(Collectors.toSet());
     RevertInstructions instructions =
-        new RevertInstructions(
-            List.of(
-                finishBackup(selection.only(sent), hasEnded)
-                    .orElseGet(() -> manual.rollbacks(confirmed::contains)),
-                manual.deletions(confirmed::contains)),
-            manual.otherAccess(sent::contains, confirmed::contains));
-    boolean isSaved = instructions.hasCommands() && save(instructions, List.of());
+        manual.after(sent, confirmed, finishBackup(selection.only(sent), hasEnded));
+    boolean isSaved = instructions.isWorthSaving() && save(instructions, List.of());
     instructions.forTerminal(isSaved).forEach(context::print);
-    if (!instructions.hasCommands() && error.isEmpty()) {
+    if (!instructions.isWorthSaving() && error.isEmpty()) {
       directory.ifPresent(files -> files.instructions().toFile().delete());
       // A write that Vault refused in part may still need the snapshot.
       if (!runner.hasSentWrites()
@@ -298,7 +296,13 @@ public final class RunBackup {
             + Printable.line(report.cluster().id())
             + "\n"
             + RevertInstructions.STARTED
-            + started;
+            + started
+            + "\nPlanned paths: "
+            + Problems.firstOf(
+                selection.changes().stream()
+                    .map(change -> report.suggestions().path(change.path()))
+                    .toList(),
+                ", ");
     try {
       directory()
           .write(

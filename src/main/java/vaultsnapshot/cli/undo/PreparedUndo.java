@@ -57,7 +57,10 @@ record PreparedUndo(Inputs inputs, UndoArguments arguments, UndoRun planned)
             downtime,
             planned.selection().excluded().stream().sorted().toList(),
             Suggestions.of(
-                inputs.access().commands(),
+                // A run's printed command sets its cluster only for itself.
+                arguments.revertsRun().orElse(false)
+                    ? inputs.access().commands().namingTarget()
+                    : inputs.access().commands(),
                 SuggestedUndo.of(arguments, inputs.from(), inputs.to(), exclusionsAtPrompt()),
                 planned.differingPaths(),
                 /* canPick= */ false))

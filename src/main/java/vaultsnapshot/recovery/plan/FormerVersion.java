@@ -3,9 +3,10 @@ package vaultsnapshot.recovery.plan;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
- * An earlier KV v2 version, to which {@code vault kv rollback} can return. That command refuses a
- * version with a deletion time, even a future one.
+ * An earlier KV v2 version that stays readable.
  *
  * @param secret the secret's path in the running cluster
+ * @param expires whether it has a future deletion time, for which {@code vault kv rollback} refuses
+ *     it
  */
-public record FormerVersion(String namespace, FullPath secret, long number) {}
+public record FormerVersion(String namespace, FullPath secret, long number, boolean expires) {}

@@ -131,9 +131,7 @@ final class ApiRoute {
   private Optional<FormerVersion> formerVersion(Revert.KvSecret secret, SecretLimits limits)
       throws IOException, InterruptedException {
     Optional<SecretState> now =
-        secret
-            .expected()
-            .filter(state -> state.version() > 0 && state.hash().isPresent() && !state.hasEnd());
+        secret.expected().filter(state -> state.version() > 0 && state.hash().isPresent());
     return secret.getsOldValue()
             && now.isPresent()
             && limits.keepsCurrentVersion(() -> ServerVersion.of(fresh.snapshot()))
@@ -141,7 +139,8 @@ final class ApiRoute {
             new FormerVersion(
                 secret.namespace(),
                 secret.mount().path().resolve(now.get().name()),
-                now.get().version()))
+                now.get().version(),
+                now.get().hasEnd()))
         : Optional.empty();
   }
 

@@ -53,7 +53,10 @@ final class VersionsAtStart {
           .ifPresent(number ->
               found.add(
                   new FormerVersion(
-                      incident.older().namespaceOf(change.path().text()), change.path(), number)));
+                      incident.older().namespaceOf(change.path().text()),
+                      change.path(),
+                      number,
+                      /* expires= */ false)));
     }
     return found;
   }

@@ -85,7 +85,7 @@ final class RewrittenRestoreIT {
     try (LocalCluster target = LocalCluster.start(3)) {
       new BaoSetup(target.admin()).kv("present").write("data", VALUE);
       Result done =
-          runner(target, Map.of())
+          cli(target, Map.of())
               .answer(
                   keys(original, target), "restore", snapshot, "--copy", "--confirm", "127.0.0.1");
       assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);

@@ -363,11 +363,13 @@ record LoginMistakes(OperatedCluster vault, String name) {
   }
 
   private boolean passesMfa(Authenticator phone) {
-    try {
-      return phone.finish(vault.admin(), logIn()).has("client_token");
-    } catch (TestServerException refused) {
-      // Vault remembers the accepted codes until the next pause.
-      return refused.getMessage().contains("already used");
+    for (int skew = -1; skew <= 1; skew++) {
+      try {
+        return phone.finish(vault.admin(), logIn(), skew).has("client_token");
+      } catch (TestServerException refused) {
+        // An earlier check may have used this code.
+      }
     }
+    return false;
   }
 }

@@ -672,7 +672,8 @@ final class RevertIT {
         mount + "/root/generate/internal",
         "{'common_name':'CA','issuer_name':'root','key_type':'ec'}");
     String from = vault.snapshot();
-    vault.write(mount + "/issuer/root", "{'issuer_name':''}");
+    // A POST resets the fields that it omits.
+    vault.write(mount + "/issuer/root", "{}");
     Result run =
         command.equals("undo")
             ? vault.undo(from)
@@ -682,5 +683,25 @@ final class RevertIT {
     revert(run, 0);
 
     assertThat(vault.read(mount + "/issuer/default", "issuer_name")).isEmpty();
+  }
+
+  @Test
+  void valuesWithoutARollbackAreNamed() {
+    List<String> names = List.of("manual/expiring", "manual/space%20", "manual/unconfirmed");
+    names.forEach(name -> put(name, "old"));
+    String from = vault.snapshot();
+    vault.write("secret/metadata/manual/expiring", "{'delete_version_after':'24h'}");
+    names.forEach(name -> put(name, "new"));
+    vault.write("secret/metadata/manual/expiring", "{'delete_version_after':'0s'}");
+    try (FaultyConnection connection = new FaultyConnection(vault)) {
+      connection.failOnce(path -> path.endsWith("unconfirmed"), FaultyConnection.Fault.UNAVAILABLE);
+      variables.put("VAULT_ADDR", connection.address().toString());
+
+      output(vault.undo(new TestCommandLine(variables), from), 3);
+    }
+
+    assertThat(instructions())
+        .contains("expiring (version 2)", "space ' (version 2)", "unconfirmed (version 2)");
+    assertThat(PastedVaultCommands.in(instructions())).isEmpty();
   }
 }

@@ -45,19 +45,25 @@ public final class Authenticator {
 
   /** Finishes a login that has asked for a code. Vault accepts each code only once. */
   public JsonObject finish(BaoApi api, JsonObject login) {
+    return finish(api, login, 0);
+  }
+
+  /** Uses the code of so many periods later. By default, Vault accepts a skew of one. */
+  public JsonObject finish(BaoApi api, JsonObject login, int skew) {
     JsonElement request = login.getAsJsonObject("mfa_requirement").get("mfa_request_id");
     return api.post(
             "sys/mfa/validate",
-            Json.of("mfa_request_id", request, "mfa_payload", Json.of(method, List.of(code()))))
+            Json.of("mfa_request_id", request, "mfa_payload", Json.of(method, List.of(code(skew)))))
         .auth();
   }
 
-  private String code() {
+  private String code(int skew) {
     try {
       Mac mac = Mac.getInstance("HmacSHA1");
       mac.init(new SecretKeySpec(key, "HmacSHA1"));
       byte[] hash =
-          mac.doFinal(ByteBuffer.allocate(8).putLong(Instant.now().getEpochSecond() / 30).array());
+          mac.doFinal(
+              ByteBuffer.allocate(8).putLong(Instant.now().getEpochSecond() / 30 + skew).array());
       return "%06d"
           .formatted((ByteBuffer.wrap(hash).getInt(hash[19] & 15) & Integer.MAX_VALUE) % 1_000_000);
     } catch (GeneralSecurityException impossible) {

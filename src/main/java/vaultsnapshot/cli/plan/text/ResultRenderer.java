@@ -357,9 +357,12 @@ public record ResultRenderer(
                 .formatted(Amounts.count(versions, "secret")))
         + (credentials.isEmpty()
             ? ""
-            : " The passwords or keys of %s weren't reverted, because the old ones may have leaked or stopped working. %s"
+            : " The passwords or keys of %s weren't reverted, because %s. %s"
                 .formatted(
                     Amounts.count(credentials.size(), "item"),
+                    report.plan().notices().contains(Notice.REVERTS_RUN.note())
+                        ? "someone may have set them, or issued a secret ID, since the run"
+                        : "the old ones may have leaked or stopped working",
                     report.plan().canApply()
                         ? "Only if the current ones are wrong, "
                             + report.suggestions().oldCredentials(credentials)

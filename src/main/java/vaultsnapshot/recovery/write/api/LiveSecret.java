@@ -141,12 +141,13 @@ public final class LiveSecret {
   Optional<FormerVersion> formerVersion(SecretLimits limits)
       throws IOException, InterruptedException {
     long number = versions.current();
-    return !versions.isDestroyed(number)
-            && versions.deletionTime(number).isEmpty()
-            && keepsCurrentVersion(limits)
+    return versions.isReadable(number) && keepsCurrentVersion(limits)
         ? Optional.of(
             new FormerVersion(
-                engine.api().namespace(), new FullPath(engine.fullPath() + name), number))
+                engine.api().namespace(),
+                new FullPath(engine.fullPath() + name),
+                number,
+                versions.deletionTime(number).isPresent()))
         : Optional.empty();
   }
 

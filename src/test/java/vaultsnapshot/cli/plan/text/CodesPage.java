@@ -25,22 +25,29 @@ final class CodesPage {
   /** The meanings of the codes whose first sentence doesn't explain them out of context. */
   private static final Map<Note.Code, String> MEANINGS =
       Map.ofEntries(
-          entry(SideEffect.MATCHED_BY_NAME, "Recovers the membership of OTHER, matched only by name"),
+          entry(
+              SideEffect.MATCHED_BY_NAME, "Recovers the membership of OTHER, matched only by name"),
           entry(SideEffect.REATTACHES_QUOTA, "The quota will limit its original mount again"),
           entry(Omission.UNCHECKED_REFERENCE, "Your token can't check the reference to OTHER"),
           entry(Problem.ERROR, "An error occurred, which MESSAGE describes"),
           entry(Problem.PATH_SYNTAX, "The path may be mistyped, or has a wildcard"),
           entry(Problem.SAME_NAME_ELSEWHERE, "The snapshot has the same name at OTHER"),
           entry(Problem.QUOTA_FROM_PAUSE, "The snapshot has the lowered quotas of a pause"),
-          entry(Problem.MOUNT_PATH_TAKEN, "The mount can't move back from OTHER, because its path is taken"),
+          entry(
+              Problem.MOUNT_PATH_TAKEN,
+              "The mount can't move back from OTHER, because its path is taken"),
           entry(Problem.UNDELETE_MANUALLY, "VERSIONS may still be scheduled for deletion"),
           entry(Problem.RETRY_WITH_OVERWRITE, "A second run may need --overwrite"),
-          entry(Problem.VERSION_STILL_HELD, "Vault still has version VERSION, from before the snapshot"),
+          entry(
+              Problem.VERSION_STILL_HELD,
+              "Vault still has version VERSION, from before the snapshot"),
           entry(Problem.ALIAS_IN_USE, "Another entity has a conflicting alias"),
           entry(MergeSkipReason.ALIAS_TAKEN, "Another entity has a conflicting alias"),
           entry(Notice.EXACT_KEEPS_IDS, "With --exact, the items would keep their original IDs"),
           entry(Notice.ADDED_SINCE, "Items that were added since the FROM snapshot are kept"),
-          entry(Notice.CLUSTER_NEEDS_ATTENTION, "Clients may get HTTP 429 or outdated data until you follow the printed instructions"));
+          entry(
+              Notice.CLUSTER_NEEDS_ATTENTION,
+              "Clients may get HTTP 429 or outdated data until you follow the printed instructions"));
 
   private final Map<String, Map<String, String>> tables = new LinkedHashMap<>();
 
