@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -166,7 +167,10 @@ final class RestoreIT {
               production.ca().writePem(folder.resolve("ca.pem")).toString(),
               "VAULT_TOKEN",
               production.keys().rootToken());
-      String plan = new CommandRunner(variables).run("restore", stagingSnapshot.toString()).out();
+      String plan =
+          new CommandLineProcess(folder, variables)
+              .run("restore", stagingSnapshot.toString())
+              .out();
       assertThat(plan).contains("so will its tokens, including root tokens", "Unchecked");
       assertThat(plan.contains("standbys will connect to them"))
           .isEqualTo(Product.chosen() == Product.VAULT);
@@ -283,7 +287,8 @@ final class RestoreIT {
     try (LocalCluster single = LocalCluster.start(1, "staging-key")) {
       single.leader().limitFileSize(20_000_000);
       Result failed =
-          cli(single, "single").run("restore", largeSnapshot.toString(), "--confirm", "single");
+          new CommandLineProcess(folder, cli(single, "single").variables())
+              .run("restore", largeSnapshot.toString(), "--confirm", "single");
       assertThat(failed.exitCode()).as(failed.err()).isEqualTo(ExitCode.FAILED);
       assertThat(failed.err())
           .contains(
