@@ -74,7 +74,8 @@ final class PlanAndApplyIT {
             Set.of());
     try (OpenSnapshot before = snapshotBeforeLosing("web");
         CurrentClusterReader reader = new CurrentClusterReader(connection)) {
-      RecoverRun.Inputs inputs = new RecoverRun.Inputs(before, reader, Origin.CHOSEN, listener);
+      RecoverRun.Inputs inputs =
+          new RecoverRun.Inputs(before, reader, new Origin(true, Set.of()), listener);
 
       assertRecovers("web", RecoverRun.planFor(inputs, request, PathsLeftOut.NOTHING, List.of()));
     }

@@ -107,36 +107,21 @@ public record PlanReport(
 
   /** Returns the report of the same run, with more paths listed as excluded. */
   public PlanReport excluding(Collection<FullPath> paths) {
-    return new PlanReport(
-        operation,
-        cluster,
-        clusterName,
-        snapshots,
-        window,
-        plan,
-        downtime,
+    return copy(
         Stream.concat(excluded.stream(), paths.stream()).distinct().sorted().toList(),
-        suggestions,
         backup,
         hints);
   }
 
   public PlanReport with(Optional<Backup> planned) {
-    return new PlanReport(
-        operation,
-        cluster,
-        clusterName,
-        snapshots,
-        window,
-        plan,
-        downtime,
-        excluded,
-        suggestions,
-        planned,
-        hints);
+    return copy(excluded, planned, hints);
   }
 
   public PlanReport withHints(List<Hint> more) {
+    return copy(excluded, backup, Stream.concat(hints.stream(), more.stream()).toList());
+  }
+
+  private PlanReport copy(List<FullPath> excluded, Optional<Backup> backup, List<Hint> hints) {
     return new PlanReport(
         operation,
         cluster,
@@ -148,7 +133,7 @@ public record PlanReport(
         excluded,
         suggestions,
         backup,
-        Stream.concat(hints.stream(), more.stream()).toList());
+        hints);
   }
 
   public boolean takesBackup() {

@@ -189,10 +189,11 @@ public record CommandContext(
         directory);
   }
 
-  public CommandContext with(InputStream input) {
+  private CommandContext withStreams(
+      InputStream in, PrintStream out, PrintStream err, Layout.Streams layouts) {
     return new CommandContext(
         variables,
-        input,
+        in,
         out,
         err,
         terminal,
@@ -205,24 +206,16 @@ public record CommandContext(
         workingDirectory);
   }
 
+  public CommandContext with(InputStream input) {
+    return withStreams(input, out, err, layouts);
+  }
+
   /**
    * Returns a copy of this context that prints all text to standard error, which leaves standard
    * output free for a JSON document.
    */
   public CommandContext withTextOnStandardError() {
-    return new CommandContext(
-        variables,
-        in,
-        err,
-        err,
-        terminal,
-        clock,
-        cluster,
-        new Layout.Streams(layouts.err(), layouts.err(), true),
-        loginToken,
-        aws,
-        status,
-        workingDirectory);
+    return withStreams(in, err, err, new Layout.Streams(layouts.err(), layouts.err(), true));
   }
 
   /**
@@ -235,69 +228,21 @@ public record CommandContext(
 
   /** Returns a copy of this context with another standard output. */
   public CommandContext with(PrintStream output) {
-    return new CommandContext(
-        variables,
-        in,
-        output,
-        err,
-        terminal,
-        clock,
-        cluster,
-        layouts,
-        loginToken,
-        aws,
-        status,
-        workingDirectory);
+    return withStreams(in, output, err, layouts);
   }
 
   public CommandContext with(Layout.Streams other) {
-    return new CommandContext(
-        variables,
-        in,
-        out,
-        err,
-        terminal,
-        clock,
-        cluster,
-        other,
-        loginToken,
-        aws,
-        status,
-        workingDirectory);
+    return withStreams(in, out, err, other);
   }
 
   /** Returns a copy of this context that redacts these secrets on standard error. */
   public CommandContext hiding(SecretsInArguments secrets) {
-    return new CommandContext(
-        variables,
-        in,
-        out,
-        new SafeOutput(err, secrets),
-        terminal,
-        clock,
-        cluster,
-        layouts,
-        loginToken,
-        aws,
-        status,
-        workingDirectory);
+    return withStreams(in, out, new SafeOutput(err, secrets), layouts);
   }
 
   /** Returns a copy of this context that prints nothing to standard error. */
   public CommandContext withoutNotes() {
-    return new CommandContext(
-        variables,
-        in,
-        out,
-        new SafeOutput(OutputStream.nullOutputStream()),
-        terminal,
-        clock,
-        cluster,
-        layouts,
-        loginToken,
-        aws,
-        status,
-        workingDirectory);
+    return withStreams(in, out, new SafeOutput(OutputStream.nullOutputStream()), layouts);
   }
 
   /**

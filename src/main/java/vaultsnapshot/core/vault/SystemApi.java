@@ -36,14 +36,6 @@ public record SystemApi(RequestSender sender) {
   }
 
   /**
-   * Returns the seal status of an unsealed node at this address. If a load balancer picks a sealed
-   * node, retries on a new connection. Throws if no unsealed node is found.
-   */
-  public SealStatus clusterSealStatus(URI address) throws VaultException, InterruptedException {
-    return new NodeStatusReader(sender).clusterSeal(address);
-  }
-
-  /**
    * Returns whether a node is sealed, even if its configured seal type differs from the one in its
    * storage.
    */

@@ -136,47 +136,19 @@ public record Difference(
   public Difference changing(State whenDifferent, List<FieldDiff> more) {
     return more.isEmpty()
         ? this
-        : new Difference(
-            state == State.SAME ? whenDifferent : state,
-            seen,
-            join(fields, more),
-            remarks,
-            lost,
-            problems,
-            marks,
-            formerVersion,
-            writtenPaths);
+        : withWrite(state == State.SAME ? whenDifferent : state, seen, join(fields, more), remarks);
   }
 
   public Difference losing(List<Note> parts) {
-    return new Difference(
-        state,
-        seen,
-        fields,
-        remarks,
-        join(lost, parts),
-        problems,
-        marks,
-        formerVersion,
-        writtenPaths);
+    return withGaps(join(lost, parts), problems);
   }
 
   public Difference withoutLosses() {
-    return new Difference(
-        state, seen, fields, remarks, List.of(), problems, marks, formerVersion, writtenPaths);
+    return withGaps(List.of(), problems);
   }
 
   public Difference failing(List<Note> reasons) {
-    return new Difference(
-        state,
-        seen,
-        fields,
-        remarks,
-        lost,
-        join(problems, reasons),
-        marks,
-        formerVersion,
-        writtenPaths);
+    return withGaps(lost, join(problems, reasons));
   }
 
   /**
@@ -188,16 +160,7 @@ public record Difference(
    */
   public Difference plus(State whenDifferent, List<Note> changes) {
     State joined = state == State.SAME && !changes.isEmpty() ? whenDifferent : state;
-    return new Difference(
-        joined,
-        seen,
-        fields,
-        join(remarks, changes),
-        lost,
-        problems,
-        marks,
-        formerVersion,
-        writtenPaths);
+    return withWrite(joined, seen, fields, join(remarks, changes));
   }
 
   public Difference writing(List<FullPath> paths) {
@@ -244,16 +207,7 @@ public record Difference(
     if (state == State.SAME) {
       return marked(Mark.CREATED_AGAIN);
     }
-    return new Difference(
-            state,
-            seen,
-            fields,
-            join(List.of(SideEffect.RECREATED.note()), remarks),
-            lost,
-            problems,
-            marks,
-            formerVersion,
-            writtenPaths)
+    return withWrite(state, seen, fields, join(List.of(SideEffect.RECREATED.note()), remarks))
         .marked(Mark.CREATED_AGAIN);
   }
 
@@ -268,16 +222,7 @@ public record Difference(
     String text =
         Stream.of(live).map(StateText::of).collect(Collectors.joining("", seen + " ", ""));
     byte[] hash = Sha256.newDigest().digest(text.getBytes(UTF_8));
-    return new Difference(
-        state,
-        ByteBuffer.wrap(hash).getLong(),
-        fields,
-        remarks,
-        lost,
-        problems,
-        marks,
-        formerVersion,
-        writtenPaths);
+    return withWrite(state, ByteBuffer.wrap(hash).getLong(), fields, remarks);
   }
 
   /**
@@ -332,6 +277,16 @@ public record Difference(
       return PlannedChange.Action.REPLACE;
     }
     return state == State.MISSING ? PlannedChange.Action.CREATE : PlannedChange.Action.UPDATE;
+  }
+
+  private Difference withWrite(State state, long seen, List<FieldDiff> fields, List<Note> remarks) {
+    return new Difference(
+        state, seen, fields, remarks, lost, problems, marks, formerVersion, writtenPaths);
+  }
+
+  private Difference withGaps(List<Note> lost, List<Note> problems) {
+    return new Difference(
+        state, seen, fields, remarks, lost, problems, marks, formerVersion, writtenPaths);
   }
 
   private static <T> List<T> join(List<T> first, List<T> second) {

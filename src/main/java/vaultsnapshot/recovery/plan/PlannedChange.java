@@ -108,35 +108,26 @@ public record PlannedChange(
   public PlannedChange noting(List<Note> more) {
     return more.isEmpty()
         ? this
-        : new PlannedChange(
-            path,
-            action,
-            fields,
-            Stream.concat(notes.stream(), more.stream()).distinct().toList(),
-            access,
-            pause,
-            replacesData,
-            formerVersion,
-            writtenPaths,
-            writeTimes,
-            state);
+        : copy(Stream.concat(notes.stream(), more.stream()).distinct().toList(), writeTimes);
   }
 
   public PlannedChange with(WriteTimes times) {
-    return times.equals(writeTimes)
-        ? this
-        : new PlannedChange(
-            path,
-            action,
-            fields,
-            notes,
-            access,
-            pause,
-            replacesData,
-            formerVersion,
-            writtenPaths,
-            times,
-            state);
+    return times.equals(writeTimes) ? this : copy(notes, times);
+  }
+
+  private PlannedChange copy(List<Note> notes, WriteTimes times) {
+    return new PlannedChange(
+        path,
+        action,
+        fields,
+        notes,
+        access,
+        pause,
+        replacesData,
+        formerVersion,
+        writtenPaths,
+        times,
+        state);
   }
 
   /** Merges two writes at one path, such as recreating an item and deleting its replacement. */

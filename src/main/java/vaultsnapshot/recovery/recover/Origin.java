@@ -11,7 +11,6 @@ import java.util.Set;
  *     and so aren't rejected as typos if this snapshot lacks them
  */
 public record Origin(boolean isChosen, Set<String> knownExclusions) {
-  public static final Origin CHOSEN = new Origin(true, Set.of());
 
   public static Origin searched(Set<String> knownExclusions) {
     return new Origin(false, knownExclusions);

@@ -68,7 +68,7 @@ final class StoredFormsTest {
       try {
         Optional<Instant> deletion = KvMetadata.readDeletionTime(changed);
         KvMetadata metadata = KvMetadata.read("entry", changed);
-        assertThat(deletion.isPresent()).isEqualTo(metadata.hasEnd());
+        assertThat(deletion.isPresent()).isEqualTo(metadata.end().isPresent());
         metadata.readableVersions().forEach(metadata::describe);
         assertThat(metadata.settings().has("max_versions")).isTrue();
       } catch (ExplainedException unknown) {

@@ -45,7 +45,7 @@ public record NodeStatusReader(RequestSender sender) {
    * Returns the seal status of an unsealed node at this address, reconnecting if a load balancer
    * picks a sealed node. A sealed node doesn't report its cluster's ID and name.
    */
-  public SealStatus clusterSeal(URI address) throws VaultException, InterruptedException {
+  private SealStatus clusterSeal(URI address) throws VaultException, InterruptedException {
     return askServingNode(() -> unsealedStatus(address));
   }
 

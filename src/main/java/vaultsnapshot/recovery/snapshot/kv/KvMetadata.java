@@ -226,14 +226,6 @@ public final class KvMetadata {
     return readable;
   }
 
-  /**
-   * Returns whether the newest version has a deletion time, either in the past or scheduled by
-   * {@code delete_version_after}.
-   */
-  public boolean hasEnd() {
-    return end().isPresent();
-  }
-
   /** Returns the newest version's deletion time, past or scheduled. */
   public Optional<Instant> end() {
     return version(currentVersion).map(Version::deletion).filter(Instant.EPOCH::isBefore);
