@@ -83,9 +83,13 @@ public final class EarlierRuns {
       Instant started = Instant.parse(valueOf(RevertInstructions.STARTED, text).orElse(""));
       Matcher command = COMMAND.matcher(text);
       String advice =
-          "If your run at %s was the mistake, follow %s instead."
+          "If your run at %s%s was the mistake, follow %s instead."
                   .formatted(
-                      started.truncatedTo(ChronoUnit.SECONDS), Printable.shellWord(file.toString()))
+                      started.truncatedTo(ChronoUnit.SECONDS),
+                      valueOf(RevertInstructions.PATHS, text)
+                          .map(paths -> " for " + Printable.line(paths))
+                          .orElse(""),
+                      Printable.shellWord(file.toString()))
               + (command.find()
                   ? " To revert that run%s\n  %s"
                       .formatted(

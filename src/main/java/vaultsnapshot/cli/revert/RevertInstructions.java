@@ -17,6 +17,7 @@ record RevertInstructions(
     List<RevertStep> steps, List<String> otherValues, List<String> otherAccess) {
   static final String CLUSTER = "Cluster ID: ";
   static final String STARTED = "Started: ";
+  static final String PATHS = "Planned paths: ";
 
   /** Begins the introduction of the {@code undo} command. */
   static final String TO_REVERT = "To revert this run";

@@ -297,7 +297,8 @@ public final class RunBackup {
             + "\n"
             + RevertInstructions.STARTED
             + started
-            + "\nPlanned paths: "
+            + "\n"
+            + RevertInstructions.PATHS
             + Problems.firstOf(
                 selection.changes().stream()
                     .map(change -> report.suggestions().path(change.path()))

@@ -69,7 +69,7 @@ final class ApiRoute {
       if (readable.get().hasEnd() && !secret.old().hasEnd()) {
         remarks.add(SideEffect.REPLACES_EXPIRING_VERSION.note());
       }
-      if (readable.get().version() == 0 || limits.keepsOneVersion()) {
+      if (readable.get().version() == 0 || limits.losesCurrentVersion()) {
         remarks.add(SideEffect.LOSES_VALUE.note());
       }
     }

@@ -18,7 +18,7 @@ final class EarlierRunsTest {
   private static final Instant NOON = Instant.parse("2026-11-22T12:00:00Z");
   private static final String COMMAND = "vault-snapshot undo before.snap after.snap --paths paths";
   private static final String FILE =
-      "Cluster ID: ours\nStarted: 2026-11-22T12:10:00.250Z\n\nTo revert this run:\n  "
+      "Cluster ID: ours\nStarted: 2026-11-22T12:10:00.250Z\nPlanned paths: kv/a\n\nTo revert this run:\n  "
           + COMMAND
           + "\n";
 
@@ -35,7 +35,7 @@ final class EarlierRunsTest {
       assertThat(adviceFor(text))
           .singleElement()
           .asString()
-          .startsWith("If your run at 2026-11-22T12:10:00Z was the mistake")
+          .startsWith("If your run at 2026-11-22T12:10:00Z for kv/a was the mistake")
           .endsWith(":\n  " + COMMAND);
     }
   }

@@ -536,7 +536,7 @@ final class RevertIT {
     output(vault.recover(new TestCommandLine(variables), from, "kv/only", "--overwrite"), 0);
 
     String undo = output(vault.undo(new TestCommandLine(variables), from), 0);
-    assertThat(undo).contains("There is nothing to undo", "was the mistake");
+    assertThat(undo).contains("There is nothing to undo", "for kv/only was the mistake");
     assertThat(vault.read("kv/only", "value")).isEqualTo("old");
     Path plan = home.resolve("plan.json");
     output(vault.paste(PrintedCommand.allIn(undo).getFirst(), "--out=" + plan), 0);

@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.plan.notes;
 
+import java.text.Normalizer;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand;
@@ -7,6 +8,7 @@ import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.compare.IdOwner;
 import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.paths.TypedPaths;
 
 /** The wording for why an item can't be written or won't work, and how to fix it. */
@@ -28,10 +30,13 @@ final class ProblemTexts {
                       ? ""
                       : " End it with a slash to select everything below it.");
       case SIMILAR_PATHS ->
-          "The snapshot has: %s%s"
+          "The snapshot has: %s%s%s"
               .formatted(
                   note.paths(),
-                  note.note().number(0) == 0 ? "" : ", and " + note.values() + " more");
+                  note.note().number(0) == 0 ? "" : ", and " + note.values() + " more",
+                  note.note().paths().stream().anyMatch(path -> looksLike(path, note.item()))
+                      ? ". Its accents are encoded differently from yours, so copy the path from this message."
+                      : "");
       case SAME_NAME_ELSEWHERE ->
           "Did you mean %s?"
               .formatted(
@@ -254,5 +259,12 @@ final class ProblemTexts {
             note.note().flag(2)
                 ? note.vault("kv rollback -version=" + note.value(0), note.ownPath())
                 : "");
+  }
+
+  /** macOS often stores an accent as a separate character, which Vault takes for another name. */
+  private static boolean looksLike(FullPath one, FullPath other) {
+    return !one.equals(other)
+        && Normalizer.normalize(one.text(), Normalizer.Form.NFC)
+            .equals(Normalizer.normalize(other.text(), Normalizer.Form.NFC));
   }
 }

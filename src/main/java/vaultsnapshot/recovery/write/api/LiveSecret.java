@@ -283,16 +283,18 @@ public final class LiveSecret {
     if (named && engine.isVersioned() && versions.current() == 0 && number > 1) {
       effects.add(SideEffect.RENUMBERED.note(number));
     }
-    if (value.isEmpty() || !limits.keepsOneVersion() || versions.count() > 1) {
+    if (value.isEmpty() || !limits.losesCurrentVersion() || versions.count() > 1) {
       effects.addAll(versions.evictionBy(limits));
     }
     if (value.isEmpty()) {
       return Difference.of(State.MISSING, effects).changing(State.MISSING, settings);
     }
     JsonObject entries = value.get() instanceof JsonObject object ? object : new JsonObject();
-    boolean losesValue = !engine.isVersioned() || limits.keepsOneVersion();
+    boolean losesValue = !engine.isVersioned() || limits.losesCurrentVersion();
     effects.add(losesValue ? SideEffect.LOSES_VALUE.note() : keptVersion(limits));
-    State state = losesValue ? State.LOSES_VALUE : State.DIFFERENT;
+    // Lifting a limit of one version needs --overwrite too, because a revert would evict the
+    // history.
+    State state = losesValue || limits.keepsOneVersion() ? State.LOSES_VALUE : State.DIFFERENT;
     return Difference.of(state, effects)
         .changing(state, FieldDiffs.ofSecret(entries.asMap(), wanted.data().asMap(), this::isSame))
         .changing(state, settings)

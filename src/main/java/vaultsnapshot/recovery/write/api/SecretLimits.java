@@ -85,12 +85,17 @@ public record SecretLimits(JsonObject current, JsonObject wanted, JsonObject eng
     return Duration.parse("PT" + time);
   }
 
-  /**
-   * Returns whether the secret keeps only one version under its current or its wanted settings, so
-   * that writing a new version destroys the current one.
-   */
-  public boolean keepsOneVersion() {
+  /** Returns whether the secret keeps only one version under its current or its wanted settings. */
+  boolean keepsOneVersion() {
     return limitWith(current) == 1 || limitWith(wanted) == 1;
+  }
+
+  /**
+   * Returns whether writing a new version destroys the current one. A write that lifts the limit
+   * doesn't, unless the engine's unknown limit takes its place.
+   */
+  public boolean losesCurrentVersion() {
+    return engine.isEmpty() ? keepsOneVersion() : limitWith(wanted) == 1;
   }
 
   /**

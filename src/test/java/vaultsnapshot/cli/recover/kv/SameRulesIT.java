@@ -57,6 +57,24 @@ final class SameRulesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"recover", "undo"})
+  void liftingALimitOfOneVersionLosesNothing(String command) {
+    String engine = kv("lifted-" + command, "{}");
+    vault.write(engine + "/data/db", "{'data':{'value':'old'}}");
+    String snapshot = vault.snapshot();
+    vault.write(engine + "/metadata/db", "{'max_versions':1}");
+    vault.write(engine + "/data/db", "{'data':{'value':'new'}}");
+    assertThat(vault.recover(snapshot, engine + "/db").err()).contains("--overwrite");
+
+    JsonPlan plan = bringBack(command, snapshot, engine + "/db");
+
+    assertThat(vault.read(engine + "/data/db").get("data")).isEqualTo(json("{'value':'old'}"));
+    assertThat(vault.read(engine + "/data/db?version=2").get("data"))
+        .isEqualTo(json("{'value':'new'}"));
+    assertThat(plan.flagged("irreversible")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
   void warnsIfTheEngineDeletesVersionsAfterSomeTime(String command) {
     String engine = kv("brief-" + command, "{'delete_version_after':'24h'}");
     vault.write(engine + "/data/db", "{'data':{'value':'old'}}");

@@ -198,4 +198,16 @@ final class OddNamesIT {
 
     assertThat(paths).allMatch(vault::has);
   }
+
+  @Test
+  void decomposedAccentIsNamedAsTheCause() {
+    vault.enable("accents", "kv1");
+    vault.write("accents/caf%C3%A9", "{'value':'old'}");
+    String snapshot = vault.snapshot();
+
+    assertThat(vault.recover(snapshot, "accents/cafe\u0301").err()).contains("encoded differently");
+    assertThat(vault.recover(snapshot, "accents/cafe").err())
+        .contains("accents/café")
+        .doesNotContain("encoded differently");
+  }
 }
