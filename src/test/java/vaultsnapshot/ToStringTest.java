@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.lang.module.ModuleDescriptor;
@@ -41,6 +39,7 @@ import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.message.BasicClassicHttpResponse;
 import org.junit.jupiter.api.Test;
+import org.junit.platform.commons.support.ReflectionSupport;
 import vaultsnapshot.core.backup.RunDependencies;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.tasks.Receiver;
@@ -80,10 +79,10 @@ final class ToStringTest {
           Map.entry(PrivateKey.class, CLIENT.keyPair().getPrivate()));
 
   private static final List<Class<?>> CLASSES =
-      new ClassFileImporter()
-          .importUrl(Secret.class.getProtectionDomain().getCodeSource().getLocation()).stream()
-              .<Class<?>>map(JavaClass::reflect)
-              .toList();
+      ReflectionSupport.findAllClassesInClasspathRoot(
+          URI.create(Secret.class.getProtectionDomain().getCodeSource().getLocation().toString()),
+          _ -> true,
+          _ -> true);
 
   @Test
   void recordsDontPrintSecrets() {

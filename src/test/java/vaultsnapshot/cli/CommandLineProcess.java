@@ -129,7 +129,7 @@ public final class CommandLineProcess {
             .redirectOutput(out.toFile())
             .redirectError(err.toFile());
     builder.environment().clear();
-    builder.environment().putAll(StateHome.VARIABLES);
+    builder.environment().putAll(StateHome.variables());
     builder.environment().put("PATH", System.getenv("PATH"));
     builder.environment().putAll(aws.environment());
     builder.environment().putAll(environment);

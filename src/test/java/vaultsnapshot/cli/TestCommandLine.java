@@ -48,7 +48,7 @@ public final class TestCommandLine {
   }
 
   public TestCommandLine(Map<String, String> variables) {
-    this.variables.putAll(StateHome.VARIABLES);
+    this.variables.putAll(StateHome.variables());
     this.variables.putAll(variables);
   }
 

@@ -264,7 +264,7 @@ final class DeployedStack implements AutoCloseable {
             .redirectOutput(output.toFile())
             .redirectError(errors.toFile());
     builder.environment().clear();
-    builder.environment().putAll(StateHome.VARIABLES);
+    builder.environment().putAll(StateHome.variables());
     builder.environment().putAll(environment);
     try {
       int code = folder.start(builder).onExit().join().exitValue();

@@ -22,7 +22,6 @@ import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.LocalCluster;
-import vaultsnapshot.support.servers.StateHome;
 import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.simulation.AdviceJudge;
@@ -47,7 +46,6 @@ public final class OperatedCluster implements AutoCloseable {
     variables.put("VAULT_ADDR", cluster.vaultAddress());
     variables.put("VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
     variables.put("VAULT_TOKEN", cluster.keys().rootToken());
-    variables.putAll(StateHome.VARIABLES);
   }
 
   public LocalCluster cluster() {

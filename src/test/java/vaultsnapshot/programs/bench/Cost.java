@@ -28,7 +28,7 @@ record Cost(double wallSeconds, double cpuSeconds, double peakMib) {
     ProcessBuilder builder =
         new ProcessBuilder("python3", "-IS", "-c", MEASURE, command)
             .redirectError(ProcessBuilder.Redirect.INHERIT);
-    builder.environment().putAll(StateHome.VARIABLES);
+    builder.environment().putAll(StateHome.variables());
     builder.environment().putAll(environment);
     Process process = builder.start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);

@@ -70,7 +70,7 @@ public final class TryArchive {
             .inheritIO()
             .redirectInput(Files.write(folder.resolve("input"), input).toFile());
     builder.environment().clear();
-    builder.environment().putAll(StateHome.VARIABLES);
+    builder.environment().putAll(StateHome.variables());
     builder.environment().putAll(environment);
     assertThat(folder.start(builder).waitFor()).as(command).isZero();
   }

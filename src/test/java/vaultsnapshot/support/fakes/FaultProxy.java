@@ -57,7 +57,11 @@ public final class FaultProxy implements AutoCloseable {
   public FaultProxy(List<URI> servers, SSLContext trust, SSLContext certificate) {
     this.servers = servers;
     this.client =
-        HttpClient.newBuilder().sslContext(trust).version(HttpClient.Version.HTTP_1_1).build();
+        HttpClient.newBuilder()
+            .sslContext(trust)
+            .version(HttpClient.Version.HTTP_1_1)
+            .executor(Runnable::run)
+            .build();
     this.proxy = LoopbackServer.start(Optional.of(certificate), this::answer);
   }
 

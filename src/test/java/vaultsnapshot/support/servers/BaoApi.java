@@ -64,7 +64,12 @@ public final class BaoApi {
   private static BaoApi at(URI address, HttpClient.Builder client) {
     return new BaoApi(
         address,
-        client.version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(5)).build(),
+        // Handing each step of a request to another thread costs more than the step.
+        client
+            .version(HttpClient.Version.HTTP_1_1)
+            .executor(Runnable::run)
+            .connectTimeout(Duration.ofSeconds(5))
+            .build(),
         Optional.empty(),
         REQUEST_TIMEOUT);
   }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import okhttp3.tls.HandshakeCertificates;
@@ -22,6 +23,11 @@ public final class LocalCa {
   static {
     // The tests run without the optimising compiler, which the JDK's own TLS needs.
     NativeCrypto.install();
+    // Key stores derive their keys in 10,000 rounds, which every TLS context and child JVM would
+    // repeat.
+    for (String use : List.of("keyPbe", "certPbe", "mac")) {
+      System.setProperty("keystore.pkcs12." + use + "IterationCount", "1");
+    }
   }
 
   private final HeldCertificate ca =

@@ -219,7 +219,8 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Returns the leader's API with the root token. */
   public BaoApi admin() {
-    return leader().api().withToken(keys.rootToken());
+    boolean isKnown = nodes.size() == 1 && nodes.getFirst().wasJustLeader();
+    return (isKnown ? nodes.getFirst() : leader()).api().withToken(keys.rootToken());
   }
 
   /** Starts a killed node and unseals it. */

@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +34,7 @@ public final class LocalNode {
 
   private Path program;
   private boolean runsAutopilot;
+  private volatile Instant seenAsLeader = Instant.MIN;
   private Optional<LocalProcess> process = Optional.empty();
 
   LocalNode(
@@ -131,6 +133,7 @@ public final class LocalNode {
 
   /** Kills the server with SIGKILL. Its data remains. */
   public void kill() {
+    seenAsLeader = Instant.MIN;
     process.ifPresent(LocalProcess::close);
   }
 
@@ -155,11 +158,22 @@ public final class LocalNode {
 
   /** Returns whether the server reports itself as the leader. */
   public boolean isLeader() {
-    return api.isHealthy("");
+    boolean isLeader = api.isHealthy("");
+    seenAsLeader = isLeader ? Instant.now() : Instant.MIN;
+    return isLeader;
+  }
+
+  /**
+   * Spares a series of requests their health checks. The answer expires quickly, because a command
+   * can seal the node or restore it.
+   */
+  boolean wasJustLeader() {
+    return seenAsLeader.isAfter(Instant.now().minusMillis(100));
   }
 
   /** Sends the unseal keys. The server isn't ready immediately after that. */
   public void unseal(ClusterKeys keys) {
+    seenAsLeader = Instant.MIN;
     for (String key : keys.unsealKeys().subList(0, keys.threshold())) {
       JsonObject body = new JsonObject();
       body.addProperty("key", key);

@@ -19,6 +19,8 @@ final class LocalstackProcess implements LocalstackServer {
    */
   private static final String START =
       """
+      import gc
+      gc.set_threshold(50_000)  # Most objects stay alive, so frequent collections only cost time.
       from localstack.services.s3 import provider
       provider.DEFAULT_S3_TMP_DIR = None
       from localstack.runtime.main import main

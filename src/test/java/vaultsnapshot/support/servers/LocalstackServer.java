@@ -1,6 +1,7 @@
 package vaultsnapshot.support.servers;
 
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -24,7 +25,9 @@ interface LocalstackServer extends AutoCloseable {
   }
 
   static boolean isReady(URI endpoint, LocalCa ca) {
-    try (HttpClient client = HttpClient.newBuilder().sslContext(ca.sslContext()).build()) {
+    // An HTTP client is expensive, so don't create one for each poll until the port is open.
+    try (Socket _ = new Socket(endpoint.getHost(), endpoint.getPort());
+        HttpClient client = HttpClient.newBuilder().sslContext(ca.sslContext()).build()) {
       HttpRequest request =
           HttpRequest.newBuilder(endpoint.resolve("/_localstack/health"))
               .timeout(Duration.ofSeconds(5))

@@ -41,7 +41,7 @@ public final class Terminal {
             .directory(folder.toFile())
             .redirectErrorStream(true);
     builder.environment().clear();
-    builder.environment().putAll(StateHome.VARIABLES);
+    builder.environment().putAll(StateHome.variables());
     builder.environment().putAll(environment);
     Process process = builder.start();
     StringBuilder output = new StringBuilder();

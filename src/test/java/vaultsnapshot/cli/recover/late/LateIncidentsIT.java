@@ -306,8 +306,8 @@ final class LateIncidentsIT {
   }
 
   @Test
-  void typoIsExplainedOnceAfterASearchInVain() throws Exception {
-    assertThat(cluster.type("vault-snapshot recover secret/wbe/env", "y"))
+  void typoIsExplainedOnceAfterASearchInVain() {
+    assertThat(output(cluster.atPrompt("recover secret/wbe/env", "y"), 3))
         .containsOnlyOnce("Did you mean");
   }
 
@@ -318,8 +318,8 @@ final class LateIncidentsIT {
   }
 
   @Test
-  void timeBeforeAllSnapshotsNamesTheOldest() throws Exception {
-    assertThat(unwrapped(cluster.type("vault-snapshot undo 30d --dry-run")))
+  void timeBeforeAllSnapshotsNamesTheOldest() {
+    assertThat(cluster.atPrompt("undo 30d --dry-run").err())
         .contains("No snapshot was taken at or before", "The oldest is " + cluster.key(47));
   }
 

@@ -115,7 +115,7 @@ final class Baselines {
             .redirectOutput(out.toFile())
             .redirectError(err.toFile());
     builder.environment().clear();
-    builder.environment().putAll(StateHome.VARIABLES);
+    builder.environment().putAll(StateHome.variables());
     builder.environment().putAll(vault.variables());
     builder
         .environment()
