@@ -38,15 +38,8 @@ public record NodeStatusReader(RequestSender sender) {
   NodeStatus search(URI address) throws VaultException, InterruptedException {
     LeaderStatus leadership = findLeader(address);
     askServingNode(() -> requireUsable(address));
-    return status(address, clusterSeal(address), leadership);
-  }
-
-  /**
-   * Returns the seal status of an unsealed node at this address, reconnecting if a load balancer
-   * picks a sealed node. A sealed node doesn't report its cluster's ID and name.
-   */
-  private SealStatus clusterSeal(URI address) throws VaultException, InterruptedException {
-    return askServingNode(() -> unsealedStatus(address));
+    // A load balancer may pick a sealed node, which doesn't report its cluster's ID and name.
+    return status(address, askServingNode(() -> unsealedStatus(address)), leadership);
   }
 
   /** Returns the leader's {@code api_addr}, if the nodes report it. */
