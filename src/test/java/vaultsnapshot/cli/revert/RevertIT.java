@@ -679,6 +679,11 @@ final class RevertIT {
             ? vault.undo(from)
             : vault.recover(from, mount + "/issuer/root", "--overwrite");
     assertThat(vault.read(mount + "/issuer/default", "issuer_name")).isEqualTo("root");
+    List<String> words = PrintedCommand.allIn(run.out()).getLast().arguments();
+    assertThat(Path.of(words.get(words.indexOf("--paths") + 1)))
+        .content()
+        .as("The path from before the run")
+        .contains(mount + "/issuer/" + vault.read(mount + "/issuer/default", "issuer_id"));
 
     revert(run, 0);
 
