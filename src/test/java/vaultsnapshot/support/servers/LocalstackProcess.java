@@ -16,6 +16,10 @@ final class LocalstackProcess implements LocalstackServer {
   /**
    * LocalStack writes all S3 data to {@code /tmp/localstack-s3-storage}, which can belong to
    * another user. Without this constant, it creates a folder in {@code TMPDIR}.
+   *
+   * <p>Its CloudWatch reads 500 periods with one SQL statement, which is so slow that {@code
+   * status} can time out on a busy machine. Batches of 10 give the same result, but no setting
+   * selects them.
    */
   private static final String START =
       """
@@ -23,6 +27,10 @@ final class LocalstackProcess implements LocalstackServer {
       gc.set_threshold(50_000)  # Most objects stay alive, so frequent collections only cost time.
       from localstack.services.s3 import provider
       provider.DEFAULT_S3_TMP_DIR = None
+      from localstack.services.cloudwatch.cloudwatch_database_helper import CloudwatchDatabase
+      query = CloudwatchDatabase.get_metric_data_stat
+      constants = tuple(10 if each == 500 else each for each in query.__code__.co_consts)
+      query.__code__ = query.__code__.replace(co_consts=constants)
       from localstack.runtime.main import main
       main()
       """;
