@@ -136,19 +136,20 @@ public record Difference(
   public Difference changing(State whenDifferent, List<FieldDiff> more) {
     return more.isEmpty()
         ? this
-        : withWrite(state == State.SAME ? whenDifferent : state, seen, join(fields, more), remarks);
+        : withComparison(
+            state == State.SAME ? whenDifferent : state, seen, join(fields, more), remarks);
   }
 
   public Difference losing(List<Note> parts) {
-    return withGaps(join(lost, parts), problems);
+    return withLossesAndProblems(join(lost, parts), problems);
   }
 
   public Difference withoutLosses() {
-    return withGaps(List.of(), problems);
+    return withLossesAndProblems(List.of(), problems);
   }
 
   public Difference failing(List<Note> reasons) {
-    return withGaps(lost, join(problems, reasons));
+    return withLossesAndProblems(lost, join(problems, reasons));
   }
 
   /**
@@ -160,7 +161,7 @@ public record Difference(
    */
   public Difference plus(State whenDifferent, List<Note> changes) {
     State joined = state == State.SAME && !changes.isEmpty() ? whenDifferent : state;
-    return withWrite(joined, seen, fields, join(remarks, changes));
+    return withComparison(joined, seen, fields, join(remarks, changes));
   }
 
   public Difference writing(List<FullPath> paths) {
@@ -207,7 +208,7 @@ public record Difference(
     if (state == State.SAME) {
       return marked(Mark.CREATED_AGAIN);
     }
-    return withWrite(state, seen, fields, join(List.of(SideEffect.RECREATED.note()), remarks))
+    return withComparison(state, seen, fields, join(List.of(SideEffect.RECREATED.note()), remarks))
         .marked(Mark.CREATED_AGAIN);
   }
 
@@ -222,7 +223,7 @@ public record Difference(
     String text =
         Stream.of(live).map(StateText::of).collect(Collectors.joining("", seen + " ", ""));
     byte[] hash = Sha256.newDigest().digest(text.getBytes(UTF_8));
-    return withWrite(state, ByteBuffer.wrap(hash).getLong(), fields, remarks);
+    return withComparison(state, ByteBuffer.wrap(hash).getLong(), fields, remarks);
   }
 
   /**
@@ -279,12 +280,13 @@ public record Difference(
     return state == State.MISSING ? PlannedChange.Action.CREATE : PlannedChange.Action.UPDATE;
   }
 
-  private Difference withWrite(State state, long seen, List<FieldDiff> fields, List<Note> remarks) {
+  private Difference withComparison(
+      State state, long seen, List<FieldDiff> fields, List<Note> remarks) {
     return new Difference(
         state, seen, fields, remarks, lost, problems, marks, formerVersion, writtenPaths);
   }
 
-  private Difference withGaps(List<Note> lost, List<Note> problems) {
+  private Difference withLossesAndProblems(List<Note> lost, List<Note> problems) {
     return new Difference(
         state, seen, fields, remarks, lost, problems, marks, formerVersion, writtenPaths);
   }

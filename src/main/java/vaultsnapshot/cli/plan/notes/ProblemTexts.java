@@ -34,8 +34,9 @@ final class ProblemTexts {
               .formatted(
                   note.paths(),
                   note.note().number(0) == 0 ? "" : ", and " + note.values() + " more",
-                  note.note().paths().stream().anyMatch(path -> looksLike(path, note.item()))
-                      ? ". Its accents are encoded differently from yours, so copy the path from this message."
+                  note.note().paths().stream()
+                          .anyMatch(path -> differsOnlyInNormalization(path, note.item()))
+                      ? ". The accents in the path that you entered are encoded differently, so copy the path from this message."
                       : "");
       case SAME_NAME_ELSEWHERE ->
           "Did you mean %s?"
@@ -261,8 +262,8 @@ final class ProblemTexts {
                 : "");
   }
 
-  /** macOS often stores an accent as a separate character, which Vault takes for another name. */
-  private static boolean looksLike(FullPath one, FullPath other) {
+  /** macOS often decomposes accents (NFD), and Vault doesn't normalize paths. */
+  private static boolean differsOnlyInNormalization(FullPath one, FullPath other) {
     return !one.equals(other)
         && Normalizer.normalize(one.text(), Normalizer.Form.NFC)
             .equals(Normalizer.normalize(other.text(), Normalizer.Form.NFC));

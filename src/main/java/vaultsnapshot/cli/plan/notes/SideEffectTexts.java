@@ -20,7 +20,7 @@ final class SideEffectTexts {
               .formatted(note.value(0));
       case REVERTS_WRITES -> revertedWrites(note);
       case DESTROYS_VERSIONS ->
-          "lowers max_versions, so each new version permanently deletes those beyond that limit";
+          "lowers max_versions, so writing a value permanently deletes the oldest versions";
       case EVICTS_VERSIONS ->
           "max_versions is reached, so Vault permanently deletes version " + note.values();
       case UNDELETES -> "undeletes version " + note.values();

@@ -292,8 +292,8 @@ public final class LiveSecret {
     JsonObject entries = value.get() instanceof JsonObject object ? object : new JsonObject();
     boolean losesValue = !engine.isVersioned() || limits.losesCurrentVersion();
     effects.add(losesValue ? SideEffect.LOSES_VALUE.note() : keptVersion(limits));
-    // Lifting a limit of one version needs --overwrite too, because a revert would evict the
-    // history.
+    // Raising max_versions from 1 also requires --overwrite, because a revert would set it back
+    // to 1 and evict the older versions.
     State state = losesValue || limits.keepsOneVersion() ? State.LOSES_VALUE : State.DIFFERENT;
     return Difference.of(state, effects)
         .changing(state, FieldDiffs.ofSecret(entries.asMap(), wanted.data().asMap(), this::isSame))

@@ -91,8 +91,8 @@ public record SecretLimits(JsonObject current, JsonObject wanted, JsonObject eng
   }
 
   /**
-   * Returns whether writing a new version destroys the current one. A write that lifts the limit
-   * doesn't, unless the engine's unknown limit takes its place.
+   * Returns whether writing a new version destroys the current one. Raising {@code max_versions}
+   * from 1 keeps it, but it counts as lost if the engine's configuration is unknown.
    */
   public boolean losesCurrentVersion() {
     return engine.isEmpty() ? keepsOneVersion() : limitWith(wanted) == 1;
