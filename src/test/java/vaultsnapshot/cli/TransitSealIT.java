@@ -3,6 +3,7 @@ package vaultsnapshot.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.cli.ClusterWithKms.succeed;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -82,6 +83,52 @@ final class TransitSealIT {
 
     restart(target);
     assertThat(new KvStore(target.admin(), "kv").read("db")).contains(SECRET);
+  }
+
+  @Test
+  void ownSnapshotIsRewrittenAfterTheSealMovedToAnotherKey() {
+    JsonObject first = seal(TRANSIT, "old");
+    JsonArray seals = new JsonArray();
+    seals.add(Json.of("transit", first));
+    try (LocalCluster cluster =
+        LocalCluster.start(Product.OPENBAO, 1, node -> node.add("seal", seals), "old")) {
+      new BaoSetup(cluster.admin()).kv("kv").write("db", SECRET);
+      String before = cluster.admin().snapshot(folder.resolve("before-migration.snap")).toString();
+      new KvStore(cluster.admin(), "kv").delete("db");
+      LocalNode node = cluster.leader();
+      node.kill();
+      seals.get(0).getAsJsonObject().getAsJsonObject("transit").addProperty("disabled", "true");
+      seals.add(Json.of("transit", seal(TRANSIT, "new")));
+      node.configure(List.of());
+      node.start();
+      cluster
+          .keys()
+          .recoveryKeys()
+          .subList(0, 2)
+          .forEach(key -> node.api().put("sys/unseal", Json.of("key", key, "migrate", true)));
+      cluster.leader();
+      seals.remove(0);
+      node.configure(List.of());
+      restart(cluster);
+      cluster.leader();
+
+      assertThat(cli(cluster, TRANSIT, "old").run("restore", before, "--dry-run").err())
+          .contains("list both names");
+      succeed(
+          cli(cluster, TRANSIT, "old,new")
+              .run("restore", before, "--no-backup", "--confirm=127.0.0.1"));
+
+      restart(cluster);
+      assertThat(new KvStore(cluster.admin(), "kv").read("db")).contains(SECRET);
+    }
+  }
+
+  @Test
+  void copyWithAnotherTransitKeyGetsNoWarning() {
+    assertThat(
+            succeed(cli(target, TRANSIT, "old,new").run("restore", snapshot, "--copy", "--dry-run"))
+                .out())
+        .doesNotContain("same seal key");
   }
 
   @Test
@@ -226,14 +273,17 @@ final class TransitSealIT {
   }
 
   private static LocalCluster sealedBy(Product product, Map<String, String> transit, String key) {
-    JsonObject seal =
-        Json.of(
-            "address", transit.get(PREFIX + "ADDR"),
-            "token", transit.get(PREFIX + "TOKEN"),
-            "tls_ca_cert", transit.get(PREFIX + "CACERT"),
-            "mount_path", transit.get(PREFIX + "MOUNT_PATH"),
-            "key_name", key);
-    return LocalCluster.start(product, 1, node -> node.add("seal", Json.of("transit", seal)), key);
+    return LocalCluster.start(
+        product, 1, node -> node.add("seal", Json.of("transit", seal(transit, key))), key);
+  }
+
+  private static JsonObject seal(Map<String, String> transit, String key) {
+    return Json.of(
+        "address", transit.get(PREFIX + "ADDR"),
+        "token", transit.get(PREFIX + "TOKEN"),
+        "tls_ca_cert", transit.get(PREFIX + "CACERT"),
+        "mount_path", transit.get(PREFIX + "MOUNT_PATH"),
+        "key_name", key);
   }
 
   private static CommandRunner cli(LocalCluster cluster, Map<String, String> transit, String keys) {

@@ -62,6 +62,7 @@ final class RestoreTestIT {
     Result test = job.run("open --record newest -- true");
 
     assertThat(StatusIT.output(test, 0)).isEmpty();
+    assertThat(test.err()).doesNotContain("days old");
     assertThat(test.err().lines().toList().getLast())
         .matches(
             "Restore test: started=\\S+Z snapshot=s3://%s/%s sha256=%s server=\"OpenBao \\d\\S+\" seconds=\\d+ result=passed"
@@ -88,6 +89,7 @@ final class RestoreTestIT {
 
     assertThat(test.exitCode()).as(test.err()).isEqualTo(ExitCode.DAMAGED);
     assertThat(test.err()).contains("database/creds/app/1 (lease)", "result=failed");
+    assertThat(test.err()).containsPattern("The newest snapshot is \\d+ days old");
   }
 
   @Test

@@ -53,6 +53,17 @@ public final class WarningTexts {
       case TargetWarning.UnmeasuredUpload(long bytes) ->
           "The upload speed to the cluster couldn't be measured. Sending the snapshot (%s) fails if it takes longer than the listener's http_read_timeout, which is 30 s by default."
               .formatted(Amounts.size(bytes));
+      case TargetWarning.OtherRecoveryKeys _ ->
+          "If the recovery keys were replaced after this snapshot, the restore makes the retired ones valid again, and the current ones stop working.";
+      case TargetWarning.LostAuditDevices(List<String> devices) ->
+          "These audit devices aren't in the snapshot, so they stop logging until you enable them again: "
+              + String.join(", ", devices);
+      case TargetWarning.SharedSealKey _ ->
+          "This cluster and the source have the same seal key, so whoever controls the copy can decrypt and forge the source's snapshots.";
+      case TargetWarning.SharedToken _ ->
+          "Your token is also a root token of the source cluster, and whoever controls the copy can read it. Revoke it in both clusters.";
+      case TargetWarning.NoRootToken _ ->
+          "The copy has no root token, because this cluster has none of its own.";
       case TargetWarning.OtherNonVoters(List<String> nodeIds) ->
           ("The snapshot and this cluster have different non-voters, so these nodes may"
                   + " gain or lose voter status: %s. After the restore, check 'bao operator raft"
@@ -91,6 +102,16 @@ public final class WarningTexts {
           "Run this command on a host near the cluster, or increase http_read_timeout and restart the nodes. The timeout doesn't apply if your proxy buffers uploads.";
       case TargetWarning.UnmeasuredUpload _ ->
           "If your connection is slow, run this command on a host near the cluster.";
+      case TargetWarning.OtherRecoveryKeys _ ->
+          "To keep the current ones, let the CLI use the seal's key: see docs/recover/keys.md#recovery-keys-after-a-restore";
+      case TargetWarning.LostAuditDevices _ ->
+          "Before you confirm, note their options, which 'audit list -detailed' shows.";
+      case TargetWarning.SharedSealKey _ ->
+          "To prevent this, initialize the copy with a seal key of its own.";
+      case TargetWarning.SharedToken _ ->
+          "To leave it out of the copy, run this command with a new token from 'token create -orphan'.";
+      case TargetWarning.NoRootToken _ ->
+          "Make sure that you can use one of the snapshot's auth methods, or generate a root token (docs/outage/root-token-lost.md).";
       case TargetWarning.OtherNonVoters _ ->
           "If a node joined as a non-voter after the snapshot was taken, the restore makes it"
               + " a voter, so it will count toward quorum.";

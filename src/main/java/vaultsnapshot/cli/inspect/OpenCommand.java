@@ -2,6 +2,7 @@ package vaultsnapshot.cli.inspect;
 
 import java.io.File;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +54,8 @@ public final class OpenCommand implements Callable<Integer> {
 
   /** How long the child process gets to exit after Ctrl-C, before it is killed. */
   private static final int COMMAND_TIMEOUT_SECONDS = 5;
+
+  private static final Duration MAX_AGE_OF_NEWEST = Duration.ofDays(7);
 
   private final CommandContext context;
 
@@ -161,6 +164,9 @@ public final class OpenCommand implements Callable<Integer> {
     Instant deadline = Deadlines.transfer();
     try (SelectedSnapshot selected = SnapshotSelector.select(context, argument)) {
       context.note("Snapshot: " + selected.location());
+      if (record) {
+        warnIfOld(selected);
+      }
       SelectedSnapshot watched = test.map(running -> running.watch(selected)).orElse(selected);
       String reported = selected.reportedVersion().orElse("");
       ServerVersion version =
@@ -191,18 +197,32 @@ public final class OpenCommand implements Callable<Integer> {
               server.load(source, ServerVersion.of(source).reporting(reported), deadline);
           WarningTexts.report(report, Folding.NONE).lines().forEach(context::note);
           context.note(
-              "Warning: Old credentials work on the temporary server. Other users of this machine can log in with any password, secret ID or root token from the snapshot, even if you have since revoked it.");
+              "Warning: Old credentials work on the temporary server. Other users of this machine can log in with any password or secret ID from the snapshot, even if you have since revoked it.");
           String time = selected.takenAt().map(" (taken %s)"::formatted).orElse("");
           context.note(
               selected.title()
                   + time
-                  + " is open on a temporary server. Nothing that you do here changes your cluster.");
+                  + " is open on a temporary server. Its writes and tokens don't reach your cluster. But its secrets, passwords and secret IDs are real, and so are its transit, CA and signing keys: your systems trust what it signs.");
           return server;
         } catch (IOException | InterruptedException | RuntimeException failure) {
           server.close();
           throw failure;
         }
       }
+    }
+  }
+
+  /** A job that still names an abandoned bucket would otherwise pass forever without a word. */
+  private void warnIfOld(SelectedSnapshot selected) throws InterruptedException {
+    if (List.of(SnapshotSelector.NEWEST, "latest").contains(argument)) {
+      selected
+          .takenAt()
+          .map(time -> Duration.between(time, context.clock().instant()))
+          .filter(age -> age.compareTo(MAX_AGE_OF_NEWEST) > 0)
+          .ifPresent(age ->
+              context.warn(
+                  "Warning: The newest snapshot is %d days old, so this test says nothing about current backups. Check that backups still run, and that this job names their bucket."
+                      .formatted(age.toDays())));
     }
   }
 

@@ -8,10 +8,14 @@ import vaultsnapshot.cli.approval.Interaction.Question;
 import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.selection.SealKeyChange;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.InputEndedException;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.OtherClusterException;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
 
 /** Decrypts the snapshots that one run of {@code recover} reads. */
 final class SnapshotOpener implements AutoCloseable {
@@ -19,6 +23,7 @@ final class SnapshotOpener implements AutoCloseable {
   private final boolean usesCurrentKeys;
   private final List<Seal> acceptedSeals = new ArrayList<>();
   private Optional<OpenSnapshot> currentKeys = Optional.empty();
+  private boolean hasUsedCurrentKeys;
 
   /**
    * Creates an opener for one run.
@@ -36,14 +41,61 @@ final class SnapshotOpener implements AutoCloseable {
     if (usesCurrentKeys && currentKeys.isEmpty()) {
       currentKeys = Optional.of(execution.access().currentKeys());
     }
-    if (currentKeys.isPresent()) {
-      return execution.access().unsealer().unsealWith(sealed, currentKeys.get());
+    return currentKeys.isPresent()
+        ? unsealFor(currentKeys.get(), sealed)
+        : unsealWithOwnKeys(sealed, KeyRequest.Owner.OBVIOUS);
+  }
+
+  /**
+   * Decrypts a snapshot with the cluster's keyring if possible. A copy has none of the keys of its
+   * source's snapshots, and a restored cluster lacks those of later rotations.
+   */
+  private OpenSnapshot unsealFor(OpenSnapshot cluster, SealedSnapshot sealed)
+      throws IOException, InterruptedException {
+    try {
+      OpenSnapshot opened = execution.access().unsealer().unsealWith(sealed, cluster);
+      // A part of the keys may be enough for this run, so get the rest only if that needs no
+      // prompt.
+      if (opened.hasNewestKey() || !cluster.opens(sealed.seal())) {
+        hasUsedCurrentKeys = true;
+        return opened;
+      }
+      opened.close();
+    } catch (OtherClusterException otherKeys) {
+      // A search through the cluster's own snapshots skips foreign ones, instead of asking for
+      // their keys.
+      if (hasUsedCurrentKeys) {
+        throw otherKeys;
+      }
     }
+    OpenSnapshot opened;
+    try {
+      opened =
+          execution
+              .access()
+              .input()
+              .withKeysFirst(() -> unsealWithOwnKeys(sealed, KeyRequest.Owner.SNAPSHOT));
+    } catch (InputEndedException | UnavailableKeyException noKeys) {
+      throw new ExplainedException(
+          SealedSnapshot.OTHER_CLUSTER
+              + "\nIf this cluster is a copy, or was rolled back, the CLI also needs the snapshot's keys. "
+              + noKeys.getMessage(),
+          noKeys);
+    }
+    if (!cluster.descendsFrom(opened)) {
+      opened.close();
+      throw new ExplainedException(SealedSnapshot.OTHER_CLUSTER);
+    }
+    return opened;
+  }
+
+  private OpenSnapshot unsealWithOwnKeys(SealedSnapshot sealed, KeyRequest.Owner owner)
+      throws IOException, InterruptedException {
     if (acceptedSeals.stream().noneMatch(sealed.seal()::hasKeyOf)) {
       requireTrustedKey(sealed);
       acceptedSeals.add(sealed.seal());
     }
-    return execution.access().unsealer().unseal(sealed);
+    return execution.access().unsealer().unseal(sealed, owner);
   }
 
   private void requireTrustedKey(SealedSnapshot sealed) throws IOException, InterruptedException {

@@ -33,7 +33,8 @@ final class NextSteps {
   private NextSteps() {}
 
   /** Returns the message that says where the pre-restore backup is, and how to roll back to it. */
-  static String backedUp(ClusterComparison comparison, String backup, CommandRenderer commands) {
+  static String backedUp(RestorePlan plan, String backup, CommandRenderer commands) {
+    ClusterComparison comparison = plan.comparison();
     if (comparison.target().contents().isEmpty()) {
       return "Backed up this new cluster's current data (only the default mounts and policies) to %s"
           .formatted(backup);
@@ -43,6 +44,7 @@ final class NextSteps {
     // that time.
     String rootTokens =
         comparison.source() == ClusterComparison.Source.TARGET
+                || plan.oldCluster() == OldCluster.RUNS
             ? ""
             : "\nIf the snapshot is from another cluster, its root tokens can still work here after a rollback. The rollback prints the commands that revoke them.";
     return "Backed up the current data. " + rollback(comparison, backup, commands) + rootTokens;
@@ -76,8 +78,8 @@ final class NextSteps {
   /**
    * Returns the result of a restore, followed by a numbered list of next steps.
    *
-   * @param repairs the steps that recover newer keys and passwords from the pre-restore backup.
-   *     They come before the steps for clients, which depend on them
+   * @param repairs the steps that save or recover what is newer than the snapshot, such as keys and
+   *     passwords. They come before the steps for clients, which depend on them
    */
   static String after(
       RestorePlan plan,
@@ -117,6 +119,7 @@ final class NextSteps {
     if (result.sealed()) {
       steps.add(POSSIBLE_PAUSE + commands.line("end-pause"));
     }
+    steps.addAll(SettingsTexts.steps(plan, commands));
     steps.addAll(repairs);
     if (plan.oldCluster() != OldCluster.RUNS) {
       steps.addAll(
@@ -172,6 +175,12 @@ final class NextSteps {
     }
     if (plan.impact().access().filter(Access::keepsRootTokens).isPresent()) {
       kept.add("root tokens");
+    }
+    if (plan.oldCluster() == OldCluster.RUNS) {
+      return (kept.isEmpty()
+              ? ""
+              : "This cluster kept its own %s. ".formatted(String.join(" and ", kept)))
+          + "The source's passwords and secret IDs work here too, but its tokens don't.";
     }
     String old =
         "The snapshot's root tokens and users are valid again, including those that were"

@@ -2,6 +2,7 @@ package vaultsnapshot.cli.restore;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -17,6 +18,7 @@ import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.restore.ClusterComparison;
 import vaultsnapshot.recovery.restore.Consequences;
 import vaultsnapshot.recovery.restore.Effect;
 import vaultsnapshot.recovery.restore.OldCluster;
@@ -41,6 +43,8 @@ final class RestoreExecution {
   /** The S3 URI or file path of the pre-restore backup, once it is taken. */
   private Optional<String> stored = Optional.empty();
 
+  private Optional<String> lastSnapshotStep = Optional.empty();
+
   RestoreExecution(CommandContext context, RestoreArguments arguments, PreparedRestore prepared) {
     this.context = context;
     this.arguments = arguments;
@@ -60,6 +64,9 @@ final class RestoreExecution {
       return ExitCode.SUCCESS;
     }
     arguments.confirm(context, plan.comparison());
+    if (plan.oldCluster() != OldCluster.RUNS) {
+      lastSnapshotStep = LastSnapshot.step(context, prepared.snapshot());
+    }
     Instant begin = context.clock().instant();
     RestoreResult result = backUpAndRestore(backup);
     showResult(result, begin);
@@ -108,7 +115,7 @@ final class RestoreExecution {
               Polling.REAL_TIME);
       if (backup.isPresent()) {
         stored = Optional.of(backup.get().backUp(cluster));
-        context.print(NextSteps.backedUp(plan.comparison(), stored.get(), commands));
+        context.print(NextSteps.backedUp(plan, stored.get(), commands));
       }
       return prepared.damage().acceptIn(plan.run(restore, guard));
     } catch (IOException | InterruptedException | RuntimeException failure) {
@@ -130,7 +137,9 @@ final class RestoreExecution {
         folding(
             Folding.RESULT_LINES,
             each -> NextSteps.after(plan, result, List.of(), needsSpareKey, commands, each));
-    context.print(NextSteps.after(plan, result, repairs(), needsSpareKey, commands, folding));
+    List<String> repairs = new ArrayList<>(repairs());
+    lastSnapshotStep.filter(_ -> !hasStoredSourceInBucket()).ifPresent(repairs::add);
+    context.print(NextSteps.after(plan, result, repairs, needsSpareKey, commands, folding));
     if (!damageTexts.inResult().isEmpty()) {
       context.print(damageTexts.inResult().stripTrailing());
     }
@@ -141,6 +150,15 @@ final class RestoreExecution {
       context.print(NextSteps.otherSnapshot(plan.comparison(), begin));
     }
     repeatRollback();
+  }
+
+  /**
+   * Returns whether the bucket got a backup of the snapshot's cluster, which is retained for the
+   * longest period.
+   */
+  private boolean hasStoredSourceInBucket() {
+    return plan.comparison().source() == ClusterComparison.Source.TARGET
+        && stored.filter(backup -> backup.startsWith("s3://")).isPresent();
   }
 
   private void repeatRollback() {

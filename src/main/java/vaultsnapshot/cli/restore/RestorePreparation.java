@@ -6,7 +6,6 @@ import java.net.URI;
 import java.util.List;
 import vaultsnapshot.cli.cluster.LiveSnapshots;
 import vaultsnapshot.cli.options.ClusterLogin;
-import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.cli.selection.SealKeyChange;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
@@ -61,7 +60,10 @@ final class RestorePreparation implements AutoCloseable {
   private final VaultSession cluster;
   private final SelectedSnapshot snapshot;
   private final VerifiedSnapshot verified;
-  private final ClusterComparison comparison;
+
+  /** How the snapshot relates to the target. Decrypting the snapshot can correct it. */
+  private ClusterComparison comparison;
+
   private final OpenResources resources = new OpenResources();
 
   private RestorePreparation(
@@ -122,7 +124,7 @@ final class RestorePreparation implements AutoCloseable {
       arguments.confirm(context, comparison);
     }
     OldCluster oldCluster = arguments.oldCluster();
-    RestoreMethod method = RestoreMethod.choose(comparison, oldCluster, unsealer.services()::opens);
+    RestoreMethod method = chooseMethod(oldCluster);
     // Report a missing permission before the key holders are asked for their keys.
     TargetCheck.requirePermission(cluster, arguments.newCluster() && method == RestoreMethod.PLAIN);
     if (method == RestoreMethod.PLAIN) {
@@ -140,6 +142,34 @@ final class RestorePreparation implements AutoCloseable {
     return prepareRewritten(oldCluster);
   }
 
+  private RestoreMethod chooseMethod(OldCluster oldCluster) {
+    SealServices services = unsealer.services();
+    RestoreMethod method = RestoreMethod.choose(comparison, oldCluster, services::opens);
+    return method == RestoreMethod.PLAIN
+            && !comparison.newCluster()
+            && services.haveDifferentKeys(comparison.origin().seal(), comparison.target().seal())
+        ? RestoreMethod.REWRITTEN
+        : method;
+  }
+
+  /**
+   * Corrects the comparison with the decrypted snapshot's cluster ID. Returns whether the snapshot
+   * only seemed to be the target's own.
+   */
+  private boolean identifySource(OpenSnapshot source, OldCluster known) throws IOException {
+    boolean seemedOwn = comparison.source() == ClusterComparison.Source.TARGET;
+    comparison = comparison.withIdOf(source);
+    boolean wasMistaken = seemedOwn && comparison.source() != ClusterComparison.Source.TARGET;
+    if (wasMistaken && comparison.isUndecided(known)) {
+      copyOrMove().requireTerminal();
+    }
+    return wasMistaken;
+  }
+
+  private CopyOrMove copyOrMove() {
+    return new CopyOrMove(context, snapshot, comparison);
+  }
+
   /**
    * Plans to restore a snapshot without re-encrypting it, so that the cluster gets the snapshot's
    * seal and keys. Like {@link #prepareRewritten}, it prompts for unseal keys before asking whether
@@ -150,8 +180,12 @@ final class RestorePreparation implements AutoCloseable {
     OptionalDecryption decryption = new OptionalDecryption(context, asking());
     resources.add(decryption::close);
     Decrypted data = decryption.open(cluster, snapshot, comparison);
-    OldCluster oldCluster = askIfUnknown(known);
-    if (RestoreMethod.PLAIN.with(oldCluster) == RestoreMethod.REWRITTEN) {
+    boolean wasMistaken =
+        data.snapshot().isPresent() && identifySource(data.snapshot().get(), known);
+    OldCluster oldCluster = copyOrMove().askIfUnknown(known);
+    RestoreMethod method =
+        wasMistaken ? chooseMethod(oldCluster) : RestoreMethod.PLAIN.with(oldCluster);
+    if (method == RestoreMethod.REWRITTEN) {
       decryption.close();
       return prepareRewritten(oldCluster);
     }
@@ -204,7 +238,8 @@ final class RestorePreparation implements AutoCloseable {
         new IncomingSnapshot.Unchanged(comparison, mountTable, services, sealHasWorked),
         upload,
         snapshot.sizeBytes(),
-        new RewriteReport());
+        new RewriteReport(),
+        /* keepsRecoveryKeys= */ false);
   }
 
   /**
@@ -214,10 +249,8 @@ final class RestorePreparation implements AutoCloseable {
    */
   private PreparedRestore prepareRewritten(OldCluster known)
       throws IOException, InterruptedException {
-    if (comparison.requiresCopyOrMove(known) && !context.terminal()) {
-      throw HostConfirmation.refused(
-          "--copy or --move is missing. The snapshot comes from %s. If that source cluster is still running, add --copy, which leaves its leases and static roles alone. If it is gone, add --move to take them over"
-              .formatted(RestoreTexts.origin(snapshot, comparison)));
+    if (comparison.requiresCopyOrMove(known)) {
+      copyOrMove().requireTerminal();
     }
     context.print(RestoreTexts.whyRewritten(comparison, known == OldCluster.RUNS));
     TemporarySnapshot file = TemporarySnapshot.copy(context, snapshot);
@@ -227,9 +260,10 @@ final class RestorePreparation implements AutoCloseable {
     StagedFile current = StagedFile.createIn(context.temporaryFolder());
     resources.add(current);
     comparison.requireOtherCluster(source, known);
+    identifySource(source, known);
     OpenSnapshot target = LiveSnapshots.openUnpacked(context, cluster, current, unsealer);
     resources.add(target::close);
-    OldCluster oldCluster = askIfUnknown(known);
+    OldCluster oldCluster = copyOrMove().askIfUnknown(known);
     Decrypted whole = Decrypted.both(source, target);
     // Ignore --skip-damaged-leases when restoring as a copy. A copy gets no leases anyway, and
     // the source cluster still revokes their credentials.
@@ -242,7 +276,8 @@ final class RestorePreparation implements AutoCloseable {
             comparison.reported(ServerVersion.of(source)),
             data.current().orElseThrow(),
             oldCluster.purpose(),
-            comparison.target().plugins());
+            comparison.target().plugins(),
+            cluster.until(Deadlines.lookUp()).data("").ownToken().accessor());
     damage.requireSafe(rewritten.carriesRecord());
     RestorePlan plan = plan(oldCluster, rewritten, data);
     boolean needsSpareKey =
@@ -265,21 +300,6 @@ final class RestorePreparation implements AutoCloseable {
     } else {
       SealKeyChange.confirm(context, location, seal);
     }
-  }
-
-  /**
-   * Asks whether the snapshot's source cluster is still running, if that matters, neither {@code
-   * --copy} nor {@code --move} was given, and there is a terminal.
-   */
-  private OldCluster askIfUnknown(OldCluster known) throws IOException, InterruptedException {
-    String question = RestoreTexts.question(snapshot, comparison);
-    while (comparison.isUndecided(known) && context.terminal()) {
-      String answer = context.ask(question, "yes or no");
-      if (answer.matches("(?i)y|yes|n|no")) {
-        return answer.matches("(?i)y|yes") ? OldCluster.RUNS : OldCluster.IS_GONE;
-      }
-    }
-    return known;
   }
 
   @Override

@@ -33,8 +33,8 @@ import vaultsnapshot.recovery.restore.TargetWarning;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /**
- * The plan and questions that {@code restore} prints before it changes a cluster, and the rows of
- * warnings and failed checks in its result.
+ * The plan that {@code restore} prints before it changes a cluster, and the rows of warnings and
+ * failed checks in its result.
  */
 final class RestoreTexts {
 
@@ -78,7 +78,7 @@ final class RestoreTexts {
             .consequences()
             .map(found -> new ConsequenceTexts(found, listAll, folding).access())
             .orElse("")
-        + row("Lost", lost(plan), plan.impact().isCompared() ? "" : lostUnseen(target))
+        + row("Lost", lost(plan), plan.impact().isCompared() ? "" : lostUnseen(plan))
         + plan.impact()
             .consequences()
             .map(found ->
@@ -98,7 +98,7 @@ final class RestoreTexts {
         + row(
             "Warning",
             otherCluster(snapshot, comparison, clusterName),
-            undecided(plan),
+            CopyOrMove.warning(plan),
             otherServer(comparison, replacement),
             sealable(plan),
             DeclarationTexts.inPlan(plan.impact()),
@@ -159,9 +159,13 @@ final class RestoreTexts {
       case RUNS ->
           "A copy: this cluster gets the snapshot's data, and the source cluster keeps running.";
       case IS_GONE ->
-          plan.comparison().source() == ClusterComparison.Source.TARGET
-              ? ""
-              : "A move: this cluster takes over from the source cluster, which must already be stopped.";
+          switch (plan.comparison().source()) {
+            case TARGET -> "";
+            case OTHER_NODES ->
+                "A move: this cluster takes over from the snapshot's nodes, which must already be stopped.";
+            case OTHER_CLUSTER ->
+                "A move: this cluster takes over from the source cluster, which must already be stopped.";
+          };
       case UNKNOWN -> "";
     };
   }
@@ -187,6 +191,12 @@ final class RestoreTexts {
   }
 
   private static String lostLogins(RestorePlan plan) {
+    if (plan.oldCluster() == OldCluster.RUNS) {
+      return "All tokens will stop working here, except this cluster's own root tokens.";
+    }
+    if (!plan.isRewritten() && plan.comparison().source() == ClusterComparison.Source.OTHER_NODES) {
+      return "This cluster gets the snapshot's tokens, including root tokens, and its autopilot settings.";
+    }
     if (!plan.isRewritten()) {
       return "This cluster's unseal or recovery keys will stop working, and so will its tokens, including root tokens. It gets the snapshot's keys, tokens and autopilot settings instead.";
     }
@@ -201,11 +211,12 @@ final class RestoreTexts {
    * Returns generic warnings about leases and tokens, for a plan that couldn't compare the snapshot
    * with the current data.
    */
-  private static String lostUnseen(TargetCluster target) {
-    return (target.contents().hasNoEngines()
+  private static String lostUnseen(RestorePlan plan) {
+    return (plan.target().contents().hasNoEngines()
             ? ""
             : "Leases that aren't in the snapshot will be lost. Revoke them before you restore, or Vault will never delete the database and cloud users that it created for them.\n")
-        + "Tokens and secret IDs that were revoked after the snapshot will be valid again.";
+        + (plan.oldCluster() == OldCluster.RUNS ? "Secret IDs" : "Tokens and secret IDs")
+        + " that were revoked after the snapshot will be valid again.";
   }
 
   /**
@@ -253,7 +264,7 @@ final class RestoreTexts {
     List<String> logins = access.logins().get();
     if (logins.isEmpty()) {
       return ends
-          + " The snapshot has no auth method and no root token."
+          + " The snapshot brings no auth method and no root token."
           + (access.keepsRootTokens()
               ? " To log in afterwards, use one of this cluster's root tokens."
               : " You may be locked out: read docs/outage/root-token-lost.md before you continue.");
@@ -288,16 +299,6 @@ final class RestoreTexts {
     }
     return "The CLI can't unseal these nodes, because they share one api_addr. If a node is sealed after the restore, connect to its own API port and unseal it yourself. Nodes: "
         + shared.stream().map(NextSteps::name).collect(Collectors.joining(", "));
-  }
-
-  /**
-   * Warns if neither --copy nor --move was given. The default is a move, which harms the source
-   * cluster if that is still running.
-   */
-  private static String undecided(RestorePlan plan) {
-    return plan.comparison().isUndecided(plan.oldCluster())
-        ? "If the snapshot's source cluster is still running, add --copy. Without it, both clusters will manage the same database and cloud users, and this one will rotate or delete credentials that are still in use.\nIf the source cluster is gone, add --move."
-        : "";
   }
 
   static String sealable(RestorePlan plan) {
@@ -352,26 +353,6 @@ final class RestoreTexts {
         : "Secrets engines and auth methods only work if this cluster has their plugins. To"
             + " check for missing plugins, your token needs: "
             + PluginCatalog.POLICY;
-  }
-
-  /**
-   * Returns the question whether the snapshot's source cluster is still running, with the effect of
-   * each answer.
-   */
-  static String question(SelectedSnapshot snapshot, ClusterComparison comparison) {
-    // Don't identify the source cluster by name or node addresses if the target shares those
-    // addresses, as after a rebuild. The user couldn't tell which cluster is meant.
-    String origin =
-        Collections.disjoint(comparison.meta().nodes(), comparison.target().raftAddresses())
-            ? origin(snapshot, comparison)
-            : "another cluster that had the same node addresses as this one";
-    return """
-    The snapshot comes from %s. What happens next depends on whether that cluster is still running:
-      yes  This cluster becomes a copy. It gets no leases, expiring tokens, static roles or audit devices, so it can't interfere with the source cluster.
-      no   This cluster takes over. It gets the leases, and deletes their database and cloud users when they expire.
-    Is that cluster still running? (y/n): \
-    """
-        .formatted(origin);
   }
 
   /**

@@ -27,6 +27,7 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
+import vaultsnapshot.recovery.snapshot.StoredKeys;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /**
@@ -51,6 +52,7 @@ public record TargetCluster(
     List<String> hostNames,
     ClusterContents contents,
     Seal seal,
+    StoredKeys keys,
     ServerVersion newestVersion,
     Set<String> nonVoters,
     PluginCatalog plugins) {
@@ -82,6 +84,7 @@ public record TargetCluster(
         hostNames(cluster, addresses(standbys, address)),
         ClusterContents.read(cluster),
         origin.seal(),
+        origin.keys(),
         origin.newestVersion(),
         origin.nonVoters(),
         new PluginCatalog(cluster));

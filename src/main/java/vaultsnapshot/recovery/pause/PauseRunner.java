@@ -79,6 +79,13 @@ public final class PauseRunner implements PauseWriter {
 
   @Override
   public RunResult write(Runnable onSent) throws IOException, InterruptedException {
+    try (StagedFile reencrypted = StagedFile.createIn(connection.temporaryFolder())) {
+      plan.merge().reencryptInto(reencrypted);
+      return pauseAndCheck(onSent);
+    }
+  }
+
+  private RunResult pauseAndCheck(Runnable onSent) throws IOException, InterruptedException {
     VaultSession cluster = connection.logIn();
     requireAsPlanned(cluster);
     PausedRestore restore =

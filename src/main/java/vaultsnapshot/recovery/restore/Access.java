@@ -49,7 +49,8 @@ public record Access(
    */
   static Access of(
       ClusterComparison comparison,
-      boolean rewritten,
+      Replacement replacement,
+      OldCluster oldCluster,
       Decrypted data,
       Optional<TokenStatus> token,
       Optional<Instant> takenAt,
@@ -57,15 +58,17 @@ public record Access(
       throws IOException {
     // The target cluster keeps its unseal or recovery keys and its root tokens only if the snapshot
     // is rewritten for it.
+    boolean rewritten = replacement instanceof RewrittenRestore;
+    boolean isCopy = oldCluster == OldCluster.RUNS;
     Optional<OpenSnapshot> kept = rewritten ? data.current() : Optional.empty();
     boolean isKeptRootToken =
         rewritten && token.filter(own -> own.policies().equals(List.of("root"))).isPresent();
     boolean tokenEnds =
         token.isPresent()
             && !isKeptRootToken
-            && isInvalidInSnapshot(token.get(), comparison, data, takenAt, expiring);
+            && (isCopy || isInvalidInSnapshot(token.get(), comparison, data, takenAt, expiring));
     Collection<RootTokens.Token> rootTokens =
-        kept.isPresent() ? RootTokens.in(kept.get()).values() : List.of();
+        replacement instanceof RewrittenRestore restore ? restore.rootTokens().tokens() : List.of();
     boolean keepsRootTokens = !rootTokens.isEmpty();
     List<RootTokens.Token> carriedOver =
         keepsRootTokens ? missingIn(data.snapshot().orElseThrow(), rootTokens) : List.of();
@@ -73,7 +76,7 @@ public record Access(
         kept.isPresent() && (comparison.target().seal().isShamir() || hasRecoveryKeys(kept.get()));
     Optional<List<String>> logins =
         tokenEnds && data.snapshot().isPresent()
-            ? Optional.of(logins(data.snapshot().get()))
+            ? Optional.of(logins(data.snapshot().get(), isCopy))
             : Optional.empty();
     return new Access(
         keepsRootTokens,
@@ -147,7 +150,7 @@ public record Access(
    * Lists the ways to log in after the restore. Only auth methods in the root namespace count,
    * because only they can issue an administrator's token.
    */
-  private static List<String> logins(OpenSnapshot snapshot) throws IOException {
+  private static List<String> logins(OpenSnapshot snapshot, boolean isCopy) throws IOException {
     List<String> logins = new ArrayList<>();
     for (Mount mount : snapshot.namespace("").mounts()) {
       if (mount.isAuthMethod() && !mount.isBuiltIn()) {
@@ -155,7 +158,7 @@ public record Access(
       }
     }
     logins.sort(null);
-    int rootTokens = RootTokens.in(snapshot).size();
+    int rootTokens = isCopy ? 0 : RootTokens.in(snapshot).size();
     if (rootTokens > 0) {
       logins.add(Amounts.count(rootTokens, "root token"));
     }

@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.restore;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Optional;
+import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.SnapshotMeta;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -16,8 +17,8 @@ import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
 /**
  * Compares a snapshot with the target cluster, whose data it will replace.
  *
- * @param clusterId the ID of the cluster that took the snapshot; empty for a local file, which has
- *     no S3 metadata
+ * @param clusterId the ID of the cluster that took the snapshot; empty for a local file until it is
+ *     decrypted
  * @param reportedVersion the version that the server reported when it took the snapshot; empty for
  *     a local file
  * @param newCluster whether the user passed {@code --new-cluster}, which forces the snapshot onto a
@@ -39,6 +40,24 @@ public record ClusterComparison(
      */
     OTHER_NODES,
     OTHER_CLUSTER
+  }
+
+  /**
+   * Returns the comparison with the cluster ID from the decrypted snapshot. Without it, a copy
+   * looks like its source if both have the same Raft addresses, as with Helm.
+   */
+  public ClusterComparison withIdOf(OpenSnapshot snapshot) throws IOException {
+    try {
+      return new ClusterComparison(
+          target,
+          snapshot.clusterId().or(() -> clusterId),
+          reportedVersion,
+          meta,
+          origin,
+          newCluster);
+    } catch (DamagedArchiveException reportedByRestoreDamage) {
+      return this;
+    }
   }
 
   public Source source() {
@@ -102,6 +121,13 @@ public record ClusterComparison(
    */
   public boolean changesKey() {
     return !target.seal().hasKeyOf(origin.seal());
+  }
+
+  /** Returns whether the cluster may have replaced its recovery keys since the snapshot. */
+  boolean mayHaveOtherRecoveryKeys() {
+    return source() != Source.OTHER_CLUSTER
+        && !target.seal().isShamir()
+        && !target.keys().recoveryKeySha256().equals(origin.keys().recoveryKeySha256());
   }
 
   /**

@@ -2,6 +2,8 @@ package vaultsnapshot.recovery.restore;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Optional;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -10,27 +12,48 @@ import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.edit.RewrittenArchive;
 
 /**
- * Restores a snapshot that keeps its own seal. Afterwards, the cluster has the unseal or recovery
- * keys and the tokens of the snapshot.
+ * Restores a snapshot that keeps its own seal. Afterwards, the cluster has the snapshot's unseal
+ * keys and tokens.
+ *
+ * @param keepsRecoveryKeys whether the CLI has made sure that the cluster's current recovery keys
+ *     stay valid
  */
 public record PlainRestore(
     IncomingSnapshot.Unchanged incoming,
     Task<InputStream> snapshot,
     long sizeBytes,
-    RewriteReport report)
+    RewriteReport report,
+    boolean keepsRecoveryKeys)
     implements Replacement {
 
   /**
    * Returns this restore without the snapshot's audit devices and plugins that conflict with the
-   * server's configuration file.
+   * server's configuration file, and with the cluster's current recovery keys if possible.
    */
-  PlainRestore fittedTo(Declarations declared, OpenSnapshot decrypted) throws IOException {
-    Declarations.Fitted fitted = declared.fit(decrypted);
+  PlainRestore fittedTo(
+      Declarations declared,
+      OpenSnapshot decrypted,
+      Optional<OpenSnapshot> current,
+      SkippedChecks checks)
+      throws IOException {
+    if (current.isPresent() && incoming.comparison().mayHaveOtherRecoveryKeys()) {
+      try {
+        return with(declared.fit(decrypted, current), /* keepsKeys= */ true);
+      } catch (ExplainedException failure) {
+        // The plan warns about the recovery keys. The conflicts must still be removed.
+        checks.add(failure.getMessage());
+      }
+    }
+    return with(declared.fit(decrypted, Optional.empty()), /* keepsKeys= */ false);
+  }
+
+  private PlainRestore with(Declarations.Fitted fitted, boolean keepsKeys) throws IOException {
     if (fitted.archive().isEmpty()) {
-      return new PlainRestore(incoming, snapshot, sizeBytes, fitted.report());
+      return new PlainRestore(incoming, snapshot, sizeBytes, fitted.report(), keepsKeys);
     }
     RewrittenArchive archive = fitted.archive().get();
-    return new PlainRestore(incoming, archive::open, archive.sizeBytes(), fitted.report());
+    return new PlainRestore(
+        incoming, archive::open, archive.sizeBytes(), fitted.report(), keepsKeys);
   }
 
   @Override

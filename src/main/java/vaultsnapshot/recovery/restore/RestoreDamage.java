@@ -109,7 +109,12 @@ public record RestoreDamage(
           "The CLI won't remove leases from this snapshot, because it can't be checked for tampering. The cluster was not changed. Restore an older snapshot.");
     }
     RewrittenArchive archive = DroppedLeases.archiveOf(source);
-    return new PlainRestore(plain.incoming(), archive::open, archive.sizeBytes(), plain.report());
+    return new PlainRestore(
+        plain.incoming(),
+        archive::open,
+        archive.sizeBytes(),
+        plain.report(),
+        plain.keepsRecoveryKeys());
   }
 
   /**

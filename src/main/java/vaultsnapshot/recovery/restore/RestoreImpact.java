@@ -30,6 +30,7 @@ public record RestoreImpact(
     boolean fitsDeclarations,
     Optional<Consequences> consequences,
     Optional<Access> access,
+    ClusterSettings settings,
     boolean isAuthentic,
     Optional<String> whySkipped) {
 
@@ -53,7 +54,7 @@ public record RestoreImpact(
         checks
             .attempt(() -> DeclaredInCluster.read(api, comparison.target(), data.current()))
             .flatMap(found -> found);
-    Optional<Replacement> fitted = fit(replacement, declared, data.snapshot(), checks);
+    Optional<Replacement> fitted = fit(replacement, declared, data, checks);
     Optional<Consequences> consequences = Optional.empty();
     if (data.snapshot().isPresent() && oldCluster != OldCluster.RUNS) {
       Optional<OpenSnapshot> current =
@@ -65,15 +66,17 @@ public record RestoreImpact(
     Optional<TokenStatus> token =
         Optional.of(api.ownToken()).filter(own -> !own.equals(TokenStatus.UNKNOWN));
     List<Lease> expiring = consequences.map(found -> found.leases().expiring()).orElse(List.of());
-    boolean rewritten = replacement instanceof RewrittenRestore;
+
     Optional<Access> access =
-        checks.attempt(() -> Access.of(comparison, rewritten, data, token, takenAt, expiring));
+        checks.attempt(
+            () -> Access.of(comparison, replacement, oldCluster, data, token, takenAt, expiring));
     return new RestoreImpact(
         fitted.orElse(replacement),
         declared,
         fitted.isPresent(),
         consequences,
         access,
+        ClusterSettings.compare(comparison, oldCluster, fitted.orElse(replacement), data, checks),
         data.snapshot().filter(OpenSnapshot::isAuthentic).isPresent(),
         checks.reason());
   }
@@ -81,12 +84,13 @@ public record RestoreImpact(
   private static Optional<Replacement> fit(
       Replacement replacement,
       Optional<Declarations> declared,
-      Optional<OpenSnapshot> snapshot,
+      Decrypted data,
       SkippedChecks checks)
       throws IOException, InterruptedException {
     if (!(replacement instanceof PlainRestore plain)) {
       return Optional.of(replacement);
     }
+    Optional<OpenSnapshot> snapshot = data.snapshot();
     if (snapshot.isEmpty() || declared.isEmpty()) {
       return Optional.empty();
     }
@@ -97,7 +101,8 @@ public record RestoreImpact(
           "The CLI normally removes audit devices and plugins that conflict with the server's configuration file. It won't do so here, because the snapshot can't be checked for tampering.");
       return Optional.empty();
     }
-    return checks.attempt(() -> plain.fittedTo(declared.get(), snapshot.get()));
+    return checks.attempt(
+        () -> plain.fittedTo(declared.get(), snapshot.get(), data.current(), checks));
   }
 
   /** Returns whether the snapshot was compared with the cluster's current data. */

@@ -66,6 +66,7 @@ public record RestorePlan(
     Replacement replacement = impact.replacement();
     List<TargetWarning> warnings =
         new ArrayList<>(TargetCheck.runAll(cluster, comparison.target(), replacement.incoming()));
+    warnings.addAll(impact.settings().warnings());
     Link link = Link.measure(cluster, replacement.sizeBytes(), InstantSource.system());
     UploadCheck.run(cluster, link, Duration.ZERO).ifPresent(warnings::add);
     // No namespace needs a warning for another cluster's snapshot. Its namespaces with their own

@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.restore;
 
 import java.io.IOException;
+import java.util.Optional;
 import java.util.function.Predicate;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -8,6 +9,7 @@ import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.edit.RewrittenArchive;
+import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 
 /**
@@ -19,7 +21,8 @@ public record RewrittenRestore(
     long sizeBytes,
     RewriteReport report,
     IncomingSnapshot.MadeForTarget incoming,
-    Predicate<String> carriesRecord)
+    Predicate<String> carriesRecord,
+    RootTokens.Kept rootTokens)
     implements Replacement {
   /**
    * Prepares a restore by rewriting a snapshot for the target cluster, without changing that
@@ -32,14 +35,21 @@ public record RewrittenRestore(
       ServerVersion version,
       OpenSnapshot target,
       SnapshotRewriter.Purpose purpose,
-      Plugin.Catalog plugins)
+      Plugin.Catalog plugins,
+      Optional<String> ownAccessor)
       throws IOException {
-    SnapshotRewriter rewriter = new SnapshotRewriter(snapshot, target, purpose, plugins);
+    SnapshotRewriter rewriter =
+        new SnapshotRewriter(snapshot, target, purpose, plugins, ownAccessor);
     RewrittenArchive archive = rewriter.archive();
     IncomingSnapshot.MadeForTarget incoming =
         new IncomingSnapshot.MadeForTarget(version, rewriter.mountTableSize(), target);
     return new RewrittenRestore(
-        archive, archive.sizeBytes(), rewriter.report(), incoming, rewriter::carries);
+        archive,
+        archive.sizeBytes(),
+        rewriter.report(),
+        incoming,
+        rewriter::carries,
+        rewriter.rootTokens());
   }
 
   @Override

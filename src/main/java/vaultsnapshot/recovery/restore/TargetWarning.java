@@ -58,4 +58,19 @@ public sealed interface TargetWarning {
    * the running cluster, but not in both.
    */
   record OtherNonVoters(List<String> nodeIds) implements TargetWarning {}
+
+  /** The cluster gets the snapshot's recovery keys, which may be retired ones. */
+  record OtherRecoveryKeys() implements TargetWarning {}
+
+  /** The cluster loses these audit devices, because the snapshot doesn't have them. */
+  record LostAuditDevices(List<String> devices) implements TargetWarning {}
+
+  /** One seal key opens both a copy and its source. */
+  record SharedSealKey() implements TargetWarning {}
+
+  /** A copy keeps the caller's root token, which its source has too. */
+  record SharedToken() implements TargetWarning {}
+
+  /** A copy is left without a root token. */
+  record NoRootToken() implements TargetWarning {}
 }

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import vaultsnapshot.core.config.Environment;
@@ -182,7 +183,12 @@ public final class TemporaryServer implements AutoCloseable {
     try (OpenSnapshot own = openOwn(cluster)) {
       RewrittenRestore rewritten =
           RewrittenRestore.prepare(
-              snapshot, version, own, SnapshotRewriter.Purpose.ISOLATED, _ -> Set.of(""));
+              snapshot,
+              version,
+              own,
+              SnapshotRewriter.Purpose.ISOLATED,
+              _ -> Set.of(""),
+              Optional.empty());
       TargetCluster target = TargetCluster.read(cluster);
       // Ignore the warnings. They are about risks to a cluster's data, and this server has none to
       // lose.

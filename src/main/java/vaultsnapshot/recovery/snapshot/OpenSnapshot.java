@@ -14,11 +14,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
 import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
+import vaultsnapshot.recovery.snapshot.storage.CopyKeys;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 import vaultsnapshot.recovery.snapshot.storage.ParallelScan;
@@ -124,6 +126,52 @@ public record OpenSnapshot(
           "This operation requires the KMS key that unseals Vault. A spare key (from 'vault-snapshot spare-key') isn't enough. Run the command again with access to the KMS key. If the KMS key is lost, see docs/outage/kms-key-lost.md.");
     }
     return unwrapper.encrypt(rootKeyMessage, content, sealKey).bytes();
+  }
+
+  /**
+   * Decrypts a message with the keys that unsealed this snapshot, or returns nothing if they don't
+   * fit. The caller zeroes the result.
+   */
+  public Optional<byte[]> unseal(SealedMessage message) throws IOException {
+    if (!seals.getFirst().hasEnteredKeys()) {
+      return message.open(unwrapper);
+    }
+    // A static seal can have a previous key besides the one that encrypts the root key.
+    for (byte[] key : Stream.concat(Stream.of(sealKey), unsealKeys.stream()).toList()) {
+      Optional<byte[]> content = message.open(SealKeyUnwrapper.of(key));
+      if (content.isPresent()) {
+        return content;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns whether this cluster's unseal keys or auto-unseal key also open another seal. */
+  public boolean opens(Seal other) throws IOException {
+    SealedMessage itsRootKey = new SealedMessage(other.rootKeyBytes());
+    if (!seals.getFirst().hasEnteredKeys()) {
+      return seals.stream().anyMatch(other::hasKeyOf)
+          && !unwrapper.needDifferentKeys(rootKeyMessage, itsRootKey);
+    }
+    Optional<byte[]> opened = unseal(itsRootKey);
+    opened.ifPresent(key -> Arrays.fill(key, (byte) 0));
+    return opened.isPresent();
+  }
+
+  /** Returns how keys are derived for a copy into this cluster. A rekey changes the result. */
+  public CopyKeys copyKeys() throws IOException {
+    return new CopyKeys(
+        clusterId().filter(id -> !id.isEmpty()).orElseThrow(() -> StoredJson.unknownForm(CLUSTER)),
+        seals.getFirst().isShamir()
+            ? sealKey
+            : entries.getOrDefault(SealEntries.RECOVERY_KEY, new byte[0]));
+  }
+
+  /**
+   * Returns whether this cluster provably wrote a snapshot, or is a copy of the cluster that did.
+   */
+  public boolean descendsFrom(OpenSnapshot snapshot) throws IOException {
+    return snapshot.isAuthentic && copyKeys().holdsKeyOf(keyring, snapshot.keyring);
   }
 
   /** Returns the secrets engines and auth methods in the root namespace's mount tables. */

@@ -45,7 +45,7 @@ public final class SealedSnapshot {
   public static final String NON_VOTERS = "autopilot/non-voters";
 
   public static final String OTHER_CLUSTER =
-      "The cluster's keys don't decrypt this snapshot. Either it comes from another cluster, or this cluster lost the key when it was rolled back to an older snapshot. Check VAULT_ADDR. If it is right, use another snapshot, or run 'vault-snapshot restore' with this snapshot's own unseal keys to replace all data.";
+      "The cluster's keys don't decrypt this snapshot. Either it comes from another cluster, or this cluster's keys changed in a restore. Check VAULT_ADDR. If it is right, use another snapshot, or run 'vault-snapshot restore' with this snapshot's own unseal keys to replace all data.";
 
   /**
    * Matches the storage keys of the entries that are kept in memory, because they are needed for
@@ -275,8 +275,7 @@ public final class SealedSnapshot {
     byte[] content = decrypted.get();
     checksums.check(sealKey);
     // The root keys are a JSON array with one base64 string.
-    byte[] rootKeys =
-        entries.containsKey(ROOT_KEY) ? content : jsonArray(Base64.getEncoder().encode(key));
+    byte[] rootKeys = entries.containsKey(ROOT_KEY) ? content : storedForm(key);
     byte[] rootKey = firstKey(rootKeys);
     try {
       Keyring keyring = new Keyring(entry(Keyring.ENTRY), rootKey);
@@ -303,9 +302,7 @@ public final class SealedSnapshot {
   /** Decrypts the keyring without the seal, and so without checking the sealed checksums. */
   OpenSnapshot unsealWithRootKey(byte[] rootKey) throws IOException {
     Keyring keyring = new Keyring(entry(Keyring.ENTRY), rootKey);
-    byte[] text = Base64.getEncoder().encode(rootKey);
-    byte[] rootKeys = jsonArray(text);
-    Arrays.fill(text, (byte) 0);
+    byte[] rootKeys = storedForm(rootKey);
     return new OpenSnapshot(
         archive,
         entries,
@@ -357,7 +354,7 @@ public final class SealedSnapshot {
    * Returns the root key from its stored form, a JSON array with one base64 string. Parsed by hand:
    * a JSON parser would copy the key into Strings, which can't be zeroed.
    */
-  static byte[] firstKey(byte[] rootKeys) throws ExplainedException {
+  public static byte[] firstKey(byte[] rootKeys) throws ExplainedException {
     try {
       return Base64.getDecoder().decode(Arrays.copyOfRange(rootKeys, 2, rootKeys.length - 2));
     } catch (IllegalArgumentException otherForm) {
@@ -365,12 +362,17 @@ public final class SealedSnapshot {
     }
   }
 
-  private static byte[] jsonArray(byte[] text) {
-    return ByteBuffer.allocate(text.length + 4)
-        .put(new byte[] {'[', '"'})
-        .put(text)
-        .put(new byte[] {'"', ']'})
-        .array();
+  /** Returns a root key in the form that {@link #firstKey} reads. */
+  public static byte[] storedForm(byte[] rootKey) {
+    byte[] text = Base64.getEncoder().encode(rootKey);
+    byte[] json =
+        ByteBuffer.allocate(text.length + 4)
+            .put(new byte[] {'[', '"'})
+            .put(text)
+            .put(new byte[] {'"', ']'})
+            .array();
+    Arrays.fill(text, (byte) 0);
+    return json;
   }
 
   private SealConfig sealConfig() throws IOException {

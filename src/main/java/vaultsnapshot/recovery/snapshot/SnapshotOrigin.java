@@ -26,10 +26,12 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
   private final Map<String, byte[]> sealEntries = new HashMap<>();
   private final SealLayout sealLayout = new SealLayout();
   private Set<String> nonVoters = Set.of();
+  private StoredKeys keys = StoredKeys.NONE;
 
   @Override
   public void accept(String key, byte[] value) {
     sealLayout.add(key);
+    keys = keys.with(key, value);
     if (key.startsWith(ENGINES)) {
       int end = key.indexOf('/', ENGINES.length());
       engineIds.add(key.substring(ENGINES.length(), end < 0 ? key.length() : end));
@@ -104,5 +106,9 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
             .flatMap(json -> Json.line(json, "type"))
             .orElse("");
     return Seal.of(type, new SealedMessage(rootKey));
+  }
+
+  public StoredKeys keys() {
+    return keys;
   }
 }

@@ -2,84 +2,69 @@ package vaultsnapshot.cli.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.support.keys.KeyedCluster;
+import vaultsnapshot.support.keys.KeyedCluster.Unseal;
 import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.Product;
 
-/** A copy gets no leases, so it must not get the tokens that they would end. */
+/** A cluster that got the source's root tokens in an earlier restore becomes a copy. */
 @Tag("both-products")
 final class CopiedTokensIT {
-  @TempDir private Path folder;
-  @AutoClose private final LocalCluster source = LocalCluster.start(1);
-  @AutoClose private final LocalCluster target = LocalCluster.start(1);
+  @AutoClose private final KeyedCluster source = new KeyedCluster(Unseal.SHAMIR, "");
+  @AutoClose private final KeyedCluster target = new KeyedCluster(Unseal.SHAMIR, "");
 
-  private static String token(BaoApi parent, String ttl) {
-    return parent
-        .post("auth/token/create", Json.of("ttl", ttl))
-        .auth()
-        .get("client_token")
-        .getAsString();
-  }
-
-  private boolean works(String token) {
-    return target
-        .admin()
-        .withToken(token)
-        .statusOf("auth/token/lookup-self")
-        .equals(Optional.of(200));
+  private static String create(BaoApi parent, String path, JsonObject settings) {
+    return parent.post(path, settings).auth().get("client_token").getAsString();
   }
 
   @Test
-  void copyKeepsOnlyTheSourcesTokensWithoutTtl() throws IOException {
-    String expiring = token(source.admin(), "1h");
-    String child = token(source.admin().withToken(expiring), "1h");
-    String lasting = token(source.admin(), "0");
-    String own = token(target.admin(), "1h");
+  void copyKeepsOnlyItsOwnRootTokensAndTheCallers() throws IOException {
+    String shared = source.server().keys().rootToken();
+    String callers = create(source.admin(), "auth/token/create", Json.of());
+    new BaoSetup(source.admin())
+        .policy(
+            "admin", "path \"*\" { capabilities = [\"read\", \"update\", \"list\", \"sudo\"] }");
+    String admin =
+        create(source.admin(), "auth/token/create", Json.of("policies", List.of("admin")));
     if (Product.chosen() == Product.OPENBAO) {
       source.admin().post("sys/namespaces/team");
-      source
-          .admin()
-          .withToken(expiring)
-          .post("team/auth/token/create", Json.of("policies", List.of("default")));
+      create(source.admin(), "team/auth/token/create", Json.of("policies", List.of("default")));
     }
-    Operator from = new Operator(source, folder);
-    Operator to = new Operator(target, folder);
+    Path snapshot = source.snapshot();
+    target.restore(snapshot, source.input(), "--move", "--no-backup");
+    target.admin().post("auth/token/revoke-self");
+    target.variables().put("VAULT_TOKEN", admin);
+    assertThat(target.restore(snapshot, source.input(), "--copy", "--dry-run"))
+        .contains("The copy has no root token", "Your current token will stop working");
+    String own =
+        create(target.admin().withToken(shared), "auth/token/create", Json.of("ttl", "1h"));
+    target.variables().put("VAULT_TOKEN", callers);
 
-    to.script(
-        Stream.concat(from.keys().stream(), to.keys().stream()).toList(),
-        "restore",
-        from.snapshot("source.snap"),
-        "--copy",
-        "--no-backup",
-        "--confirm",
-        Operator.HOST);
+    String output = target.restore(snapshot, source.input(), "--copy", "--no-backup");
 
-    // A server can revoke a token at its first use, so the records are read before that.
-    List<String> keys = new ArrayList<>();
-    try (EntryReader reader =
-        new EntryReader(Files.newInputStream(Path.of(to.snapshot("copy.snap"))))) {
-      while (reader.next("")) {
-        keys.add(reader.key());
-      }
-    }
-    assertThat(works(expiring)).isFalse();
-    assertThat(works(child)).isFalse();
-    assertThat(List.of(lasting, own, source.keys().rootToken())).allMatch(this::works);
-    assertThat(keys).filteredOn(key -> key.contains("token/id/")).hasSize(4);
-    assertThat(keys).filteredOn(key -> key.contains("token/accessor/")).hasSize(4);
-    assertThat(keys).filteredOn(key -> key.contains("token/parent/")).hasSize(2);
+    BaoApi api = target.admin().withToken(own);
+    assertThat(output)
+        .contains(
+            "Your token is also a root token of the source",
+            "token revoke -accessor "
+                + api.get("auth/token/lookup-self").data().get("accessor").getAsString());
+    Path copy = api.snapshot(target.newFile());
+    Map<String, String> records = target.hunter(copy).read(copy);
+    assertThat(records.toString()).contains(callers).doesNotContain(shared);
+    assertThat(records.keySet())
+        .filteredOn(key -> key.matches(".*token/(id|accessor|parent)/.*"))
+        .hasSize(4);
+    assertThat(List.of(shared, admin)).noneMatch(target::accepts);
+    assertThat(target.accepts(callers)).isTrue();
   }
 }

@@ -96,8 +96,7 @@ final class RewrittenRestoreIT {
       data.assertUsable(target.admin());
       Matcher undo = Pattern.compile("vault-snapshot (restore /.+)").matcher(done.out());
       assertThat(undo.find()).as(done.out()).isTrue();
-      assertThat(done.out())
-          .contains("root tokens can still work here after a rollback", "(your current token");
+      assertThat(done.out()).contains("(your current token").doesNotContain("after a rollback");
       List<String> command = new ArrayList<>(List.of(undo.group(1).split(" ")));
       command.addAll(List.of("--confirm", "127.0.0.1"));
       Result undone =
@@ -106,8 +105,7 @@ final class RewrittenRestoreIT {
       assertThat(new KvStore(target.admin(), "present").read("data")).isEqualTo(Optional.of(VALUE));
 
       BaoApi foreignRoot = target.admin().withToken(original.keys().rootToken());
-      assertThat(foreignRoot.statusOf("sys/mounts")).hasValue(200);
-      runRevocations(target, undone.out());
+
       assertThat(foreignRoot.statusOf("sys/mounts")).hasValue(403);
       assertThat(target.admin().statusOf("sys/mounts")).hasValue(200);
       assertThat(undone.out()).doesNotContain(original.keys().rootToken());
@@ -242,7 +240,7 @@ final class RewrittenRestoreIT {
   }
 
   @Test
-  void snapshotFromBeforeRekeyLeavesTheCurrentKeys() {
+  void snapshotFromBeforeRekeyLeavesTheCurrentKeys() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(1)) {
       BaoApi admin = cluster.admin();
       KvStore store = new BaoSetup(admin).kv("app");
@@ -265,6 +263,8 @@ final class RewrittenRestoreIT {
       assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
       assertThat(done.out()).contains("except for root tokens, which stay valid");
       assertThat(admin.withToken(newRoot).statusOf("sys/mounts")).hasValue(200);
+      runRevocations(cluster, done.out());
+      assertThat(admin.withToken(newRoot).statusOf("sys/mounts")).hasValue(403);
       LocalNode node = cluster.leader();
       node.kill();
       node.start();

@@ -1,11 +1,13 @@
 package vaultsnapshot.programs.bench;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.InstalledTools;
@@ -18,7 +20,7 @@ public final class RestoreBench {
   private RestoreBench() {}
 
   /**
-   * Fills a cluster, and restores it in turns without and with keys.
+   * Fills a cluster, and restores it in turns without keys, with keys, and as a copy.
    *
    * @param arguments the size of the data in MB
    */
@@ -37,6 +39,7 @@ public final class RestoreBench {
               "without keys", () -> restore(cluster, InstalledTools.commandLineJar(), "")));
       restores.addAll(
           Candidate.forEachBuild("with keys", jar -> restore(cluster, jar, " --decrypt")));
+      restores.addAll(Candidate.forEachBuild("copy", jar -> copy(cluster, jar)));
       Candidate.measure(restores);
       double withoutKeys = restores.getFirst().median(Cost::wallSeconds);
       for (Candidate restore : restores) {
@@ -58,5 +61,19 @@ public final class RestoreBench {
     }
     cluster.shell("rm ./*-before-restore.snap");
     return cost;
+  }
+
+  private static Cost copy(BenchCluster source, Path jar) throws IOException, InterruptedException {
+    try (BenchCluster target = BenchCluster.start()) {
+      Files.write(
+          target.folder().resolve("keys"),
+          Stream.concat(source.unsealKeys().stream(), target.unsealKeys().stream()).toList());
+      Cost cost =
+          target.shell(
+              "%s restore '%s' --copy --no-backup --confirm 127.0.0.1 < keys > output"
+                  .formatted(CommandJvm.command(jar), source.folder().resolve("old.snap")));
+      target.api().get("kept/0");
+      return cost;
+    }
   }
 }

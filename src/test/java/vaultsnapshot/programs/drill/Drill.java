@@ -262,8 +262,8 @@ public final class Drill implements AutoCloseable {
   private void requireAllWalked() throws IOException {
     List<String> pages = new ArrayList<>(Page.allIn("docs/outage"));
     pages.add(RESTORE);
-    // That page needs a cluster of its own.
-    pages.remove(KMS_KEY_LOST);
+    // These pages need clusters of their own.
+    pages.removeAll(List.of(KMS_KEY_LOST, "docs/outage/replace-keys.md"));
     for (String page : pages) {
       assertThat(Page.read(page).commandBlocks()).as("the commands of " + page).isSubsetOf(walked);
     }

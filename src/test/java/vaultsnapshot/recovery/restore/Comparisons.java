@@ -37,6 +37,7 @@ public final class Comparisons {
               simulated.hostNames(),
               new ClusterContents(Map.of("policies", List.of("app")), true, Set.of()),
               origin(sealOf).seal(),
+              origin(sealOf).keys(),
               origin.newestVersion(),
               Set.of(),
               simulated.plugins());

@@ -74,6 +74,7 @@ final class VersionChecksTest {
             simulated.hostNames(),
             simulated.contents(),
             simulated.seal(),
+            simulated.keys(),
             newest,
             Set.of(),
             simulated.plugins());

@@ -43,6 +43,7 @@ import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.StoredKeys;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /**
@@ -156,6 +157,7 @@ public final class SimulatedCluster implements AutoCloseable {
         List.of("127.0.0.1"),
         new ClusterContents(Map.of(), true, Set.of()),
         new Seal("shamir", "", ByteBuffer.allocate(0)),
+        StoredKeys.NONE,
         new ServerVersion(vaultTicks.isEmpty(), Optional.empty()),
         Set.of(),
         new PluginCatalog(session()));

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /**
  * Decides which of a snapshot's audit devices are restored to the target cluster. No restored
@@ -22,36 +22,55 @@ public final class AuditDevices {
 
   private static final List<String> TABLES = List.of("core/audit", "core/local-audit");
 
+  private static final String SALTS = "audit/";
+
   private AuditDevices() {}
 
   /**
+   * Gives a copy the target cluster's audit devices instead of the snapshot's. They keep their
+   * salts, so that hashes in their logs stay comparable.
+   */
+  static void takeFrom(
+      OpenSnapshot target, OpenSnapshot snapshot, ChangedEntries changes, RewriteReport report)
+      throws IOException {
+    for (String table : TABLES) {
+      if (snapshot
+          .keyring()
+          .canDecrypt(table, snapshot.entries().getOrDefault(table, new byte[0]))) {
+        devices(snapshot, table)
+            .forEach(
+                device -> report.addLeftOut("The source cluster's audit devices", path(device)));
+      }
+    }
+    changes.takeFrom(target, TABLES);
+    describe(target).forEach(device -> report.addNeed(NEEDED, device));
+    changes.remove(SALTS);
+    try (EntryReader salts = new EntryReader(target.archive().open())) {
+      while (salts.next(SALTS)) {
+        target.keyring().tryDecrypt(salts).ifPresent(salt -> changes.put(salts.key(), salt));
+      }
+    }
+  }
+
+  /**
    * Removes from the snapshot the audit devices that the target cluster must not get, and reports
-   * them. A copy gets no devices. A move keeps a device unless it conflicts with the target's
-   * configuration file, or only the source cluster's configuration file declares it.
+   * them. A device stays unless it conflicts with the target's configuration file, or only the
+   * source cluster's configuration file declares it.
    *
    * @param declared the audit devices in the target's configuration file
    */
   static void filter(
       OpenSnapshot snapshot,
       List<JsonObject> declared,
-      Purpose purpose,
       ChangedEntries changes,
       RewriteReport report)
       throws IOException {
     for (String table : TABLES) {
-      byte[] record = snapshot.entries().get(table);
-      if (purpose != Purpose.MOVE
-          && record != null
-          && !snapshot.keyring().canDecrypt(table, record)) {
-        changes.put(table, Json.of("type", "audit", "entries", List.of()));
-        continue;
-      }
+
       List<JsonObject> stored = devices(snapshot, table);
       List<JsonObject> kept = new ArrayList<>();
       for (JsonObject device : stored) {
-        if (purpose != Purpose.MOVE) {
-          report.addLeftOut("Audit devices", path(device));
-        } else if (isConfigured(device) && declared.stream().anyMatch(own -> isSame(own, device))) {
+        if (isConfigured(device) && declared.stream().anyMatch(own -> isSame(own, device))) {
           kept.add(device);
         } else if (declared.stream().anyMatch(own -> overlap(own, device))) {
           report.addLeftOut(
@@ -89,6 +108,22 @@ public final class AuditDevices {
    */
   private static boolean overlap(JsonObject one, JsonObject other) {
     return path(one).startsWith(path(other)) || path(other).startsWith(path(one));
+  }
+
+  /**
+   * Describes the cluster's audit devices that a restore removes. The server recreates those that
+   * its configuration file declares.
+   */
+  public static List<String> missingIn(OpenSnapshot snapshot, OpenSnapshot cluster)
+      throws IOException {
+    List<String> missing = new ArrayList<>();
+    for (String table : TABLES) {
+      devices(cluster, table).stream()
+          .filter(device -> !isConfigured(device))
+          .forEach(device -> missing.add(describe(device)));
+    }
+    missing.removeAll(describe(snapshot));
+    return missing;
   }
 
   static List<JsonObject> declaredIn(OpenSnapshot cluster) throws IOException {

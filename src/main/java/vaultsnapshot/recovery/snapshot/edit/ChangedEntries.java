@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -14,13 +15,15 @@ import java.util.TreeSet;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
 /**
- * A snapshot's storage entries, with some added, replaced or removed. Unchanged entries are copied
- * without re-encryption.
+ * A snapshot's storage entries, with some added, replaced or removed. The other entries are only
+ * re-encrypted if the result gets another keyring.
  */
 final class ChangedEntries implements RewrittenArchive.Entries {
   private final OpenSnapshot snapshot;
+  private final Optional<Keyring> newKeyring;
 
   /**
    * The removed storage keys and prefixes. No element lies under another element's prefix, so a
@@ -43,6 +46,11 @@ final class ChangedEntries implements RewrittenArchive.Entries {
   private Optional<DroppedTokens> tokens = Optional.empty();
 
   ChangedEntries(OpenSnapshot snapshot) {
+    this(snapshot, Optional.empty());
+  }
+
+  ChangedEntries(OpenSnapshot snapshot, Optional<Keyring> newKeyring) {
+    this.newKeyring = newKeyring;
     // Keep damaged records: dropping a damaged policy, for example, would also drop its deny rules.
     this.snapshot = KnownDamage.reveal(snapshot);
   }
@@ -98,15 +106,30 @@ final class ChangedEntries implements RewrittenArchive.Entries {
   }
 
   /**
-   * Encrypts the content with the snapshot's keyring, and adds or replaces the entry with this
+   * Encrypts the content with the result's keyring, and adds or replaces the entry with this
    * storage key.
    */
   void put(String key, byte[] content) {
-    replace(key, Optional.of(snapshot.keyring().encrypt(key, content)));
+    replace(key, Optional.of(newKeyring.orElse(snapshot.keyring()).encrypt(key, content)));
   }
 
   void put(String key, JsonObject content) {
     put(key, content.toString().getBytes(StandardCharsets.UTF_8));
+  }
+
+  /**
+   * Replaces the snapshot's records at these storage keys with the target cluster's, or removes
+   * them if the target has none.
+   */
+  void takeFrom(OpenSnapshot target, Collection<String> keys) throws IOException {
+    for (String key : keys) {
+      byte[] stored = target.entries().get(key);
+      if (stored != null && Keyring.isEncrypted(stored)) {
+        put(key, target.keyring().decrypt(key, stored));
+      } else {
+        replace(key, Optional.ofNullable(stored));
+      }
+    }
   }
 
   boolean isEmpty() {
@@ -127,6 +150,16 @@ final class ChangedEntries implements RewrittenArchive.Entries {
 
   @Override
   public void writeTo(OutputStream out) throws IOException {
+    write(out, newKeyring);
+  }
+
+  @Override
+  public void writeForCounting(OutputStream out) throws IOException {
+    // Re-encryption doesn't change an entry's size.
+    write(out, Optional.empty());
+  }
+
+  private void write(OutputStream out, Optional<Keyring> keyring) throws IOException {
     TreeMap<byte[], RewrittenArchive.Entries> pending = new TreeMap<>(added);
     try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
       while (reader.next("")) {
@@ -136,7 +169,11 @@ final class ChangedEntries implements RewrittenArchive.Entries {
           pending.pollFirstEntry().getValue().writeTo(out);
         }
         if (!isRemoved(key)) {
-          RewrittenArchive.writeEntry(out, reader.entry());
+          RewrittenArchive.writeEntry(
+              out,
+              keyring.isPresent()
+                  ? keyring.get().reencrypt(reader, snapshot.keyring())
+                  : reader.entry());
         }
       }
     }

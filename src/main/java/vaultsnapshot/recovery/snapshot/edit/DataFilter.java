@@ -58,6 +58,10 @@ record DataFilter(
     } else if (conversion.isPresent()) {
       conversion.get().convertCatalog(snapshot);
     }
+    if (purpose != Purpose.MOVE) {
+      report.addLeftOut(
+          "The source cluster's tokens and their cubbyholes", "auth/token/, cubbyhole/");
+    }
     Map<String, KeptMount> kept = filterNamespaces(server);
     kept.putAll(filterMounts("", "", new MountTables(target, "").haveVaultsForm(), sameProduct));
     for (KeptMount each : kept.values()) {
@@ -137,9 +141,24 @@ record DataFilter(
             name);
       }
     }
+    if (purpose != Purpose.MOVE) {
+      removeTokens(folder, mounts);
+    }
     mounts.removeIf(mount -> !kept.containsKey(folder + mount.folder()));
     new MountTableWriter(tables, changes).write(mounts, vaultsForm);
     return kept;
+  }
+
+  /**
+   * Removes a namespace's tokens, which are stored in full and also work in the source cluster.
+   * Their cubbyholes go too, because wrapped responses can contain further tokens.
+   */
+  private void removeTokens(String folder, List<Mount> mounts) {
+    List.of("id/", "accessor/", "parent/")
+        .forEach(index -> changes.remove(folder + "sys/token/" + index));
+    mounts.stream()
+        .filter(mount -> mount.rootType().equals("cubbyhole"))
+        .forEach(mount -> changes.remove(folder + mount.folder()));
   }
 
   private boolean canRun(Mount mount) {

@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
 
 /**
  * The audit devices and plugins that an OpenBao server's configuration file declares. They belong
@@ -100,12 +99,17 @@ public final class Declarations {
    * Removes from a snapshot the audit devices and plugin registrations that conflict with these
    * declarations. Unlike a rewrite for another cluster, this keeps the snapshot's seal and adds no
    * root tokens.
+   *
+   * @param rekeyed a fresh snapshot of the cluster, if it is to keep its {@link RecoveryKeys}
    */
-  public Fitted fit(OpenSnapshot snapshot) throws IOException {
+  public Fitted fit(OpenSnapshot snapshot, Optional<OpenSnapshot> rekeyed) throws IOException {
     ChangedEntries changes = new ChangedEntries(snapshot);
     RewriteReport report = new RewriteReport();
-    AuditDevices.filter(snapshot, devices, Purpose.MOVE, changes, report);
+    AuditDevices.filter(snapshot, devices, changes, report);
     filterPlugins(snapshot, changes, report);
+    if (rekeyed.isPresent()) {
+      RecoveryKeys.keep(rekeyed.get(), snapshot, changes, report);
+    }
     return new Fitted(
         changes.isEmpty()
             ? Optional.empty()

@@ -53,16 +53,6 @@ final class DroppedTokens {
     }
   }
 
-  /**
-   * Selects every token with a TTL, and its descendants, for a restore that drops all leases. This
-   * includes tokens whose lease was already missing.
-   */
-  static DroppedTokens allWithTtl(OpenSnapshot snapshot) throws IOException {
-    DroppedTokens dropped = new DroppedTokens(snapshot);
-    dropped.addWithDescendants(_ -> true);
-    return dropped;
-  }
-
   static DroppedTokens ofLeases(OpenSnapshot snapshot, Predicate<String> isDropped)
       throws IOException {
     DroppedTokens dropped = new DroppedTokens(snapshot);

@@ -56,16 +56,21 @@ public final class RewrittenArchive {
 
   /**
    * Writes storage entries in the format of {@code state.bin}, sorted by the bytes of their keys.
-   * Every call must write the same bytes.
+   * Every call must write the same number of bytes.
    */
   @FunctionalInterface
   interface Entries {
     void writeTo(OutputStream out) throws IOException;
+
+    /** Makes writes of the same sizes as {@link #writeTo}, with any content. */
+    default void writeForCounting(OutputStream out) throws IOException {
+      writeTo(out);
+    }
   }
 
   public long sizeBytes() throws IOException {
     CountingOutputStream out = new CountingOutputStream();
-    writeTo(out);
+    write(out, entries::writeForCounting);
     return out.count;
   }
 
@@ -116,9 +121,13 @@ public final class RewrittenArchive {
 
   /** Writes the archive. Its size is the same each time. */
   public void writeTo(OutputStream out) throws IOException {
+    write(out, entries::writeTo);
+  }
+
+  private void write(OutputStream out, ArchiveWriter.State content) throws IOException {
     if (stateBytes == 0) {
       CountingOutputStream state = new CountingOutputStream();
-      entries.writeTo(state);
+      entries.writeForCounting(state);
       stateBytes = state.count;
     }
     String meta;
@@ -127,7 +136,7 @@ public final class RewrittenArchive {
       json.addProperty("Size", stateBytes);
       meta = json.toString();
     }
-    ArchiveWriter.write(out, meta, stateBytes, entries::writeTo, target::seal);
+    ArchiveWriter.write(out, meta, stateBytes, content, target::seal);
   }
 
   static void writeEntry(OutputStream out, String key, byte[] value) throws IOException {

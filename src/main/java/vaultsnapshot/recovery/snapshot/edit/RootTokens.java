@@ -4,13 +4,17 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
@@ -19,6 +23,8 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  */
 public final class RootTokens {
   static final String SALT = "sys/token/salt";
+  private static final String TOKENS = "sys/token/id/";
+  private static final String PARENTS = "sys/token/parent/";
 
   /**
    * The storage prefixes of token leases, tokens, accessors and the parent index. Each key ends
@@ -30,21 +36,83 @@ public final class RootTokens {
 
   private RootTokens() {}
 
-  static void copy(OpenSnapshot from, OpenSnapshot to, ChangedEntries changes) throws IOException {
-    Map<String, String> newNames = newNames(from, to.content(SALT).orElseThrow());
-    try (EntryReader reader = new EntryReader(from.archive().open())) {
-      for (String folder : FOLDERS) {
-        while (reader.next(folder)) {
-          String key = reader.key();
-          if (newNames.containsKey(key.substring(key.lastIndexOf('/') + 1))) {
-            // A lease's content repeats the token's hash, so replace it there too.
-            String content =
-                new String(from.keyring().decrypt(key, reader.value()), StandardCharsets.UTF_8);
-            changes.put(rename(key, newNames), utf8(rename(content, newNames)));
-          }
-        }
+  /**
+   * The target cluster's root tokens that stay valid.
+   *
+   * @param sharesOwnToken whether a copy keeps the caller's token although the source cluster has
+   *     it too
+   */
+  public record Kept(List<Token> tokens, boolean sharesOwnToken) {}
+
+  static Kept keepAll(OpenSnapshot target, OpenSnapshot snapshot, ChangedEntries changes)
+      throws IOException {
+    return new Kept(copy(recordsIn(target).values(), target, snapshot, changes), false);
+  }
+
+  /**
+   * Keeps the root tokens that only the target has, and the caller's. A token's record contains the
+   * token, so a copy would reveal those that it shares with its source.
+   */
+  static Kept keepUnshared(
+      OpenSnapshot target,
+      OpenSnapshot snapshot,
+      Optional<String> ownAccessor,
+      ChangedEntries changes,
+      RewriteReport report)
+      throws IOException {
+    byte[] salt = snapshot.content(SALT).orElseThrow();
+    Map<String, JsonObject> byNewKey = new HashMap<>();
+    for (JsonObject record : recordsIn(target).values()) {
+      byNewKey.put(TOKENS + TokenNames.of(salt, field(record, "id")), record);
+    }
+    Set<String> shared = new HashSet<>();
+    snapshot.scan(byNewKey.keySet(), (key, _) -> shared.add(key));
+    List<JsonObject> kept = new ArrayList<>();
+    boolean sharesOwnToken = false;
+    for (Map.Entry<String, JsonObject> record : byNewKey.entrySet()) {
+      Token token = describe(record.getValue());
+      if (!shared.contains(record.getKey())) {
+        kept.add(record.getValue());
+      } else if (ownAccessor.equals(Optional.of(token.accessor()))) {
+        kept.add(record.getValue());
+        sharesOwnToken = true;
+      } else {
+        report.addLeftOut(
+            "This cluster's root tokens that the source cluster has too, by accessor",
+            token.accessor());
       }
     }
+    return new Kept(copy(kept, target, snapshot, changes), sharesOwnToken);
+  }
+
+  private static List<Token> copy(
+      Collection<JsonObject> tokens, OpenSnapshot from, OpenSnapshot to, ChangedEntries changes)
+      throws IOException {
+    byte[] salt = from.content(SALT).orElseThrow();
+    Map<String, String> newNames = newNames(tokens, salt, to.content(SALT).orElseThrow());
+    from.scan(
+        FOLDERS,
+        (key, content) -> {
+          int name = key.lastIndexOf('/') + 1;
+          if (!newNames.containsKey(key.substring(name))
+              || (key.startsWith(PARENTS)
+                  && !newNames.containsKey(key.substring(PARENTS.length(), name - 1)))) {
+            return;
+          }
+          String text = new String(content.read(), StandardCharsets.UTF_8);
+          if (key.startsWith(TOKENS)) {
+            // A token's record also contains its parent token. If that is dropped, make it an
+            // orphan.
+            JsonObject token = StoredJson.parse(key, utf8(text));
+            if (!newNames.containsKey(TokenNames.of(salt, Json.text(token, "parent").orElse("")))) {
+              token.addProperty("parent", "");
+              text = token.toString();
+            }
+          }
+          // A lease's content repeats the token's hash, so replace it there too.
+          changes.put(rename(key, newNames), utf8(rename(text, newNames)));
+        });
+    return tokens.stream().map(RootTokens::describe).toList();
   }
 
   /** A root token's accessor and creation time, without the token itself. */
@@ -53,44 +121,46 @@ public final class RootTokens {
   /** Returns the root tokens in a snapshot, by storage key. */
   public static Map<String, Token> in(OpenSnapshot snapshot) throws IOException {
     Map<String, Token> tokens = new HashMap<>();
-    snapshot.scan(
-        List.of("sys/token/id/"),
-        (key, content) -> {
-          JsonObject token = StoredJson.parse(key, content.read());
-          if (isRoot(token)) {
-            Instant createdAt =
-                Instant.ofEpochSecond(Json.wholeNumber(token, "creation_time").orElse(0L));
-            tokens.put(key, new Token(Json.text(token, "accessor").orElse(""), createdAt));
-          }
-        });
+    recordsIn(snapshot).forEach((key, record) -> tokens.put(key, describe(record)));
     return tokens;
   }
 
-  private static boolean isRoot(JsonObject token) {
-    return Json.texts(token, "policies").equals(List.of("root"));
+  private static Map<String, JsonObject> recordsIn(OpenSnapshot snapshot) throws IOException {
+    Map<String, JsonObject> records = new HashMap<>();
+    snapshot.scan(
+        List.of(TOKENS),
+        (key, content) -> {
+          JsonObject token = StoredJson.parse(key, content.read());
+          if (Json.texts(token, "policies").equals(List.of("root"))) {
+            records.put(key, token);
+          }
+        });
+    return records;
+  }
+
+  private static Token describe(JsonObject record) {
+    return new Token(
+        Json.text(record, "accessor").orElse(""),
+        Instant.ofEpochSecond(Json.wholeNumber(record, "creation_time").orElse(0L)));
   }
 
   /**
-   * Maps the salted hash of each of a cluster's root tokens, and of its accessor, to the hash that
-   * the same value has with {@code newSalt}.
+   * Maps the salted hash of each token, and of its accessor, to the hash that the same value has
+   * with {@code newSalt}.
    */
-  private static Map<String, String> newNames(OpenSnapshot cluster, byte[] newSalt)
-      throws IOException {
-    byte[] salt = cluster.content(SALT).orElseThrow();
+  private static Map<String, String> newNames(
+      Collection<JsonObject> tokens, byte[] salt, byte[] newSalt) throws IOException {
     Map<String, String> names = new HashMap<>();
-    try (EntryReader reader = new EntryReader(cluster.archive().open())) {
-      while (reader.next("sys/token/id/")) {
-        JsonObject token = cluster.json(reader.key(), reader.value());
-        if (isRoot(token)) {
-          for (String field : List.of("id", "accessor")) {
-            String value =
-                Json.text(token, field).orElseThrow(() -> StoredJson.unknownForm("A root token"));
-            names.put(TokenNames.of(salt, value), TokenNames.of(newSalt, value));
-          }
-        }
+    for (JsonObject token : tokens) {
+      for (String value : List.of(field(token, "id"), field(token, "accessor"))) {
+        names.put(TokenNames.of(salt, value), TokenNames.of(newSalt, value));
       }
     }
     return names;
+  }
+
+  private static String field(JsonObject token, String name) throws IOException {
+    return Json.text(token, name).orElseThrow(() -> StoredJson.unknownForm("A root token"));
   }
 
   private static String rename(String text, Map<String, String> newNames) {

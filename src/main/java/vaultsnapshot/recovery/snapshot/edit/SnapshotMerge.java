@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.snapshot.edit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,8 +18,8 @@ import java.util.regex.Pattern;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.snapshot.Content;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.MountTables;
 import vaultsnapshot.recovery.snapshot.Namespace;
@@ -31,6 +32,7 @@ import vaultsnapshot.recovery.snapshot.UnknownContent;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.StalePasswords;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
 /**
  * Adds lost mounts and records from an older snapshot to a fresh snapshot of the same cluster.
@@ -46,8 +48,6 @@ public final class SnapshotMerge {
   private static final String LIMITS = QUOTAS + "rate-limit/";
   private static final Pattern TABLES = Pattern.compile(MountTables.ENTRIES);
 
-  private final OpenSnapshot older;
-
   private final Changes changes;
 
   /** The storage prefixes of the recovered mounts. */
@@ -59,16 +59,10 @@ public final class SnapshotMerge {
   /** The empty or tainted mounts that the recovered mounts replace. */
   private final List<NamespacedMount> replaced = new ArrayList<>();
 
-  /**
-   * The static roles and library check-outs of the recovered mounts, marked as needing a password
-   * rotation. The values are encrypted and mapped by storage key. See {@link StalePasswords}.
-   */
-  private final Map<String, byte[]> marked = new HashMap<>();
-
   private final SnapshotMounts planned;
   private final ByteArrayOutputStream quotas = new ByteArrayOutputStream();
   private final ByteArrayOutputStream limits = new ByteArrayOutputStream();
-  private byte[] hashOfMounts = {};
+  private final MountRecords mountRecords;
 
   /**
    * The changes to merge into the fresh snapshot.
@@ -93,12 +87,6 @@ public final class SnapshotMerge {
     }
   }
 
-  private SnapshotMerge(SnapshotMounts planned, OpenSnapshot older, Changes changes) {
-    this.planned = planned;
-    this.older = older;
-    this.changes = changes;
-  }
-
   /**
    * Prepares the merge, and fails if a recovered mount conflicts with the running cluster.
    *
@@ -109,16 +97,18 @@ public final class SnapshotMerge {
       throws IOException {
     UnknownContent.requireNone(UnknownContent.OF_CLUSTER, beforePause);
     UnknownContent.requireNone(UnknownContent.OF_SNAPSHOT, older);
-    SnapshotMerge merge = new SnapshotMerge(new SnapshotMounts(beforePause), older, changes);
-    merge.readSnapshots(beforePause);
-    return merge;
+    return new SnapshotMerge(beforePause, older, changes);
   }
 
-  private void readSnapshots(OpenSnapshot beforePause) throws IOException {
+  private SnapshotMerge(OpenSnapshot beforePause, OpenSnapshot older, Changes changes)
+      throws IOException {
+    this.planned = new SnapshotMounts(beforePause);
+    this.changes = changes;
     SnapshotMounts oldMounts = new SnapshotMounts(older);
     changes.mounts().forEach(mount -> folders.add(oldMounts.folderOf(mount)));
     changes.records().forEach(change -> records.put(change.key(), change));
     requireSameCluster(beforePause, older, folders);
+    Map<String, byte[]> marked = new HashMap<>();
 
     for (NamespacedMount mount : changes.mounts()) {
       if (!MountConflicts.hasNamespaceOf(mount, oldMounts, planned)) {
@@ -132,16 +122,21 @@ public final class SnapshotMerge {
     }
     copy(beforePause, QUOTAS, quotas);
     copy(beforePause, LIMITS, limits);
-    hashOfMounts = hash(older, folders);
+    mountRecords =
+        new MountRecords(older, beforePause.keyring(), folders, changes.leftOut(), marked);
+  }
+
+  /**
+   * Re-encrypts the recovered records that the cluster can't decrypt. Call this before the pause,
+   * and keep the file open until the merged snapshot is written.
+   */
+  public void reencryptInto(StagedFile file) throws IOException {
+    mountRecords.reencryptInto(file);
   }
 
   /** Returns roughly how many bytes larger than the fresh snapshot the merged snapshot can be. */
-  public long addedBytes() throws IOException {
-    RewrittenArchive.CountingOutputStream mounts = new RewrittenArchive.CountingOutputStream();
-    for (String folder : folders) {
-      copy(older, folder, mounts);
-    }
-    return mounts.count()
+  public long addedBytes() {
+    return mountRecords.sizeBytes()
         + records.values().stream()
             .flatMap(record -> record.after().stream())
             .mapToLong(content -> content.length)
@@ -158,9 +153,9 @@ public final class SnapshotMerge {
   }
 
   /**
-   * Fails unless the running cluster can read the older snapshot's entries. The entries are copied
-   * without re-encryption, so the cluster's keyring must decrypt them, and its server version must
-   * support their format.
+   * Fails unless the running cluster can trust and read the older snapshot's entries. Either its
+   * keyring must decrypt them, or it must {@linkplain OpenSnapshot#descendsFrom descend from} the
+   * snapshot. Its server version must support their format.
    *
    * @param copied the storage prefixes of the entries that will be copied
    */
@@ -168,10 +163,13 @@ public final class SnapshotMerge {
       OpenSnapshot current, OpenSnapshot older, List<String> copied) throws IOException {
     List<String> prefixes = new ArrayList<>(copied);
     prefixes.add("core/mounts");
+    boolean usesOwnKeyring =
+        !current.keyring().contains(older.keyring()) && current.descendsFrom(older);
+    Keyring trusted = usesOwnKeyring ? older.keyring() : current.keyring();
     try (EntryReader reader = new EntryReader(older.archive().open())) {
       for (String prefix : EntryReader.inStoredOrder(prefixes)) {
         while (reader.next(prefix)) {
-          current.keyring().decrypt(reader.key(), reader.value());
+          trusted.decrypt(reader.key(), reader.value());
         }
       }
     } catch (DamagedArchiveException otherKeys) {
@@ -255,7 +253,7 @@ public final class SnapshotMerge {
       new MountTableWriter(tables, entries).write(namespace.getValue(), tables.haveVaultsForm());
     }
     removed.forEach(entries::remove);
-    folders.forEach(folder -> entries.replace(folder, to -> copy(older, folder, to)));
+    folders.forEach(folder -> entries.replace(folder, to -> mountRecords.writeTo(folder, to)));
     contents.forEach((key, content) ->
         entries.replace(key, content.map(bytes -> paused.keyring().encrypt(key, bytes))));
     entries.replace(LIMITS, limits::writeTo);
@@ -378,13 +376,14 @@ public final class SnapshotMerge {
     Predicate<String> inMounts = inFolders(folders);
     Predicate<String> kept = others.and(removed.negate());
     MessageDigest mounts = Sha256.newDigest();
+    OutputStream toHash = new DigestOutputStream(OutputStream.nullOutputStream(), mounts);
     Map<String, byte[]> found = new HashMap<>();
     try (EntryReader written = new EntryReader(merged.archive().open());
         EntryReader current = new EntryReader(paused.archive().open())) {
       while (written.next("")) {
         String key = written.key();
         if (inMounts.test(key)) {
-          addToHash(mounts, written, written::value);
+          RewrittenArchive.writeEntry(toHash, written.entry());
         }
         if (contents.containsKey(key)) {
           found.put(key, merged.keyring().decrypt(key, written.value()));
@@ -398,7 +397,7 @@ public final class SnapshotMerge {
         return false;
       }
     }
-    return MessageDigest.isEqual(mounts.digest(), hashOfMounts)
+    return MessageDigest.isEqual(mounts.digest(), mountRecords.hash())
         && contents.entrySet().stream()
             .allMatch(record ->
                 Arrays.equals(record.getValue().orElse(null), found.get(record.getKey())));
@@ -416,17 +415,10 @@ public final class SnapshotMerge {
     return false;
   }
 
-  private void copy(OpenSnapshot from, String folder, OutputStream to) throws IOException {
+  private static void copy(OpenSnapshot from, String folder, OutputStream to) throws IOException {
     try (EntryReader reader = new EntryReader(from.archive().open())) {
       while (reader.next(folder)) {
-        if (!changes.leftOut().contains(reader.key())) {
-          byte[] value = marked.get(reader.key());
-          if (value == null) {
-            RewrittenArchive.writeEntry(to, reader.entry());
-          } else {
-            RewrittenArchive.writeEntry(to, reader.key(), value);
-          }
-        }
+        RewrittenArchive.writeEntry(to, reader.entry());
       }
     }
   }
@@ -444,24 +436,5 @@ public final class SnapshotMerge {
       }
       return false;
     };
-  }
-
-  private byte[] hash(OpenSnapshot snapshot, List<String> folders) throws IOException {
-    MessageDigest digest = Sha256.newDigest();
-    try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
-      for (String folder : EntryReader.inStoredOrder(folders)) {
-        while (reader.next(folder)) {
-          if (!changes.leftOut().contains(reader.key())) {
-            addToHash(digest, reader, () -> Objects.requireNonNull(marked.get(reader.key())));
-          }
-        }
-      }
-    }
-    return digest.digest();
-  }
-
-  private void addToHash(MessageDigest digest, EntryReader entry, Content<byte[]> markedValue)
-      throws IOException {
-    digest.update(marked.containsKey(entry.key()) ? markedValue.read() : entry.entry());
   }
 }

@@ -1,7 +1,6 @@
 package vaultsnapshot.recovery.snapshot.edit;
 
 import java.io.IOException;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -9,7 +8,6 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.UnknownContent;
-import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
 /**
  * Rewrites a snapshot so that another cluster, the target, accepts it in a normal restore, without
@@ -17,7 +15,8 @@ import vaultsnapshot.recovery.snapshot.storage.Keyring;
  *
  * <p>The target keeps what belongs to its nodes and operators: its seal, unseal keys, root tokens,
  * plugins, non-voters and autopilot settings, and the {@link Declarations} in its configuration
- * file. {@link DataFilter} decides which of the snapshot's data the target gets.
+ * file. A copy also keeps its ID and audit devices, and gets its own {@link BarrierKeys}. {@link
+ * DataFilter} decides which of the snapshot's data the target gets.
  */
 public final class SnapshotRewriter {
   static final String PLUGIN_CATALOG = "core/plugin-catalog/";
@@ -63,6 +62,7 @@ public final class SnapshotRewriter {
   private final OpenSnapshot snapshot;
   private final OpenSnapshot target;
   private final ChangedEntries changes;
+  private final RootTokens.Kept rootTokens;
   private final RewriteReport report = new RewriteReport();
 
   /** What the restore is for, which decides what data the target gets. */
@@ -80,15 +80,27 @@ public final class SnapshotRewriter {
     ISOLATED
   }
 
+  public SnapshotRewriter(
+      OpenSnapshot snapshot, OpenSnapshot target, Purpose purpose, Plugin.Catalog plugins)
+      throws IOException {
+    this(snapshot, target, purpose, plugins, Optional.empty());
+  }
+
   /**
    * Works out how the snapshot must change for the target cluster. Nothing is written yet.
    *
    * @param target a fresh snapshot of the target cluster
    * @param plugins the target cluster's plugin catalog
+   * @param ownAccessor the accessor of the caller's token, which a copy never drops if it is a root
+   *     token
    * @throws IOException if the snapshot can't be rewritten for the target cluster
    */
   public SnapshotRewriter(
-      OpenSnapshot snapshot, OpenSnapshot target, Purpose purpose, Plugin.Catalog plugins)
+      OpenSnapshot snapshot,
+      OpenSnapshot target,
+      Purpose purpose,
+      Plugin.Catalog plugins,
+      Optional<String> ownAccessor)
       throws IOException {
     ServerVersion version = ServerVersion.of(snapshot);
     if (version.isEnterprise()) {
@@ -99,52 +111,44 @@ public final class SnapshotRewriter {
     UnknownContent.requireNone(UnknownContent.OF_CLUSTER, target);
     this.snapshot = snapshot;
     this.target = target;
-    this.changes = new ChangedEntries(snapshot);
-    keepSeal();
+    requireStoredRootKey();
+    changes =
+        purpose == Purpose.MOVE
+            ? BarrierKeys.keep(snapshot, target)
+            : BarrierKeys.replace(snapshot, target);
+    changes.takeFrom(target, SEAL);
     OBSOLETE.forEach(changes::remove);
-    takeFromTarget(NODES);
-    takeFromTarget(target.keys(PLUGIN_CATALOG));
-    if (purpose != Purpose.MOVE) {
-      takeFromTarget(IDENTITY);
-    }
-    RootTokens.copy(target, snapshot, changes);
+    changes.takeFrom(target, NODES);
+    changes.takeFrom(target, target.keys(PLUGIN_CATALOG));
     Declarations declared = Declarations.in(target);
-    AuditDevices.filter(snapshot, declared.devices(), purpose, changes, report);
+    if (purpose == Purpose.MOVE) {
+      rootTokens = RootTokens.keepAll(target, snapshot, changes);
+      AuditDevices.filter(snapshot, declared.devices(), changes, report);
+    } else {
+      changes.takeFrom(target, IDENTITY);
+      rootTokens = RootTokens.keepUnshared(target, snapshot, ownAccessor, changes, report);
+      AuditDevices.takeFrom(target, snapshot, changes, report);
+    }
     if (purpose != Purpose.ISOLATED) {
       declared.filterPlugins(snapshot, changes, report);
     }
     Dependents dependents = new Dependents(snapshot, changes, report);
     new DataFilter(snapshot, purpose, plugins, changes, report, dependents).applyFor(target);
-    changes.removeTokens(
-        purpose == Purpose.MOVE
-            ? DroppedTokens.ofLeases(snapshot, changes::isDropped)
-            : DroppedTokens.allWithTtl(snapshot));
+    if (purpose == Purpose.MOVE) {
+      changes.removeTokens(DroppedTokens.ofLeases(snapshot, changes::isDropped));
+    }
   }
 
-  private void keepSeal() throws IOException {
+  private void requireStoredRootKey() throws IOException {
     if (!target.entries().containsKey(SealedSnapshot.ROOT_KEY)) {
       throw new ExplainedException(
           "This cluster's unseal keys use the legacy format from before Vault 1.3. Run"
               + " 'vault operator rekey', and try again.");
     }
-    takeFromTarget(SEAL);
-    changes.replace(SealedSnapshot.ROOT_KEY, Optional.of(target.seal(snapshot.rootKeys())));
   }
 
-  /**
-   * Replaces the snapshot's records at these storage keys with the target cluster's records, or
-   * removes them if the target has none. Encrypted records are re-encrypted with the snapshot's
-   * keyring.
-   */
-  private void takeFromTarget(Collection<String> keys) throws IOException {
-    for (String key : keys) {
-      byte[] stored = target.entries().get(key);
-      if (stored != null && Keyring.isEncrypted(stored)) {
-        changes.put(key, target.keyring().decrypt(key, stored));
-      } else {
-        changes.replace(key, Optional.ofNullable(stored));
-      }
-    }
+  public RootTokens.Kept rootTokens() {
+    return rootTokens;
   }
 
   /** Returns the size of the largest mount table after the rewrite. */

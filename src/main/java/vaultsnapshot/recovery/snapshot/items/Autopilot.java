@@ -3,7 +3,11 @@ package vaultsnapshot.recovery.snapshot.items;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /**
  * The configuration of Raft autopilot, which is stored in {@code core/} and belongs to no mount.
@@ -41,5 +45,21 @@ public final class Autopilot {
       settings.addProperty("cleanup_dead_servers", sent.getAsInt() == 1);
     }
     return settings;
+  }
+
+  /** Returns a snapshot's settings that the cluster doesn't have, as the API takes them. */
+  public static Map<String, String> differences(OpenSnapshot snapshot, OpenSnapshot cluster)
+      throws IOException {
+    Map<String, String> wanted = settingsIn(snapshot);
+    wanted.entrySet().removeAll(settingsIn(cluster).entrySet());
+    return wanted;
+  }
+
+  private static Map<String, String> settingsIn(OpenSnapshot snapshot) throws IOException {
+    Map<String, String> values = new TreeMap<>(Map.of("cleanup_dead_servers", "false"));
+    settings(snapshot.json(RECORD).orElseGet(JsonObject::new))
+        .asMap()
+        .forEach((name, value) -> values.put(name, value.getAsString()));
+    return values;
   }
 }

@@ -106,7 +106,7 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
     return isFound() && type.equals(other.type) && stableKeyId().equals(other.stableKeyId());
   }
 
-  byte[] rootKeyBytes() {
+  public byte[] rootKeyBytes() {
     byte[] bytes = new byte[rootKey.remaining()];
     rootKey.duplicate().get(bytes);
     return bytes;

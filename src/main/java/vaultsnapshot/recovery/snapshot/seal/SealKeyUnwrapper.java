@@ -39,6 +39,14 @@ public interface SealKeyUnwrapper {
   }
 
   /**
+   * Returns whether two messages need different keys, although they don't name different ones. Only
+   * a transit seal has to try its keys to find that out.
+   */
+  default boolean needDifferentKeys(SealedMessage one, SealedMessage other) throws IOException {
+    return false;
+  }
+
+  /**
    * Returns the error message, with advice, for when {@link #decrypt} fails because the user
    * supplied the wrong unseal keys or transit key.
    */

@@ -46,6 +46,22 @@ public record SealServices(SealAccess access, Consumer<String> beforeUse) {
   }
 
   /**
+   * Returns whether two transit seals provably have different keys. A snapshot doesn't name its
+   * transit key.
+   */
+  public boolean haveDifferentKeys(Seal one, Seal other) {
+    try {
+      return one.isTransit()
+          && other.isTransit()
+          && of(one)
+              .needDifferentKeys(
+                  new SealedMessage(one.rootKeyBytes()), new SealedMessage(other.rootKeyBytes()));
+    } catch (IOException noAccess) {
+      return false;
+    }
+  }
+
+  /**
    * Returns whether the user's credentials can use this seal's external key to decrypt the root
    * key. This is false for a Shamir seal.
    */

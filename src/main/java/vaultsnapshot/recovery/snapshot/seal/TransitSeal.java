@@ -83,6 +83,14 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
     return like.withCiphertext(field(response, "ciphertext").getBytes(StandardCharsets.UTF_8));
   }
 
+  @Override
+  public boolean needDifferentKeys(SealedMessage one, SealedMessage other) throws IOException {
+    Settings settings = settings();
+    return !decrypt(settings, one)
+        .map(Decrypted::key)
+        .equals(decrypt(settings, other).map(Decrypted::key));
+  }
+
   /**
    * Decrypts a message with the first configured transit key that fits, or returns nothing if none
    * does. There can be several, because the snapshot and the target cluster can use different

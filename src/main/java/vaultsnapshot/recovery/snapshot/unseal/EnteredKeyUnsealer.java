@@ -20,6 +20,9 @@ final class EnteredKeyUnsealer implements AutoCloseable {
   private final UnsealDialog dialog;
   private final RememberedKeys lastKeys = new RememberedKeys();
 
+  /** The running cluster's keys, which a pause needs again after those of a snapshot. */
+  private final RememberedKeys clusterKeys = new RememberedKeys();
+
   /**
    * All static seal keys that the user has entered. A key that was wrong at one prompt can be the
    * right one for a later prompt.
@@ -35,11 +38,13 @@ final class EnteredKeyUnsealer implements AutoCloseable {
 
   OpenSnapshot unseal(SealedSnapshot snapshot, KeyRequest.Owner owner)
       throws IOException, InterruptedException {
-    if (!lastKeys.isEmpty()) {
+    for (RememberedKeys known : List.of(lastKeys, clusterKeys)) {
       try {
-        return snapshot.unseal(lastKeys.get());
+        if (!known.isEmpty()) {
+          return snapshot.unseal(known.get());
+        }
       } catch (WrongKeyException otherKeys) {
-        // Fall through, and ask the user for the keys.
+        // Try the other keys, or ask the user.
       }
     }
     OpenSnapshot opened =
@@ -47,7 +52,8 @@ final class EnteredKeyUnsealer implements AutoCloseable {
             ? dialog.ask(
                 KeyRequest.unsealKeys(owner, snapshot.requiredUnsealKeys()), snapshot::unseal)
             : unsealStatic(snapshot, owner);
-    lastKeys.replace(opened.unsealKeys());
+    (owner == KeyRequest.Owner.RUNNING_CLUSTER ? clusterKeys : lastKeys)
+        .replace(opened.unsealKeys());
     return opened;
   }
 
@@ -127,6 +133,7 @@ final class EnteredKeyUnsealer implements AutoCloseable {
   @Override
   public void close() {
     lastKeys.erase();
+    clusterKeys.erase();
     staticKeys.erase();
   }
 }

@@ -1,0 +1,108 @@
+package vaultsnapshot.cli.restore;
+
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Locale;
+import vaultsnapshot.cli.options.HostConfirmation;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.restore.ClusterComparison;
+import vaultsnapshot.recovery.restore.OldCluster;
+import vaultsnapshot.recovery.restore.RestorePlan;
+
+/**
+ * Finds out from the user whether a restore makes a test copy, or takes over the snapshot's leases.
+ */
+record CopyOrMove(CommandContext context, SelectedSnapshot snapshot, ClusterComparison comparison) {
+  private static final String SAME_OR_CLONE =
+      "If this is the snapshot's cluster on new nodes, add --move. If it is a separate clone, add --copy, or it will rotate and delete credentials that the original still uses";
+
+  /**
+   * Asks if the answer matters, neither {@code --copy} nor {@code --move} was given, and there is a
+   * terminal.
+   */
+  OldCluster askIfUnknown(OldCluster known) throws IOException, InterruptedException {
+    OldCluster decided = known;
+    while (comparison.isUndecided(decided) && context.terminal()) {
+      decided = mayBeSameCluster(comparison) ? askWhetherClone() : askWhetherSourceRuns();
+    }
+    return decided;
+  }
+
+  /** Refuses a script that hasn't chosen. */
+  void requireTerminal() throws IOException {
+    if (!context.terminal()) {
+      throw HostConfirmation.refused(
+          "--copy or --move is missing. The snapshot comes from %s. %s"
+              .formatted(
+                  origin(),
+                  mayBeSameCluster(comparison)
+                      ? SAME_OR_CLONE
+                      : "If that source cluster is still running, add --copy, which leaves its leases and static roles alone. If it is gone, add --move to take them over"));
+    }
+  }
+
+  /**
+   * Warns if nobody has chosen. The default is a move, which harms a source cluster that is still
+   * running.
+   */
+  static String warning(RestorePlan plan) {
+    if (!plan.comparison().isUndecided(plan.oldCluster())) {
+      return "";
+    }
+    return mayBeSameCluster(plan.comparison())
+        ? SAME_OR_CLONE + "."
+        : "If the snapshot's source cluster is still running, add --copy. Without it, both clusters will manage the same database and cloud users, and this one will rotate or delete credentials that are still in use.\nIf the source cluster is gone, add --move.";
+  }
+
+  /**
+   * A cluster whose nodes were replaced is "still running", but must not become a copy of itself.
+   */
+  private static boolean mayBeSameCluster(ClusterComparison comparison) {
+    return comparison.source() == ClusterComparison.Source.OTHER_NODES;
+  }
+
+  /** The answer is a word, so that a habitual "y" decides nothing. */
+  private OldCluster askWhetherClone() throws IOException, InterruptedException {
+    String question =
+"""
+The snapshot matches this cluster, but was taken on other nodes (%s). Which cluster is %s?
+  same   The snapshot's cluster, on new nodes. It gets the snapshot's leases, tokens, static roles and audit devices.
+  clone  A separate cluster beside the original. It becomes a test copy, which gets none of those.
+Type same or clone: \
+"""
+            .formatted(
+                Printable.line(String.join(", ", comparison.meta().nodes())),
+                comparison.target().address());
+    return switch (context.ask(question, "same or clone").toLowerCase(Locale.ROOT)) {
+      case "same" -> OldCluster.IS_GONE;
+      case "clone" -> OldCluster.RUNS;
+      default -> OldCluster.UNKNOWN;
+    };
+  }
+
+  private OldCluster askWhetherSourceRuns() throws IOException, InterruptedException {
+    String question =
+"""
+The snapshot comes from %s. What happens next depends on whether that cluster is still running:
+  yes  This cluster becomes a copy. It gets no leases, tokens, static roles or audit devices from the snapshot.
+  no   This cluster takes over. It gets the leases, and deletes their database and cloud users when they expire.
+Is that cluster still running? (y/n): \
+"""
+            .formatted(origin());
+    return switch (context.ask(question, "yes or no").toLowerCase(Locale.ROOT)) {
+      case "y", "yes" -> OldCluster.RUNS;
+      case "n", "no" -> OldCluster.IS_GONE;
+      default -> OldCluster.UNKNOWN;
+    };
+  }
+
+  private String origin() {
+    // If the target has the same addresses, as after a rebuild, they wouldn't tell the user which
+    // cluster is meant.
+    return Collections.disjoint(comparison.meta().nodes(), comparison.target().raftAddresses())
+        ? RestoreTexts.origin(snapshot, comparison)
+        : "another cluster that had the same node addresses as this one";
+  }
+}

@@ -1,0 +1,139 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.Keyring;
+
+/**
+ * The records of the mounts that a pause recovers as a whole. They are streamed from the older
+ * snapshot, because they may not fit in memory.
+ */
+final class MountRecords {
+  private final OpenSnapshot older;
+  private final Keyring cluster;
+  private final List<String> folders;
+  private final Set<String> leftOut;
+  private final Map<String, byte[]> marked;
+
+  /**
+   * The records in a temporary file, by their mount's storage prefix, once they are re-encrypted.
+   */
+  private final Map<String, RewrittenArchive.Entries> staged = new HashMap<>();
+
+  private final long sizeBytes;
+  private byte[] hash;
+
+  /**
+   * Reads the records once, to get their size and hash.
+   *
+   * @param folders the storage prefixes of the mounts
+   * @param leftOut the storage keys of the records that aren't recovered
+   * @param marked the encrypted values that replace those of static roles and library check-outs,
+   *     by storage key. They are marked as needing a rotation
+   */
+  MountRecords(
+      OpenSnapshot older,
+      Keyring cluster,
+      List<String> folders,
+      Set<String> leftOut,
+      Map<String, byte[]> marked)
+      throws IOException {
+    this.older = older;
+    this.cluster = cluster;
+    this.folders = EntryReader.inStoredOrder(folders);
+    this.leftOut = leftOut;
+    this.marked = marked;
+    RewrittenArchive.CountingOutputStream size = new RewrittenArchive.CountingOutputStream();
+    MessageDigest digest = Sha256.newDigest();
+    try (EntryReader reader = new EntryReader(older.archive().open())) {
+      for (String folder : this.folders) {
+        copy(reader, folder, EntryReader::entry, new DigestOutputStream(size, digest));
+      }
+    }
+    sizeBytes = size.count();
+    hash = digest.digest();
+  }
+
+  long sizeBytes() {
+    return sizeBytes;
+  }
+
+  /** Returns the SHA-256 of all records, as {@link #writeTo} writes them. */
+  byte[] hash() {
+    return hash;
+  }
+
+  /**
+   * If the cluster lacks one of the snapshot's keys, stores the records in the file, in a form that
+   * the cluster can decrypt.
+   */
+  void reencryptInto(StagedFile file) throws IOException {
+    if (cluster.contains(older.keyring())) {
+      return;
+    }
+    file.requireSpace(sizeBytes);
+    MessageDigest digest = Sha256.newDigest();
+    OutputStream out = new BufferedOutputStream(new DigestOutputStream(file, digest), 1 << 16);
+    try (EntryReader reader = new EntryReader(older.archive().open())) {
+      for (String folder : folders) {
+        long start = file.sizeBytes();
+        copy(reader, folder, this::forCluster, out);
+        out.flush();
+        long length = file.sizeBytes() - start;
+        staged.put(folder, to -> transfer(file.openAt(start), length, to));
+      }
+    }
+    hash = digest.digest();
+  }
+
+  private byte[] forCluster(EntryReader record) {
+    // Don't go by the term: in a copy, or after a rollback, one term has two different keys.
+    return cluster.canDecrypt(record) ? record.entry() : cluster.reencrypt(record, older.keyring());
+  }
+
+  void writeTo(String folder, OutputStream out) throws IOException {
+    if (!cluster.contains(older.keyring())) {
+      Objects.requireNonNull(staged.get(folder), "The records weren't re-encrypted").writeTo(out);
+      return;
+    }
+    try (EntryReader reader = new EntryReader(older.archive().open())) {
+      copy(reader, folder, EntryReader::entry, out);
+    }
+  }
+
+  private void copy(
+      EntryReader reader, String folder, Function<EntryReader, byte[]> entry, OutputStream to)
+      throws IOException {
+    while (reader.next(folder)) {
+      if (!leftOut.contains(reader.key())) {
+        byte[] value = marked.get(reader.key());
+        if (value == null) {
+          RewrittenArchive.writeEntry(to, entry.apply(reader));
+        } else {
+          RewrittenArchive.writeEntry(to, reader.key(), value);
+        }
+      }
+    }
+  }
+
+  private static void transfer(InputStream from, long length, OutputStream to) throws IOException {
+    byte[] buffer = new byte[1 << 16];
+    for (long left = length; left > 0; left -= buffer.length) {
+      to.write(buffer, 0, from.readNBytes(buffer, 0, (int) Math.min(left, buffer.length)));
+    }
+  }
+}

@@ -1,0 +1,150 @@
+package vaultsnapshot.cli.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.PrintedCommand;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.docs.Shell;
+import vaultsnapshot.lambda.BackupFunction;
+import vaultsnapshot.support.keys.Aftermath;
+import vaultsnapshot.support.keys.KeyedCluster;
+import vaultsnapshot.support.keys.KeyedCluster.Unseal;
+import vaultsnapshot.support.servers.LocalAws;
+
+/**
+ * Restores after a rekey and a rotation. {@link OwnKeysIT} does the same for copies. With {@code
+ * -Dseals=all}, each test runs with both seals.
+ */
+@Tag("both-products")
+final class AftermathIT {
+  private static final String AUTOPILOT = "sys/storage/raft/autopilot/configuration";
+
+  static List<Unseal> seals() {
+    return System.getProperty("seals", "").equals("all")
+        ? List.of(Unseal.values())
+        : List.of(Unseal.AUTO);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seals")
+  void restoreInPlace(Unseal unseal) throws Exception {
+    try (KeyedCluster cluster = new KeyedCluster(unseal, "production")) {
+      BackupFunction function = new BackupFunction(cluster.admin());
+      cluster.variables().putAll(function.bucket());
+      Path log = cluster.enableAudit("early");
+      String snapshot = function.backUp(cluster.server());
+      List<String> itsKeys = cluster.input();
+      List<String> retired = cluster.shares();
+      assertThat(cluster.restore(snapshot, itsKeys, "--dry-run", "--decrypt"))
+          .doesNotContain("Warning", "recovery keys");
+      cluster.rekey();
+      cluster.rotate();
+      cluster.enableAudit("late");
+      cluster.admin().post("sys/mounts/transit", Json.of("type", "transit"));
+      JsonObject encrypted =
+          cluster.admin().post("transit/encrypt/orders", Json.of("plaintext", "b3JkZXI=")).data();
+
+      String output = cluster.restore(snapshot, itsKeys, "--decrypt");
+
+      assertThat(output)
+          .containsSubsequence(
+              "enable them again: sys/audit/late/", "Restoring.", "replace-keys.md")
+          .doesNotContain("retired ones valid again", "put-object-tagging", AUTOPILOT);
+      assertThat(output.contains("The cluster keeps its current ones"))
+          .isEqualTo(unseal == Unseal.AUTO);
+      // The backup and the cluster now have different keys with the same term.
+      cluster.type(linesWith("operator rotate", output), _ -> "");
+      assertThat(cluster.admin().get("sys/key-status").data().get("term").getAsInt()).isEqualTo(2);
+      List<String> repair = new ArrayList<>(PrintedCommand.allIn(output).getFirst().arguments());
+      repair.add("--confirm=127.0.0.1");
+      Result repaired = cluster.run(cluster.input(), repair.toArray(String[]::new));
+      assertThat(repaired.exitCode()).as(repaired.out() + repaired.err()).isZero();
+      new Aftermath(cluster, List.of(retired), log, function).assertHealthy();
+      assertThat(
+              cluster
+                  .admin()
+                  .post("transit/decrypt/orders", encrypted)
+                  .data()
+                  .get("plaintext")
+                  .getAsString())
+          .isEqualTo("b3JkZXI=");
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("seals")
+  void move(Unseal unseal) throws Exception {
+    try (KeyedCluster lost = new KeyedCluster(unseal, "production");
+        KeyedCluster rebuilt = new KeyedCluster(unseal, "rebuilt")) {
+      BackupFunction function = new BackupFunction(lost.admin());
+      Path log = lost.enableAudit("file");
+      lost.admin()
+          .post(
+              AUTOPILOT,
+              Json.of(
+                  "cleanup_dead_servers",
+                  true,
+                  "min_quorum",
+                  3,
+                  "dead_server_last_contact_threshold",
+                  "5m"));
+      JsonObject autopilot = lost.admin().get(AUTOPILOT).data();
+      List<String> retired = lost.shares();
+      lost.rekey();
+      lost.rotate();
+      String snapshot = function.backUp(lost.server());
+      String last = function.backUp(lost.server());
+      lost.server().leader().kill();
+      rebuilt.variables().putAll(function.bucket());
+      assertThat(rebuilt.run(List.of(), "snapshot", "--label", "empty").exitCode()).isZero();
+
+      String output = rebuilt.restore(snapshot, lost.input(), "--move");
+
+      assertThat(output).doesNotContain("operator rotate");
+      rebuilt.variables().putAll(LocalAws.shared().environment());
+      rebuilt.type(
+          Shell.awsCli(LocalAws.shared())
+              + linesWith("put-object-tagging", output)
+              + linesWith(AUTOPILOT, output),
+          _ -> "");
+      assertThat(List.of(last, last.replace(".snap", ".json")))
+          .map(function::tags)
+          .containsOnly(Map.of("retention", "kept"));
+      new Aftermath(rebuilt, List.of(retired, lost.shares()), log, function).assertHealthy();
+      assertThat(rebuilt.admin().get(AUTOPILOT).data()).isEqualTo(autopilot);
+    }
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void restoreWithoutTheSealKeyWarnsBeforehand() {
+    try (KeyedCluster cluster = new KeyedCluster(Unseal.AUTO, "production")) {
+      Path snapshot = cluster.snapshot();
+      cluster.rekey();
+      cluster.rotate();
+
+      assertThat(cluster.restore(snapshot, List.of(), "--no-backup"))
+          .containsSubsequence(
+              "makes the retired ones valid again", "Restoring.", "Restored.", "operator rotate");
+    }
+  }
+
+  private static String linesWith(String text, String output) {
+    assertThat(output).contains(text);
+    return output
+        .lines()
+        .filter(line -> line.contains(text))
+        .collect(Collectors.joining("\n", "", "\n"));
+  }
+}

@@ -1,0 +1,83 @@
+package vaultsnapshot.cli.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.support.keys.KeyedCluster;
+import vaultsnapshot.support.keys.KeyedCluster.Unseal;
+import vaultsnapshot.support.servers.BaoSetup;
+
+/**
+ * The cluster ID decides what {@code restore} asks, even if the Raft addresses suggest otherwise.
+ */
+@Tag("both-products")
+final class CopyOrMoveIT {
+  private static void useHelmAddress(JsonObject node) {
+    // A single node never connects to its own address.
+    node.addProperty("cluster_addr", "https://127.0.0.1:1");
+  }
+
+  @ParameterizedTest
+  @EnumSource(Unseal.class)
+  void refreshOfACopyWithTheSameAddressesIsNoSilentMove(Unseal unseal) {
+    try (KeyedCluster production =
+            new KeyedCluster(unseal, "shared", CopyOrMoveIT::useHelmAddress);
+        KeyedCluster staging = new KeyedCluster(unseal, "shared", CopyOrMoveIT::useHelmAddress)) {
+      new BaoSetup(production.admin()).kv("kv").write("db", Map.of("password", "real"));
+      String snapshot = production.snapshot().toString();
+      String first = staging.restore(snapshot, production.input(), "--copy", "--no-backup");
+      List<String> keys =
+          Stream.concat(production.input().stream(), staging.input().stream()).toList();
+
+      Result second = staging.run(keys, "restore", snapshot, "--decrypt", "--confirm=127.0.0.1");
+
+      assertThat(second.exitCode()).as(second.out() + second.err()).isEqualTo(ExitCode.USAGE);
+      assertThat(second.err()).contains("--copy or --move is missing");
+      assertThat(first.contains("have the same seal key")).isEqualTo(unseal == Unseal.AUTO);
+      if (unseal == Unseal.SHAMIR) {
+        assertThat(ask(staging, snapshot, keys, "y"))
+            .containsSubsequence("still running? (y/n)", "A copy:");
+      }
+    }
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void clusterOnNewNodesIsNotAskedWhetherItStillRuns() {
+    try (KeyedCluster old = new KeyedCluster(Unseal.SHAMIR, "");
+        KeyedCluster replaced = new KeyedCluster(Unseal.SHAMIR, "")) {
+      String snapshot = old.snapshot().toString();
+      replaced.restore(snapshot, old.input(), "--move", "--no-backup");
+      List<String> keys = Stream.concat(old.input().stream(), replaced.input().stream()).toList();
+
+      assertThat(ask(replaced, snapshot, keys, "y", "same"))
+          .containsSubsequence("same or clone", "same or clone", "A move:")
+          .doesNotContain("still running");
+      assertThat(ask(replaced, snapshot, keys, "n", "Clone")).contains("A copy:");
+    }
+  }
+
+  private static String ask(
+      KeyedCluster target, String snapshot, List<String> keys, String... answers) {
+    TestCommandLine cli = TestCommandLine.onTerminal(target.variables());
+    assertThat(
+            cli.run(
+                Stream.concat(keys.stream(), Stream.of(answers)).toList(),
+                "restore",
+                snapshot,
+                "--dry-run"))
+        .as(cli::err)
+        .isZero();
+    return cli.out();
+  }
+}

@@ -1,0 +1,86 @@
+package vaultsnapshot.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.lambda.BackupFunction;
+import vaultsnapshot.support.keys.Aftermath;
+import vaultsnapshot.support.keys.KeyHunter;
+import vaultsnapshot.support.keys.KeyedCluster;
+import vaultsnapshot.support.keys.KeyedCluster.Unseal;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.Product;
+
+/**
+ * Runs the commands of replace-keys.md. Someone has decrypted an old snapshot, and gets a new one.
+ */
+@Tag("both-products")
+final class ReplaceKeysIT {
+  private static final Pattern NEW_KEY = Pattern.compile("Key \\d: ([\\w+/=]+)");
+
+  private final Page page = Page.read("docs/outage/replace-keys.md");
+  @AutoClose private final KeyedCluster shamir = new KeyedCluster(Unseal.SHAMIR, "");
+  @AutoClose private final KeyedCluster auto = new KeyedCluster(Unseal.AUTO, "exposed");
+  @AutoClose private final KeyedCluster wrongOrder = new KeyedCluster(Unseal.SHAMIR, "");
+
+  ReplaceKeysIT() throws IOException {}
+
+  /** The clusters share one test, because it waits for three minutes. */
+  @Test
+  void onlyThePagesOrderShutsOutRetiredKeys() throws Exception {
+    Map<KeyedCluster, KeyHunter> intruders = new HashMap<>();
+    for (KeyedCluster cluster : List.of(shamir, auto, wrongOrder)) {
+      intruders.put(cluster, cluster.hunter(cluster.snapshot()));
+    }
+    List<String> retired = auto.shares();
+
+    rotate(shamir);
+    replaceKeys(shamir, "Shamir keys");
+    rotate(auto);
+    replaceKeys(auto, "auto-unseal");
+    replaceKeys(wrongOrder, "Shamir keys");
+    rotate(wrongOrder);
+    shamir.type(page.command("sleep"), _ -> "");
+
+    assertThat(readsNewSecret(intruders.get(shamir), shamir)).as("Shamir").isFalse();
+    assertThat(readsNewSecret(intruders.get(auto), auto)).as("auto-unseal").isFalse();
+    assertThat(readsNewSecret(intruders.get(wrongOrder), wrongOrder)).as("rekey first").isTrue();
+    new Aftermath(
+            auto, List.of(retired), auto.enableAudit("file"), new BackupFunction(auto.admin()))
+        .assertHealthy();
+  }
+
+  private void rotate(KeyedCluster cluster) throws Exception {
+    cluster.type(page.section("Steps").command("vault"), _ -> "");
+  }
+
+  private void replaceKeys(KeyedCluster cluster, String seal) throws Exception {
+    String product = Product.chosen() == Product.VAULT ? "Vault" : "OpenBao";
+    String screen = "";
+    for (String line : page.section(product + " with " + seal).commands().lines().toList()) {
+      boolean isForKeyHolders = line.contains(" operator ") && !line.contains("-init");
+      for (String share : isForKeyHolders ? cluster.shares() : List.of("")) {
+        screen = cluster.type(line, shown -> shown.endsWith("(will be hidden): ") ? share : "");
+      }
+    }
+    cluster.useShares(NEW_KEY.matcher(screen).results().map(key -> key.group(1)).limit(3).toList());
+  }
+
+  private static boolean readsNewSecret(KeyHunter intruder, KeyedCluster cluster)
+      throws IOException {
+    new BaoSetup(cluster.admin()).kv("kv").write("db", Map.of("password", "written-afterwards"));
+    Path later = cluster.snapshot();
+    assertThat(cluster.hunter(later).read(later).toString())
+        .as("with the new keys")
+        .contains("written-afterwards");
+    return intruder.read(later).toString().contains("written-afterwards");
+  }
+}

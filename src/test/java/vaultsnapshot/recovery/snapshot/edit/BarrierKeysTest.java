@@ -1,0 +1,108 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.storage.CopyKeys;
+
+/** Production and staging are two recorded clusters. */
+final class BarrierKeysTest {
+  private final OpenSnapshot production = OpenableSnapshots.openBao();
+  private final OpenSnapshot staging = copy(production, OpenableSnapshots.incident("before"));
+
+  BarrierKeysTest() throws IOException {}
+
+  /** The expected key was computed with Python's hmac module, following RFC 5869. */
+  @Test
+  void formulaStaysTheSame() {
+    assertThat(
+            HexFormat.of()
+                .formatHex(new CopyKeys("id", "own".getBytes(UTF_8)).derive(new byte[32])))
+        .isEqualTo("dc9cedc654f89e35ab3758efbdf63ea4d2659d99ff6883e35401c5e693ba1838");
+  }
+
+  @Test
+  void refreshKeepsTheKeysAndAnotherCopyGetsOthers() throws IOException {
+    OpenSnapshot refreshed = copy(production, staging);
+    OpenSnapshot other = copy(production, OpenableSnapshots.vault());
+
+    assertThat(refreshed.rootKeys()).isEqualTo(staging.rootKeys()).isNotEqualTo(other.rootKeys());
+    assertThat(refreshed.keyring().contains(staging.keyring())).isTrue();
+    assertThat(refreshed.descendsFrom(production)).isTrue();
+    assertThat(staging.descendsFrom(other)).isFalse();
+  }
+
+  @Test
+  void productionRefusesAForgeryWithItsOwnClusterId() throws IOException {
+    ChangedEntries forgery = new ChangedEntries(staging);
+    forgery.put(OpenSnapshot.CLUSTER, production.cluster().orElseThrow());
+
+    assertRefused(open(new RewrittenArchive(staging, staging, forgery), staging));
+  }
+
+  /** Anyone who can read the bucket can copy encrypted records without knowing their key. */
+  @Test
+  void productionRefusesAForgeryWithItsOwnMountTable() throws IOException {
+    ChangedEntries forgery = new ChangedEntries(staging);
+    production
+        .keys("core/mounts")
+        .forEach(key -> forgery.replace(key, Optional.of(production.entries().get(key))));
+
+    assertRefused(open(new RewrittenArchive(staging, staging, forgery), staging));
+  }
+
+  @Test
+  void copyRefusesASnapshotThatWasNotCheckedForTampering() throws IOException {
+    OpenSnapshot unchecked =
+        new OpenSnapshot(
+            production.archive(),
+            production.entries(),
+            production.keyring(),
+            production.rootKeys(),
+            production.rootKeyMessage(),
+            new byte[0],
+            List.of(),
+            production.unwrapper(),
+            production.seals(),
+            false);
+
+    SnapshotMerge.requireSameCluster(staging, production, List.of());
+    assertThatThrownBy(() -> SnapshotMerge.requireSameCluster(staging, unchecked, List.of()))
+        .hasMessage(SealedSnapshot.OTHER_CLUSTER);
+  }
+
+  private void assertRefused(OpenSnapshot forgery) {
+    assertThat(forgery.isAuthentic()).isTrue();
+    assertThatThrownBy(
+            () -> SnapshotMerge.requireSameCluster(production, forgery, List.of("logical/")))
+        .hasMessage(SealedSnapshot.OTHER_CLUSTER);
+  }
+
+  private static OpenSnapshot copy(OpenSnapshot source, OpenSnapshot target) throws IOException {
+    return open(
+        new SnapshotRewriter(source, target, SnapshotRewriter.Purpose.COPY, _ -> Set.of(""))
+            .archive(),
+        target);
+  }
+
+  private static OpenSnapshot open(RewrittenArchive archive, OpenSnapshot target)
+      throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    archive.writeTo(out);
+    assertThat(archive.sizeBytes()).isEqualTo(out.size());
+    return OpenableSnapshots.sealed(out.toByteArray())
+        .unseal(SealKeyUnwrapper.of(target.sealKey()));
+  }
+}
