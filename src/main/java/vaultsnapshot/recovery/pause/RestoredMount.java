@@ -3,7 +3,6 @@ package vaultsnapshot.recovery.pause;
 import com.google.gson.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
@@ -14,13 +13,11 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
+import vaultsnapshot.recovery.snapshot.items.RotatingEngine;
 import vaultsnapshot.recovery.snapshot.items.StalePasswords;
 
 /** Makes sure that a mount works after the restore that brings it back. */
 public final class RestoredMount {
-  /** The API path that lists a mount's static roles, relative to the mount, by mount type. */
-  private static final Map<String, String> STATIC_ROLES =
-      Map.of("database", "static-roles", "ldap", "static-role", "openldap", "static-role");
 
   private RestoredMount() {}
 
@@ -53,7 +50,8 @@ public final class RestoredMount {
       // the mount's deletion.
       if (StalePasswords.hasStaticRoles(mount)) {
         for (String role :
-            listRecursively(api, mount.path() + STATIC_ROLES.get(mount.type()) + "/")) {
+            listRecursively(
+                api, mount.path() + RotatingEngine.of(mount).orElseThrow().apiPrefix())) {
           rotate(api, mount.path(), role).ifPresent(problems::add);
         }
       }

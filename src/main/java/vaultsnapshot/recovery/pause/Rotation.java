@@ -7,7 +7,6 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -16,6 +15,7 @@ import vaultsnapshot.recovery.snapshot.Content;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.items.RotatingEngine;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
@@ -27,24 +27,12 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * @param delay the longest that the server may take after {@code due} to perform the rotation
  */
 public record Rotation(String path, Optional<Instant> due, Duration period, Duration delay) {
-  /**
-   * The storage prefix, the API path and the rotation delay of static roles, by engine type. The
-   * database and LDAP engines look for due rotations every 5 s, and the AWS engine once a minute.
-   */
-  private static final Map<String, Kind> KINDS =
-      Map.of(
-          "database", new Kind("static-role/", "static-roles/", Duration.ofSeconds(7)),
-          "ldap", new Kind("static-role/", "static-role/", Duration.ofSeconds(7)),
-          "openldap", new Kind("static-role/", "static-role/", Duration.ofSeconds(7)),
-          "aws", new Kind("static-creds/", "static-roles/", Duration.ofSeconds(65)));
 
   /**
    * How long a rotation must be overdue to be considered permanently failing. The pause ignores
    * such rotations.
    */
   private static final Duration STUCK = Duration.ofMinutes(5);
-
-  private record Kind(String storedIn, String apiFolder, Duration delay) {}
 
   /**
    * Reads the next rotation of each static role in these mounts. The snapshot must be from the same
@@ -53,14 +41,14 @@ public record Rotation(String path, Optional<Instant> due, Duration period, Dura
   static List<Rotation> findAll(OpenSnapshot snapshot, SnapshotMounts mounts) throws IOException {
     List<Rotation> all = new ArrayList<>();
     for (NamespacedMount mount : mounts.all()) {
-      Kind kind = KINDS.get(mount.entry().type());
-      if (kind != null && !mount.entry().isAuthMethod()) {
-        String folder = mounts.folderOf(mount) + kind.storedIn();
+      RotatingEngine engine = RotatingEngine.of(mount.entry()).orElse(null);
+      if (engine != null) {
+        String folder = mounts.folderOf(mount) + engine.storagePrefix();
         snapshot.scan(
             List.of(folder),
             (key, content) -> {
-              String path = mount.pathText() + kind.apiFolder() + key.substring(folder.length());
-              all.add(read(path, content, kind.delay()));
+              String path = mount.pathText() + engine.apiPrefix() + key.substring(folder.length());
+              all.add(read(path, content, engine.delay()));
             });
       }
     }

@@ -36,7 +36,7 @@ public final class StalePasswords {
   private StalePasswords() {}
 
   public static boolean hasStaticRoles(Mount mount) {
-    return Set.of("database", "ldap", "openldap").contains(ItemTable.kindOf(mount));
+    return RotatingEngine.of(mount).filter(RotatingEngine::rotatesOnRequest).isPresent();
   }
 
   public static boolean hasLibraries(Mount mount) {

@@ -1,0 +1,58 @@
+package vaultsnapshot.recovery.snapshot.items;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.snapshot.Mount;
+
+/** The secrets engines that rotate the passwords of static roles on their own. */
+public enum RotatingEngine {
+  DATABASE("database", StalePasswords.STATIC_ROLES, "static-roles/", 7),
+  LDAP("ldap", StalePasswords.STATIC_ROLES, "static-role/", 7),
+  OPENLDAP("openldap", StalePasswords.STATIC_ROLES, "static-role/", 7),
+  AWS("aws", "static-creds/", "static-roles/", 65);
+
+  private final String type;
+  private final String storagePrefix;
+  private final String apiPrefix;
+  private final Duration delay;
+
+  RotatingEngine(String type, String storagePrefix, String apiPrefix, int delaySeconds) {
+    this.type = type;
+    this.storagePrefix = storagePrefix;
+    this.apiPrefix = apiPrefix;
+    this.delay = Duration.ofSeconds(delaySeconds);
+  }
+
+  public static Optional<RotatingEngine> of(Mount mount) {
+    return Stream.of(values())
+        .filter(engine -> !mount.isAuthMethod() && engine.type.equals(mount.type()))
+        .findFirst();
+  }
+
+  /** Returns the prefix, within the mount, of the records that say when a rotation is due. */
+  public String storagePrefix() {
+    return storagePrefix;
+  }
+
+  /** Returns the API path of the static roles, within the mount. */
+  public String apiPrefix() {
+    return apiPrefix;
+  }
+
+  /**
+   * Returns how late a rotation can run. The AWS engine looks for due ones once a minute, and the
+   * others every 5 s.
+   */
+  public Duration delay() {
+    return delay;
+  }
+
+  /**
+   * Returns whether the CLI can rotate a recovered role's password. The AWS engine has no {@code
+   * rotate-role} endpoint, so a pause can only avoid its scheduled rotations.
+   */
+  public boolean rotatesOnRequest() {
+    return this != AWS;
+  }
+}
