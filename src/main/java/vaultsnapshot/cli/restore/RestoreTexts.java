@@ -30,6 +30,7 @@ import vaultsnapshot.recovery.restore.Replacement;
 import vaultsnapshot.recovery.restore.RestoreImpact;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.TargetWarning;
+import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /**
@@ -52,8 +53,28 @@ final class RestoreTexts {
       Optional<String> clusterName,
       boolean listAll,
       Folding folding) {
+    RewriteReport report = plan.replacement().report();
+    return header(snapshot, takenAt, plan, damage)
+        + effects(plan, backup.isPresent(), listAll, folding)
+        + row(
+            "Backup",
+            backup
+                .map(SafetyBackup::location)
+                .map(
+                    "The current data will first be backed up to %s, unless you add --no-backup."
+                        ::formatted)
+                .orElse("None"))
+        + warnings(snapshot, plan, clusterName)
+        + damage.inPlan()
+        + WarningTexts.report(report, folding)
+        + row("Converted", report.converted(), folding)
+        + row("Required", needed(plan.comparison()), String.join("\n", plan.needs()));
+  }
+
+  /** Returns the rows that say which snapshot goes into which cluster. */
+  private static String header(
+      SelectedSnapshot snapshot, Optional<Instant> takenAt, RestorePlan plan, DamageTexts damage) {
     ClusterComparison comparison = plan.comparison();
-    Replacement replacement = plan.replacement();
     TargetCluster target = plan.target();
     return row(
             "Snapshot",
@@ -73,42 +94,35 @@ final class RestoreTexts {
                     Amounts.count(target.addresses().size(), "node"),
                     target.node().raftAppliedIndex()))
         + row("Mode", kind(plan))
-        + row("Contents", "The cluster currently has " + target.contents().describe())
-        + plan.impact()
-            .consequences()
-            .map(found -> new ConsequenceTexts(found, listAll, folding).access())
-            .orElse("")
-        + row("Lost", lost(plan), plan.impact().isCompared() ? "" : lostUnseen(plan))
-        + plan.impact()
-            .consequences()
-            .map(found ->
-                new ConsequenceTexts(found, listAll, folding)
-                    .rows(backup.isPresent(), plan.isRewritten()))
-            .orElse("")
-        + row("Unchecked", tampering(plan), unchecked(plan, backup.isPresent()))
-        + row("Login", plan.impact().access().map(RestoreTexts::login).orElse(""))
-        + row(
-            "Backup",
-            backup
-                .map(data ->
-                    ("The current data will first be backed up to %s, unless you add"
-                            + " --no-backup.")
-                        .formatted(data.location()))
-                .orElse("None"))
-        + row(
-            "Warning",
-            otherCluster(snapshot, comparison, clusterName),
-            CopyOrMove.warning(plan),
-            otherServer(comparison, replacement),
-            sealable(plan),
-            DeclarationTexts.inPlan(plan.impact()),
-            sharedAddress(plan),
-            silentNodes(plan),
-            plan.warnings().stream().map(WarningTexts::inPlan).collect(Collectors.joining("\n")))
-        + damage.inPlan()
-        + WarningTexts.report(replacement.report(), folding)
-        + row("Converted", replacement.report().converted(), folding)
-        + row("Required", needed(comparison), String.join("\n", plan.needs()));
+        + row("Contents", "The cluster currently has " + target.contents().describe());
+  }
+
+  /** Returns the rows that say what the restore loses, breaks or reopens, and what is unknown. */
+  private static String effects(
+      RestorePlan plan, boolean hasBackup, boolean listAll, Folding folding) {
+    RestoreImpact impact = plan.impact();
+    Optional<ConsequenceTexts> consequences =
+        impact.consequences().map(found -> new ConsequenceTexts(found, listAll, folding));
+    return consequences.map(ConsequenceTexts::access).orElse("")
+        + row("Lost", lost(plan), impact.isCompared() ? "" : lostUnseen(plan))
+        + consequences.map(texts -> texts.rows(hasBackup, plan.isRewritten())).orElse("")
+        + row("Unchecked", tampering(plan), unchecked(plan, hasBackup))
+        + row("Login", impact.access().map(RestoreTexts::login).orElse(""));
+  }
+
+  private static String warnings(
+      SelectedSnapshot snapshot, RestorePlan plan, Optional<String> clusterName) {
+    ClusterComparison comparison = plan.comparison();
+    return row(
+        "Warning",
+        otherCluster(snapshot, comparison, clusterName),
+        CopyOrMove.warning(plan),
+        otherServer(comparison, plan.replacement()),
+        sealable(plan),
+        DeclarationTexts.inPlan(plan.impact()),
+        sharedAddress(plan),
+        silentNodes(plan),
+        plan.warnings().stream().map(WarningTexts::inPlan).collect(Collectors.joining("\n")));
   }
 
   /** Returns the rows about mounts that fail requests after the restore, or couldn't be checked. */

@@ -12,7 +12,6 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -37,9 +36,6 @@ public final class KvVersions {
 
   private final Namespace namespace;
   private final KvMount mount;
-  private final List<Version> unsalted = new ArrayList<>();
-  private final NavigableMap<String, Version> wanted = new TreeMap<>();
-  private boolean hasNoSalt;
 
   private record Version(KvMetadata secret, long number) {}
 
@@ -86,22 +82,26 @@ public final class KvVersions {
   private void read(
       Collection<String> prefixes, VersionFilter filter, Content.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
+    List<Version> selected = new ArrayList<>();
+    List<Version> missing;
     try (EntryReader reader = namespace.open()) {
       for (String prefix : EntryReader.inStoredOrder(prefixes)) {
         while (reader.next(prefix)) {
           KvMetadata secret = metadata(reader);
           filter
               .version(secret, reader.archive().time())
-              .ifPresent(number -> unsalted.add(new Version(secret, number)));
+              .ifPresent(number -> selected.add(new Version(secret, number)));
         }
       }
       Instant takenAt = reader.archive().time();
-      readData(
-          reader,
-          (version, content) ->
-              receiver.accept(path(version), () -> secret(version, content, takenAt)));
+      missing =
+          readData(
+              reader,
+              selected,
+              (version, content) ->
+                  receiver.accept(path(version), () -> secret(version, content, takenAt)));
     }
-    for (Version lost : unsalted) {
+    for (Version lost : missing) {
       receiver.accept(
           path(lost),
           () -> {
@@ -123,21 +123,25 @@ public final class KvVersions {
       BiConsumer<String, byte[]> receiver)
       throws IOException, InterruptedException {
     KvVersions versions = new KvVersions(namespace, mount);
-    secrets.forEach(secret -> versions.unsalted.add(new Version(secret, secret.currentVersion())));
+    List<Version> newest =
+        secrets.stream().map(secret -> new Version(secret, secret.currentVersion())).toList();
+    List<Version> missing;
     try (EntryReader reader = namespace.open()) {
-      versions.readData(
-          reader,
-          (version, content) ->
-              receiver.accept(
-                  version.secret().name(),
-                  ProtobufMessage.read(
-                      versions.path(version),
-                      content.read(),
-                      message -> message.bytes(KvVersionField.DATA))));
+      missing =
+          versions.readData(
+              reader,
+              newest,
+              (version, content) ->
+                  receiver.accept(
+                      version.secret().name(),
+                      ProtobufMessage.read(
+                          versions.path(version),
+                          content.read(),
+                          message -> message.bytes(KvVersionField.DATA))));
     }
     // Pass missing data as empty instead of failing, so that the other secrets can still be
     // recovered. Writing the affected secret later fails with an explanation.
-    versions.unsalted.forEach(lost -> receiver.accept(lost.secret().name(), new byte[0]));
+    missing.forEach(lost -> receiver.accept(lost.secret().name(), new byte[0]));
   }
 
   @FunctionalInterface
@@ -146,33 +150,27 @@ public final class KvVersions {
   }
 
   /**
-   * Passes the data of each selected version, listed in {@link #unsalted}, to the receiver.
-   * Afterwards, that list has only the versions whose data is missing from the snapshot.
+   * Passes the data of each version to the receiver, and returns the versions whose data is missing
+   * from the snapshot.
    */
-  private void readData(EntryReader reader, DataReceiver receiver)
+  private List<Version> readData(EntryReader reader, List<Version> versions, DataReceiver receiver)
       throws IOException, InterruptedException {
-    if (reader.find(mount.storage() + "salt")) {
-      useSalt(new String(namespace.decrypt(reader), StandardCharsets.UTF_8));
-    } else {
-      useTimes();
+    if (!reader.find(mount.storage() + "salt")) {
+      return readByTime(reader, versions, receiver);
     }
-    String versions = mount.storage() + "versions/";
-    while (!wanted.isEmpty()) {
-      if (!reader.next(hasNoSalt ? versions : wanted.firstKey())) {
-        if (hasNoSalt) {
-          break;
-        }
-        unsalted.add(wanted.pollFirstEntry().getValue());
-        continue;
-      }
-      Content<byte[]> content = namespace.content(reader);
-      Version version =
-          wanted.remove(hasNoSalt ? createdTime(reader.key(), content) : reader.key());
-      if (version != null) {
-        receiver.accept(version, content);
+    String salt = new String(namespace.decrypt(reader), StandardCharsets.UTF_8);
+    Map<String, Version> byKey = new TreeMap<>();
+    versions.forEach(
+        version -> byKey.put(key(mount, salt, version.secret().name(), version.number()), version));
+    List<Version> missing = new ArrayList<>();
+    for (Map.Entry<String, Version> wanted : byKey.entrySet()) {
+      if (reader.find(wanted.getKey())) {
+        receiver.accept(wanted.getValue(), namespace.content(reader));
+      } else {
+        missing.add(wanted.getValue());
       }
     }
-    unsalted.addAll(wanted.values());
+    return missing;
   }
 
   private String path(Version version) {
@@ -187,22 +185,31 @@ public final class KvVersions {
   }
 
   /**
-   * Prepares to find each version's data by its creation time, in nanoseconds, for an engine whose
-   * salt is missing. If the first write to an engine was rejected as too large, OpenBao never
-   * stores the salt, and can't read the engine itself after a restart.
+   * Finds each version's data by its creation time, in nanoseconds, for an engine whose salt is
+   * missing. If the first write to an engine was rejected as too large, OpenBao never stores the
+   * salt, and can't read the engine itself after a restart.
    */
-  private void useTimes() {
-    hasNoSalt = true;
-    Map<String, List<Version>> byTime =
-        unsalted.stream()
+  private List<Version> readByTime(
+      EntryReader reader, List<Version> versions, DataReceiver receiver)
+      throws IOException, InterruptedException {
+    Map<String, List<Version>> unread =
+        versions.stream()
             .collect(
-                Collectors.groupingBy(version -> version.secret().createdTime(version.number())));
-    // Versions with the same creation time can't be told apart, so they count as missing.
-    byTime.forEach((time, versions) ->
-        versions.forEach(version ->
-            wanted.put(
-                versions.size() == 1 ? time : "ambiguous " + version.secret().name(), version)));
-    unsalted.clear();
+                Collectors.groupingBy(
+                    version -> version.secret().createdTime(version.number()),
+                    TreeMap::new,
+                    Collectors.toList()));
+    while (!unread.isEmpty() && reader.next(mount.storage() + "versions/")) {
+      Content<byte[]> content = namespace.content(reader);
+      String time = createdTime(reader.key(), content);
+      List<Version> matching = unread.getOrDefault(time, List.of());
+      // Versions with the same creation time can't be told apart, so they count as missing.
+      if (matching.size() == 1) {
+        unread.remove(time);
+        receiver.accept(matching.getFirst(), content);
+      }
+    }
+    return unread.values().stream().flatMap(List::stream).toList();
   }
 
   private KvSecret secret(Version version, Content<byte[]> content, Instant takenAt)
@@ -216,13 +223,6 @@ public final class KvVersions {
         version.secret().describe(version.number()),
         version.secret().settings(),
         version.secret().isDeleted(version.number(), takenAt));
-  }
-
-  private void useSalt(String salt) {
-    for (Version version : unsalted) {
-      wanted.put(key(mount, salt, version.secret().name(), version.number()), version);
-    }
-    unsalted.clear();
   }
 
   /** Returns the storage key of the data of one version of a secret. */
