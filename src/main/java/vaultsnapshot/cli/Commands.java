@@ -38,6 +38,7 @@ import vaultsnapshot.cli.pause.EndPauseCommand;
 import vaultsnapshot.cli.recover.RecoverCommand;
 import vaultsnapshot.cli.restore.RaftCommand;
 import vaultsnapshot.cli.restore.RestoreCommand;
+import vaultsnapshot.cli.selection.RelativeTime;
 import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.stack.BackupCommand;
 import vaultsnapshot.cli.stack.CheckCommand;
@@ -168,7 +169,7 @@ public record Commands(CommandContext context, Consumer<String> onFailure)
    * parser has all subcommands.
    */
   CommandLine commandLine(String... typed) {
-    CommandLine root = new CommandLine(this);
+    CommandLine root = new CommandLine(this, RelativeTime.factory(context.clock()));
     AwsOptions aws = new AwsOptions();
     // Register only the subcommands that are needed. Picocli reads each by reflection, so loading
     // all of them would slow startup noticeably.

@@ -1,5 +1,6 @@
 package vaultsnapshot.cli;
 
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +12,7 @@ import vaultsnapshot.support.servers.LocalCa;
  * Runs commands with LocalStack in the test's JVM, which is much faster than {@link
  * CommandLineProcess}. Use that for signals, other variables of AWS, and relative file names.
  */
-public record CommandRunner(Map<String, String> variables) {
+public record CommandRunner(Map<String, String> variables, InstantSource clock) {
   static {
     // AWS's SDK reads the process's own variables, but prefers these.
     LocalAws aws = LocalAws.shared();
@@ -27,6 +28,10 @@ public record CommandRunner(Map<String, String> variables) {
     System.setProperty("javax.net.ssl.trustStorePassword", LocalCa.TRUST_STORE_PASSWORD);
   }
 
+  public CommandRunner(Map<String, String> variables) {
+    this(variables, InstantSource.system());
+  }
+
   public Result run(String... arguments) {
     return answer(List.of(), arguments);
   }
@@ -35,7 +40,7 @@ public record CommandRunner(Map<String, String> variables) {
   public Result answer(List<String> lines, String... arguments) {
     Map<String, String> all = new HashMap<>(LocalAws.shared().environment());
     all.putAll(variables);
-    TestCommandLine cli = new TestCommandLine(all);
+    TestCommandLine cli = new TestCommandLine(all).at(clock);
     return new Result(cli.run(lines, arguments), cli.out(), cli.err());
   }
 }

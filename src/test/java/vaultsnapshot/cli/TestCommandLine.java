@@ -30,6 +30,7 @@ public final class TestCommandLine {
   private Path workingDirectory = SHARED_DIRECTORY;
   private final Map<String, String> variables = new HashMap<>(NoAws.VARIABLES);
   private boolean terminal;
+  private InstantSource clock = InstantSource.system();
   private Consumer<String> listener = _ -> {};
   private final Output out = new Output();
   private final Output err = new Output();
@@ -57,6 +58,11 @@ public final class TestCommandLine {
     TestCommandLine cli = new TestCommandLine(variables);
     cli.terminal = true;
     return cli;
+  }
+
+  TestCommandLine at(InstantSource time) {
+    clock = time;
+    return this;
   }
 
   /** Sets where commands save their backups. Relative arguments still refer to the project. */
@@ -99,12 +105,7 @@ public final class TestCommandLine {
     err.reset();
     return new Commands(
             new CommandContext(
-                    variables,
-                    input,
-                    new SafeOutput(out),
-                    new SafeOutput(err),
-                    terminal,
-                    InstantSource.system())
+                    variables, input, new SafeOutput(out), new SafeOutput(err), terminal, clock)
                 .withWorkingDirectory(workingDirectory))
         .run(arguments);
   }

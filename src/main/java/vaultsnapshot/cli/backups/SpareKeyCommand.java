@@ -48,7 +48,7 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 public final class SpareKeyCommand implements Callable<Integer> {
   private final CommandContext context;
 
-  @Mixin private final SnapshotArgument chosen = new SnapshotArgument();
+  @Mixin private final SnapshotArgument chosen;
 
   @Option(
       names = "--spare-key",
@@ -58,6 +58,7 @@ public final class SpareKeyCommand implements Callable<Integer> {
 
   public SpareKeyCommand(CommandContext context) {
     this.context = context;
+    this.chosen = new SnapshotArgument(context.clock());
   }
 
   @Override

@@ -59,7 +59,7 @@ public final class VerifyCommand implements Callable<Integer> {
 
   private final CommandContext context;
 
-  @Mixin private final SnapshotArgument chosen = new SnapshotArgument();
+  @Mixin private final SnapshotArgument chosen;
 
   @Option(
       names = "--since",
@@ -88,6 +88,7 @@ public final class VerifyCommand implements Callable<Integer> {
 
   public VerifyCommand(CommandContext context) {
     this.context = context;
+    this.chosen = new SnapshotArgument(context.clock());
   }
 
   @Override

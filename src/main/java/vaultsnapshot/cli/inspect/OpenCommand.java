@@ -141,7 +141,9 @@ public final class OpenCommand implements Callable<Integer> {
               + "put the command after --, for example: open %snewest -- vault kv get a/b"
                   .formatted(record ? "--record " : ""));
     }
-    argument = SnapshotArgument.required(words.stream().limit(before).findFirst(), option);
+    argument =
+        SnapshotArgument.required(
+            words.stream().limit(before).findFirst(), option, context.clock());
   }
 
   /**

@@ -37,7 +37,7 @@ public final class UsageCommand implements Callable<Integer> {
 
   private final CommandContext context;
 
-  @Mixin private final SnapshotArgument chosen = new SnapshotArgument();
+  @Mixin private final SnapshotArgument chosen;
 
   @Option(
       names = "--without-keys",
@@ -51,6 +51,7 @@ public final class UsageCommand implements Callable<Integer> {
 
   public UsageCommand(CommandContext context) {
     this.context = context;
+    this.chosen = new SnapshotArgument(context.clock());
   }
 
   @Override

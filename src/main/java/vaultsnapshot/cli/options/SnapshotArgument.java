@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.options;
 
+import java.time.InstantSource;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -21,11 +22,16 @@ public final class SnapshotArgument {
   private Optional<String> option = Optional.empty();
 
   private Optional<String> resolved = Optional.empty();
+  private final InstantSource clock;
+
+  public SnapshotArgument(InstantSource clock) {
+    this.clock = clock;
+  }
 
   /** Returns the argument that selects the snapshot, or "newest" if there is none. */
   public String value() throws InvalidInputException {
     if (resolved.isEmpty()) {
-      resolved = either(argument, option);
+      resolved = either(argument, option, clock);
     }
     return resolved.orElse(SnapshotSelector.NEWEST);
   }
@@ -35,12 +41,13 @@ public final class SnapshotArgument {
    * commands that must not default to the newest snapshot.
    */
   public String required() throws InvalidInputException {
-    return required(argument, option);
+    return required(argument, option, clock);
   }
 
-  public static String required(Optional<String> argument, Optional<String> option)
+  public static String required(
+      Optional<String> argument, Optional<String> option, InstantSource clock)
       throws InvalidInputException {
-    return either(argument, option)
+    return either(argument, option, clock)
         .orElseThrow(() ->
             new InvalidInputException(
                 "Invalid arguments",
@@ -48,14 +55,15 @@ public final class SnapshotArgument {
                     + " list' shows all snapshots."));
   }
 
-  private static Optional<String> either(Optional<String> argument, Optional<String> option)
+  private static Optional<String> either(
+      Optional<String> argument, Optional<String> option, InstantSource clock)
       throws InvalidInputException {
     if (argument.isPresent() && option.isPresent() && !argument.equals(option)) {
       throw new InvalidInputException(
           "--snapshot conflicts with the SNAPSHOT argument. Specify only one");
     }
     try {
-      return argument.or(() -> option).map(new RelativeTime()::convert);
+      return argument.or(() -> option).map(new RelativeTime(clock)::convert);
     } catch (TypeConversionException invalid) {
       throw new InvalidInputException("SNAPSHOT", Failures.message(invalid));
     }

@@ -39,7 +39,7 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 public final class RestoreCommand implements Callable<Integer> {
   private final CommandContext context;
 
-  @Mixin private final SnapshotArgument chosen = new SnapshotArgument();
+  @Mixin private final SnapshotArgument chosen;
 
   @Option(
       names = "--new-cluster",
@@ -100,6 +100,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   public RestoreCommand(CommandContext context) {
     this.context = context;
+    this.chosen = new SnapshotArgument(context.clock());
   }
 
   @Override

@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.selection;
 
 import java.time.InstantSource;
+import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
 
 /**
@@ -8,8 +9,16 @@ import picocli.CommandLine.ITypeConverter;
  * once, so that a suggested command still selects the same snapshot when it is run later.
  */
 public record RelativeTime(InstantSource clock) implements ITypeConverter<String> {
-  public RelativeTime() {
-    this(InstantSource.system());
+  /** Returns a picocli factory that gives this converter the command's clock. */
+  public static CommandLine.IFactory factory(InstantSource clock) {
+    return new CommandLine.IFactory() {
+      @Override
+      public <T> T create(Class<T> type) throws Exception {
+        return type == RelativeTime.class
+            ? type.cast(new RelativeTime(clock))
+            : CommandLine.defaultFactory().create(type);
+      }
+    };
   }
 
   /**

@@ -5,8 +5,8 @@ import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
@@ -32,6 +32,8 @@ import vaultsnapshot.support.servers.Terminal;
  */
 final class UndoTimesIT {
   private static final String DAY = "2025-12-24T";
+  private static final InstantSource AT_15_40 =
+      InstantSource.fixed(Instant.parse(DAY + "15:40:00Z"));
 
   @AutoClose private static OperatedCluster vault;
   private static Map<String, String> variables;
@@ -66,7 +68,11 @@ final class UndoTimesIT {
   }
 
   private static Result run(String command) {
-    return new CommandRunner(variables)
+    return run(command, InstantSource.system());
+  }
+
+  private static Result run(String command, InstantSource clock) {
+    return new CommandRunner(variables, clock)
         .answer(vault.keys(), command.replaceAll("(?<= )\\d\\d:\\d\\d", DAY + "$0Z").split(" "));
   }
 
@@ -181,9 +187,7 @@ final class UndoTimesIT {
         "list --limit 1 --from @"
       })
   void ageOrLabelSelectsASnapshot(String command) {
-    long minutes = Duration.between(Instant.parse(DAY + "13:40:00Z"), Instant.now()).toMinutes();
-
-    assertThat(output(run(command.replace("@", minutes + "m")), 0)).contains("T132300Z.snap");
+    assertThat(output(run(command.replace("@", "120m"), AT_15_40), 0)).contains("T132300Z.snap");
     assertThat(output(run(command.replace("@", "before-upgrade")), 0))
         .contains("2 snapshots have the label", "T120000Z-before-upgrade.snap");
     assertThat(output(run(command.replace("@", "2025-12-24-upgrade")), 2))
@@ -192,9 +196,7 @@ final class UndoTimesIT {
 
   @Test
   void suggestedCommandHasNoAgeThatWouldDrift() {
-    long minutes = Duration.between(Instant.parse(DAY + "13:40:00Z"), Instant.now()).toMinutes();
-
-    assertThat(output(run("undo %dm %dm --dry-run".formatted(minutes, minutes - 5)), 2))
+    assertThat(output(run("undo 120m 115m --dry-run", AT_15_40), 2))
         .containsPattern("undo 2025-12-24T13:4\\S+ prod/20251224T142300Z.snap --dry-run");
   }
 }

@@ -223,7 +223,7 @@ final class SuggestionRoundTripTest {
     boolean isUndo = words.get(1).equals("undo");
     Object command = isUndo ? new UndoCommand(context) : new RecoverCommand(context);
     ParseResult parsed =
-        new CommandLine(command, factory(context))
+        new CommandLine(command, RelativeTime.factory(context.clock()))
             .parseArgs(words.subList(2, words.size()).toArray(String[]::new));
     return command instanceof UndoCommand undo
         ? SuggestedUndo.of(
@@ -235,16 +235,5 @@ final class SuggestionRoundTripTest {
             ((RecoverCommand) command).readArguments(),
             parsed.matchedOptionValue("--snapshot", ""),
             Set.of());
-  }
-
-  private static CommandLine.IFactory factory(CommandContext context) {
-    return new CommandLine.IFactory() {
-      @Override
-      public <K> K create(Class<K> type) throws Exception {
-        return type == RelativeTime.class
-            ? type.cast(new RelativeTime(context.clock()))
-            : CommandLine.defaultFactory().create(type);
-      }
-    };
   }
 }
