@@ -1,7 +1,6 @@
 package vaultsnapshot.support.servers;
 
 import com.github.dockerjava.api.command.CreateContainerCmd;
-import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.PortBinding;
@@ -9,7 +8,6 @@ import com.github.dockerjava.api.model.Ports;
 import java.net.URI;
 import java.util.Optional;
 import okhttp3.tls.HeldCertificate;
-import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.ContainerLaunchException;
 import org.testcontainers.images.builder.Transferable;
 import org.testcontainers.localstack.LocalStackContainer;
@@ -29,11 +27,6 @@ final class LocalstackInDocker implements LocalstackServer {
   private LocalstackInDocker(LocalStackContainer container, URI endpoint) {
     this.container = container;
     this.endpoint = endpoint;
-  }
-
-  /** Returns whether Docker runs and has the image. */
-  static boolean isPossible() {
-    return DockerClientFactory.instance().isDockerAvailable() && isImagePresent();
   }
 
   @SuppressWarnings("resource") // The returned server closes the container.
@@ -81,14 +74,5 @@ final class LocalstackInDocker implements LocalstackServer {
     command.withHostConfig(
         host.withPortBindings(
             new PortBinding(Ports.Binding.bindIp("127.0.0.1"), ExposedPort.tcp(PORT))));
-  }
-
-  private static boolean isImagePresent() {
-    try {
-      DockerClientFactory.instance().client().inspectImageCmd(IMAGE).exec();
-      return true;
-    } catch (NotFoundException missing) {
-      return false;
-    }
   }
 }

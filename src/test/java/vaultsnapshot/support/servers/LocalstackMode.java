@@ -21,14 +21,15 @@ enum LocalstackMode {
 
   /** Returns the way that the system property {@code localstack} selects. */
   static LocalstackMode chosen() {
-    String choice = System.getProperty("localstack", "auto");
+    String choice = System.getProperty("localstack", "process");
     return switch (choice) {
-      case "process" -> PROCESS;
+      // Detecting Docker would start a container, which fails with some engines, such as Colima.
+      case "process", "auto" -> PROCESS;
       case "docker" -> DOCKER;
-      case "auto" -> LocalstackInDocker.isPossible() ? DOCKER : PROCESS;
+
       default ->
           throw new TestServerException(
-              "Unknown value -Dlocalstack=" + choice + ". Use auto, process or docker.");
+              "Unknown value -Dlocalstack=" + choice + ". Use process or docker.");
     };
   }
 }
