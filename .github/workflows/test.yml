@@ -21,12 +21,13 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
+          cache: maven
       - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
         with:
           python-version: "3.13"
       - run: ./test --lint
       - run: ./test
-      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: failure()
         with:
           name: quick-reports
@@ -46,13 +47,14 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
+          cache: maven
       - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
         with:
           python-version: "3.13"
       # The runner has Docker, and its conda installs Vault and PostgreSQL.
       - name: Test
         run: PATH="$PATH:$CONDA/bin" .ci/run
-      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: failure()
         with:
           name: test-reports
@@ -63,7 +65,7 @@ jobs:
 
   macos:
     runs-on: macos-15
-    timeout-minutes: 30
+    timeout-minutes: 45
     # This job has never run, so it must not block a release yet.
     continue-on-error: true
     steps:
@@ -74,8 +76,10 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
+          cache: maven
       - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
         with:
           python-version: "3.13"
-      - run: ./demo
-      - run: ./test
+      # continue-on-error covers a step that times out, but not a job that is cancelled by its own timeout.
+      - run: ./demo && ./test
+        timeout-minutes: 30

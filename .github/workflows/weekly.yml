@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [seeds, sweeps, balancers, terraform, mutations]
+        part: [seeds, sweeps, balancers, aftermath, terraform, mutations]
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
@@ -24,6 +24,7 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
+          cache: maven
       - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
         with:
           python-version: "3.13"

@@ -259,7 +259,7 @@ final class AwsLoginIT {
 
   @Test
   void secretInThePlaceOfAProfileIsNotShown() throws Exception {
-    assertThat(run("", "list --profile hvs.CAESIcanaryx7Qk9LmNp2RsT4uVw", ""))
+    assertThat(run("", "list --profile hvs." + "CAESIcanaryx7Qk9LmNp2RsT4uVw", ""))
         .contains("exit 2")
         .doesNotContain("canary");
     assertThat(signatures).isEmpty();

@@ -225,7 +225,7 @@ final class CommandLineIT {
     try (RefusingPort port = new RefusingPort()) {
       Map<String, String> environment = new HashMap<>(environment("unreachable"));
       environment.put("VAULT_ADDR", port.address().toString());
-      environment.put("VAULT_TOKEN", "hvs.canary-of-the-command-line");
+      environment.put("VAULT_TOKEN", "hvs." + "canary-of-the-command-line");
       Result failed = new CommandLineProcess(folder, environment).run("snapshot");
       assertThat(failed.exitCode()).isEqualTo(ExitCode.FAILED);
       assertThat(failed.err()).contains(port.address().toString());

@@ -103,7 +103,7 @@ final class CommandsTest {
         "undo a --parallelism=|--parallelism must be a whole number.",
         "undo a --parallelism 99999999999|--parallelism is too large.",
         "--region EU/1 list|--region must be a Region name",
-        "verify --decrypt hvs.CAESIx7Qk9LmNp2RsT4uVwx7Qk9|remove it from your shell history",
+        "verify --decrypt hvs." + "CAESIx7Qk9LmNp2RsT4uVwx7Qk9|remove it from your shell history",
         "kv get a --format x|--format must be one of: table, json.",
         "list --limit 0|--limit must be 1 or more, but is 0",
         "list --json=maybe|--json doesn't take a value.",

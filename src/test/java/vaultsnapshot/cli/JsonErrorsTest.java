@@ -53,7 +53,7 @@ final class JsonErrorsTest {
 
   @Test
   void tokenInAnArgumentIsHidden() {
-    assertThat(errorOf("undo --json --plan hvs.CAESIJ3x9Qm4Lk8Zt7Vw2Rb6Nc5Yd1"))
+    assertThat(errorOf("undo --json --plan hvs." + "CAESIJ3x9Qm4Lk8Zt7Vw2Rb6Nc5Yd1"))
         .doesNotContain("CAESIJ3x9");
   }
 

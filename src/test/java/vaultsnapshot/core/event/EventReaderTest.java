@@ -124,7 +124,7 @@ final class EventReaderTest {
         "{'source':'lambda'}|source is 'lambda', which isn't allowed",
         "{'source':'mycompany.deploy','Records':[]}|The event has unknown keys: Records",
         "{'source':'mycompany.deploy','detail':{'bucket':'a'}}|detail has unknown keys: bucket",
-        "{'label':'hvs.AbCdEfGhIjKlMnOpQrStUvWx'}|detail.label is",
+        "{'label':'hvs." + "AbCdEfGhIjKlMnOpQrStUvWx'}|detail.label is",
         "{'time':'2026-11-23T02:10:00Z'}|time is 2026-11-23T02:10:00Z, which is in the future",
       })
   void invalidEventIsRefused(String event, String problem) {

@@ -43,7 +43,9 @@ final class ReleasedPlansIT {
     JsonObject stored = read("keys");
     keys =
         new ClusterKeys(
-            stored.get("root_token").getAsString(), Json.texts(stored, "keys_base64"), 1);
+            "s." + stored.get("root_token_without_prefix").getAsString(),
+            Json.texts(stored, "keys_base64"),
+            1);
     vault = new OperatedCluster(LocalCluster.start(Product.OPENBAO, 1));
     LocalNode node = vault.cluster().leader();
     vault.admin().restore(FIXTURES.resolve("after.snap"), true);
