@@ -1,12 +1,10 @@
 """Downloads the JDKs that tools/requirements/jdk.txt pins."""
 
-import hashlib
 import pathlib
-import shutil
 import subprocess
-import urllib.request
 
-from .console import ScriptError, say
+from . import downloads
+from .console import ScriptError
 
 PINS = pathlib.Path(__file__).resolve().parent.parent / "requirements" / "jdk.txt"
 
@@ -29,16 +27,7 @@ def _read(pins):
 
 
 def _unpack(folder, expected_hash, url):
-    archive = folder / url.rsplit("/", 1)[1]
-    say(f"Downloading {url} ...")
-    try:
-        with urllib.request.urlopen(url, timeout=60) as response, open(archive, "wb") as file:
-            shutil.copyfileobj(response, file)
-    except OSError as error:
-        raise ScriptError(f"{url} can't be downloaded: {error}") from error
-    actual_hash = hashlib.sha256(archive.read_bytes()).hexdigest()
-    if actual_hash != expected_hash:
-        raise ScriptError(f"{url} has the SHA-256 {actual_hash}, not {expected_hash} as in {PINS.name}. Don't use it.")
+    archive = downloads.fetch(url, expected_hash, folder)
     home = folder / archive.name.removesuffix(".tar.gz")
     home.mkdir()
     subprocess.run(["tar", "-xzf", archive, "-C", home, "--strip-components=1"], check=True)

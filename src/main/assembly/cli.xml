@@ -38,7 +38,6 @@
           <exclude>module-info.class</exclude>
           <exclude>META-INF/versions/*/module-info.class</exclude>
           <exclude>META-INF/MANIFEST.MF</exclude>
-          <exclude>META-INF/maven/**</exclude>
           <!-- A signature is valid only for the library's own jar. -->
           <exclude>%regex[META-INF/[^/]+[.](SF|RSA|DSA|EC)]</exclude>
         </excludes>
@@ -77,6 +76,7 @@
       <unpackOptions>
         <includes>
           <include>META-INF/*.txt</include>
+          <include>META-INF/maven/**</include>
           <include>org/apache/commons/codec/digest/PureJavaCrc32C.class</include>
           <include>org/apache/commons/compress/compressors/*InputStream.class</include>
           <include>org/apache/commons/compress/compressors/lz77support/**</include>
