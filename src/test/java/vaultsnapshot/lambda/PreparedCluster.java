@@ -40,6 +40,11 @@ public final class PreparedCluster implements AutoCloseable {
     return new PreparedCluster(LocalCluster.startWithAutopilot(Product.chosen(), nodes));
   }
 
+  /** Starts a HashiCorp Vault of your own that unseals with this KMS key. */
+  static PreparedCluster startWithKms(String key) {
+    return new PreparedCluster(LocalCluster.start(Product.VAULT, 1, key));
+  }
+
   public LocalCluster openBao() {
     return openBao;
   }

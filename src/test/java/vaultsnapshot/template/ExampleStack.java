@@ -14,7 +14,16 @@ public final class ExampleStack {
     return inRegion("eu-central-1", parameters);
   }
 
+  /** Returns a stack that has created the bucket with this name. */
+  public static Stack withBucket(String bucket, Map<String, String> parameters) {
+    return deploy("eu-central-1", bucket, parameters);
+  }
+
   static Stack inRegion(String region, Map<String, String> parameters) {
+    return deploy(region, "snapshots", parameters);
+  }
+
+  private static Stack deploy(String region, String bucket, Map<String, String> parameters) {
     Map<String, String> all =
         new HashMap<>(
             Map.of(
@@ -24,7 +33,7 @@ public final class ExampleStack {
                     "arn:aws:secretsmanager:eu-central-1:123456789012:secret:vault-AbCdEf",
                 "AlarmEmail", "ops@example.com"));
     all.putAll(parameters);
-    return TEMPLATE.deployed(new Place(region, "123456789012"), all, Map.of("Bucket", "snapshots"));
+    return TEMPLATE.deployed(new Place(region, "123456789012"), all, Map.of("Bucket", bucket));
   }
 
   /** Returns the policy of a bucket with this name. */

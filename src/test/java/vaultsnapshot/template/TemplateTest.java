@@ -331,6 +331,17 @@ final class TemplateTest {
     assertThat(missing.get("TreatMissingData").getAsString()).isEqualTo("breaching");
   }
 
+  /** With long periods, CloudWatch's search for missing data would reach an earlier audit. */
+  @ParameterizedTest
+  @CsvSource({"NewAuditProblemsAlarm, 60", "AuditProblemsAlarm, 1"})
+  void auditAlarmsNeedOneBadMinute(String name, int minutes) {
+    JsonObject alarm = ExampleStack.with(Map.of()).properties(name);
+    assertThat(alarm.get("Period").getAsInt()).isEqualTo(60);
+    assertThat(alarm.get("EvaluationPeriods").getAsInt()).isEqualTo(minutes);
+    assertThat(alarm.has("DatapointsToAlarm") ? alarm.get("DatapointsToAlarm").getAsInt() : minutes)
+        .isOne();
+  }
+
   /** A pager resolves an incident on OK, so alarms that clear by themselves must not send it. */
   @Test
   void onlyAlarmsThatLastUntilAFixReportOk() {

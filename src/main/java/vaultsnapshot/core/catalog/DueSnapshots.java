@@ -26,35 +26,6 @@ public record DueSnapshots(SnapshotCatalog catalog, SnapshotListing folder, Rete
   public static final Duration MAX_DELAY = Duration.ofDays(3);
 
   /**
-   * Returns the retention periods to apply: for each tier, the longer of the current setting and
-   * the setting of a day ago. A shortened period thus takes effect after a day, which leaves time
-   * to correct a mistake.
-   *
-   * @return the periods, or empty if the current settings or those of a day ago are unknown
-   */
-  public static Optional<RetentionDays> days(
-      SnapshotCatalog catalog, SnapshotListing folder, Instant now)
-      throws IOException, InterruptedException {
-    Optional<RetentionDays> today = catalog.bucket().settings().retentionDays();
-    Instant dayAgo = now.minus(Duration.ofDays(1));
-    // Take the earlier settings from the newest snapshot that is at least a day old. A snapshot
-    // taken by the CLI records none, so fall back to scheduled snapshots. They aren't tried first,
-    // because the schedule may have stopped long ago.
-    for (List<ListedSnapshot> kind : List.of(folder.snapshots(), folder.scheduled())) {
-      Optional<ListedSnapshot> old =
-          kind.stream().filter(each -> !each.storedAt().isAfter(dayAgo)).findFirst();
-      if (today.isPresent() && old.isPresent()) {
-        Optional<RetentionDays> then =
-            catalog.find(old.get().name()).flatMap(ObjectMetadata::retentionDays);
-        if (then.isPresent()) {
-          return then.map(today.get()::orLonger);
-        }
-      }
-    }
-    return Optional.empty();
-  }
-
-  /**
    * Returns the snapshots whose retention period has expired by this time, most recently expired
    * first.
    */

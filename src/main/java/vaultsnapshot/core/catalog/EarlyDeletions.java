@@ -1,6 +1,7 @@
 package vaultsnapshot.core.catalog;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import vaultsnapshot.core.catalog.Retention.Stay;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.s3.DeletedObject;
@@ -32,21 +34,52 @@ public record EarlyDeletions(SnapshotCatalog catalog) {
 
   /** Returns the S3 keys of the snapshots that were deleted early, oldest first. */
   public List<String> find() throws IOException, InterruptedException {
+    Map<SnapshotName, DeletedObject> deleted = listDeleted();
+    if (deleted.isEmpty()) {
+      return List.of();
+    }
+    SnapshotListing folder = catalog.listFolder();
+    return deletedEarly(deleted, folder, days(deleted, folder));
+  }
+
+  /**
+   * Returns the S3 keys of the snapshots that were stored after {@code time} and deleted within
+   * these periods, oldest first. Its only requests list the object versions. Ignores misdated
+   * snapshots, which the backup audit tells users to delete.
+   */
+  public List<String> storedAfter(Instant time, SnapshotListing folder, RetentionDays periods)
+      throws IOException, InterruptedException {
+    Map<SnapshotName, DeletedObject> deleted = listDeleted();
+    deleted.entrySet().removeIf(each -> original(each.getKey(), each.getValue()).isMisdated());
+    Map<SnapshotName, RetentionDays> days =
+        deleted.entrySet().stream()
+            .filter(each -> each.getValue().storedAt().isAfter(time))
+            .collect(Collectors.toMap(Map.Entry::getKey, _ -> periods));
+    return deletedEarly(deleted, folder, days);
+  }
+
+  private Map<SnapshotName, DeletedObject> listDeleted() throws IOException, InterruptedException {
     Map<SnapshotName, DeletedObject> deleted = new TreeMap<>(SnapshotName.OLDEST_FIRST);
     for (DeletedObject object : catalog.bucket().listDeleted()) {
       SnapshotName.parse(catalog.bucket().settings().cluster(), object.key())
           .ifPresent(name -> deleted.put(name, object));
     }
-    if (deleted.isEmpty()) {
-      return List.of();
-    }
-    SnapshotListing folder = catalog.listFolder();
+    return deleted;
+  }
+
+  private static ListedSnapshot original(SnapshotName name, DeletedObject object) {
+    return new ListedSnapshot(name, object.storedAt(), 0, "", true);
+  }
+
+  /** Judges the deleted snapshots that have an entry in {@code days}. */
+  private static List<String> deletedEarly(
+      Map<SnapshotName, DeletedObject> deleted,
+      SnapshotListing folder,
+      Map<SnapshotName, RetentionDays> days) {
     List<ListedSnapshot> originals = new ArrayList<>(folder.snapshots());
     originals.removeIf(listed -> deleted.containsKey(listed.name()));
-    deleted.forEach(
-        (name, object) -> originals.add(new ListedSnapshot(name, object.storedAt(), 0, "", true)));
+    deleted.forEach((name, object) -> originals.add(original(name, object)));
 
-    Map<SnapshotName, RetentionDays> days = days(deleted, folder);
     List<String> early = new ArrayList<>();
     for (RetentionDays settings : Set.copyOf(days.values())) {
       for (Stay stay : Retention.of(originals, settings)) {

@@ -45,6 +45,11 @@ public final class Retention {
       return snapshot.name();
     }
 
+    /** Returns whether this is the period of a daily, weekly or monthly snapshot. */
+    public boolean isLongTerm() {
+      return tier.filter(its -> its != Tier.HOURLY && its != Tier.MANUAL).isPresent();
+    }
+
     /**
      * Extends the retention to the longest tier's period. This is for a snapshot whose data no
      * later snapshot contains, such as the last one before a restore or rebuild.

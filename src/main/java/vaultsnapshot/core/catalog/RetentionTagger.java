@@ -52,7 +52,8 @@ public final class RetentionTagger {
     SnapshotListing folder = catalog.listFolder();
     // Use S3's time, because the clock of a machine that runs the CLI can be wrong.
     Instant now = folder.newestTime();
-    RetentionDays days = DueSnapshots.days(catalog, folder, now).orElse(RetentionDays.FOR_EVER);
+    RetentionDays days =
+        new RetentionHistory(catalog, folder).periodsAt(now).orElse(RetentionDays.FOR_EVER);
     DueSnapshots due = new DueSnapshots(catalog, folder, days);
     List<Stay> overdue = new ArrayList<>(due.at(now.minus(DueSnapshots.MAX_DELAY)));
     List<Stay> all = due.at(now);

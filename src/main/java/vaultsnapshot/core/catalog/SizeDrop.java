@@ -5,6 +5,7 @@ import static vaultsnapshot.core.telemetry.LogField.field;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.stream.Stream;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.telemetry.Log;
 
@@ -13,8 +14,10 @@ public final class SizeDrop {
   private SizeDrop() {}
 
   /**
-   * Returns the percentage by which the snapshot is smaller than the previous snapshot. A failed
-   * read only logs a warning, because the backup itself succeeded.
+   * Returns the percentage by which the snapshot is smaller than the previous snapshot. A scheduled
+   * snapshot is also compared with the previous scheduled one, and the larger drop counts, because
+   * a snapshot that the CLI took in between published no metric. A failed read only logs a warning,
+   * because the backup itself succeeded.
    *
    * @return the percentage; empty if there is no previous snapshot, or its size can't be read
    */
@@ -24,19 +27,49 @@ public final class SizeDrop {
     if (previous.isEmpty()) {
       return Optional.empty();
     }
-    String key = previous.get().receiptKey();
+    Optional<Long> drop = compare(receipt, previous.get(), catalog, log);
+    Optional<SnapshotName> scheduled =
+        catalog.name(receipt.object().key()).filter(name -> !name.manual());
+    if (scheduled.isEmpty() || !previous.get().manual()) {
+      return drop;
+    }
+    Optional<SnapshotName> earlier = scheduledBefore(scheduled.get(), catalog, log);
+    return earlier.isEmpty()
+        ? drop
+        : Stream.concat(drop.stream(), compare(receipt, earlier.get(), catalog, log).stream())
+            .max(Long::compare);
+  }
+
+  private static Optional<SnapshotName> scheduledBefore(
+      SnapshotName name, SnapshotCatalog catalog, Log log) throws InterruptedException {
     try {
-      Optional<Receipt> before = catalog.findReceipt(previous.get());
+      return catalog.list().stream()
+          .map(ListedSnapshot::name)
+          .filter(each -> !each.manual() && each.scheduledAt().isBefore(name.scheduledAt()))
+          .findFirst();
+    } catch (IOException failure) {
+      log.warn(
+          "Skipped the size comparison with the previous scheduled snapshot, because the bucket can't be listed.",
+          failure);
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<Long> compare(
+      Receipt receipt, SnapshotName previous, SnapshotCatalog catalog, Log log)
+      throws InterruptedException {
+    try {
+      Optional<Receipt> before = catalog.findReceipt(previous);
       return before.isPresent()
           ? before.map(receipt::sizeDropPercent)
-          : catalog.find(previous.get()).map(BucketObject::sizeBytes).map(receipt::sizeDropPercent);
+          : catalog.find(previous).map(BucketObject::sizeBytes).map(receipt::sizeDropPercent);
     } catch (IOException failure) {
       log.warn(
           "No size drop reported: the previous receipt can't be read",
           failure,
           explanation(
               "Skipped the check for a sudden drop in snapshot size, because the previous backup's receipt (.json metadata file) can't be read."),
-          field("receipt", key));
+          field("receipt", previous.receiptKey()));
       return Optional.empty();
     }
   }

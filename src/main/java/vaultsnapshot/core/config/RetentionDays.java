@@ -62,6 +62,20 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
         Math.max(monthly, other.monthly));
   }
 
+  /** Combines this retention with {@code other}, taking the shorter period of each tier. */
+  public RetentionDays orShorter(RetentionDays other) {
+    return new RetentionDays(
+        Math.min(hourly, other.hourly),
+        Math.min(daily, other.daily),
+        Math.min(weekly, other.weekly),
+        Math.min(monthly, other.monthly));
+  }
+
+  /** Returns whether each period is at least as long as in {@code other}. */
+  public boolean covers(RetentionDays other) {
+    return orLonger(other).equals(this);
+  }
+
   public int longest() {
     return IntStream.of(hourly, daily, weekly, monthly).max().orElseThrow();
   }

@@ -11,6 +11,7 @@ import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.GetObjectTaggingResponse;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 
@@ -53,6 +54,8 @@ final class RequiredResults implements ExecutionInterceptor {
       case GetObjectTaggingResponse tags -> unless(tags.hasTagSet(), "TagSet");
       case ListObjectsV2Response page ->
           unless(isSet(page.name()) || page.hasContents(), "listing");
+      case ListObjectVersionsResponse page ->
+          unless(isSet(page.name()) || page.hasVersions(), "listing");
       default -> Optional.empty();
     };
   }

@@ -19,6 +19,7 @@ import vaultsnapshot.core.catalog.SharedFolder;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotListing;
 import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.telemetry.Log;
@@ -125,6 +126,7 @@ public final class Audit {
     problems.check(
         catalog.keyPrefix(), () -> losses.addAll(retention.checkLosses(history.deleted())));
     retention.checkNewest();
+    retention.checkDecrease();
     Map<String, String> tags = retention.checkDue();
     SpareKeyCheck spareKeys =
         new SpareKeyCheck(
@@ -155,7 +157,8 @@ public final class Audit {
             seal,
             unknownContent,
             copy,
-            Optional.of(Version.NUMBER));
+            Optional.of(Version.NUMBER),
+            settings.retentionDays().map(RetentionDays::text));
     if (storeRecord && history.mayContinue()) {
       problems.check(records.prefix(), () -> records.store(record));
     }

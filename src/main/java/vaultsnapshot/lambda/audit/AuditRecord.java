@@ -29,6 +29,7 @@ import vaultsnapshot.core.text.RecordJson;
  * @param unknownContent the content of that snapshot that the function didn't recognize
  * @param copy the status of S3 replication; absent if the stack has no replica bucket
  * @param toolVersion the function's version; absent in records that the earliest version wrote
+ * @param retention the value of RetentionDays; absent in the records of earlier versions
  */
 record AuditRecord(
     Instant finishedAt,
@@ -39,7 +40,8 @@ record AuditRecord(
     Optional<SealEntries> seal,
     List<String> unknownContent,
     Optional<ReplicaCopy> copy,
-    Optional<String> toolVersion) {
+    Optional<String> toolVersion,
+    Optional<String> retention) {
 
   /**
    * A snapshot that an audit has seen.
@@ -47,7 +49,8 @@ record AuditRecord(
    * @param storedAt when S3 stored the object. A different time shows that the object was replaced
    * @param verifiedAt when an audit last read the snapshot; absent if none has
    * @param tag the snapshot's retention tag, the tag that it was about to get, or "kept" if it was
-   *     to stay longer; absent if its retention period hadn't expired
+   *     to stay longer; absent if its retention period hadn't expired. If the period was then
+   *     extended, the name of its tier
    * @param defect the problem that the last verification found; absent if the snapshot was good
    */
   record AuditedSnapshot(
@@ -78,9 +81,9 @@ record AuditRecord(
 
     /**
      * Returns the audit record's entry for a snapshot that is missing from the bucket, but whose
-     * receipt still exists.
+     * receipt or delete marker still exists.
      */
-    static AuditedSnapshot ofReceipt(SnapshotName name) {
+    static AuditedSnapshot ofName(SnapshotName name) {
       return new AuditedSnapshot(
           name.key(), name.scheduledAt(), Optional.empty(), Optional.empty(), Optional.empty());
     }

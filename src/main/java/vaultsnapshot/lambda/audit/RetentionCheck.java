@@ -4,17 +4,23 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.core.backup.Backup;
 import vaultsnapshot.core.catalog.DueSnapshots;
+import vaultsnapshot.core.catalog.EarlyDeletions;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.Retention;
 import vaultsnapshot.core.catalog.Retention.Stay;
+import vaultsnapshot.core.catalog.RetentionDecrease;
+import vaultsnapshot.core.catalog.RetentionHistory;
 import vaultsnapshot.core.catalog.RetentionTag;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotListing;
@@ -22,6 +28,7 @@ import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.catalog.Tier;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.event.EventReader;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
 import vaultsnapshot.lambda.audit.AuditRecord.Loss;
 
@@ -53,6 +60,8 @@ record RetentionCheck(
 
   private static final int MAX_NAMED = 5;
 
+  private static final RetentionDays SHORTEST = new RetentionDays(1, 1, 1, 1);
+
   private static final String BRING_BACK =
       " If this was a mistake, undelete the snapshots now (docs/operate/retention.md): S3 may erase them permanently seven days after the deletion. If it was intended, ignore this warning, which stops after seven days.";
 
@@ -62,7 +71,7 @@ record RetentionCheck(
    * @param recordsDeleted whether the records of earlier audits were deleted too
    * @return the deletions that the next audit must report too
    */
-  List<Loss> checkLosses(boolean recordsDeleted) {
+  List<Loss> checkLosses(boolean recordsDeleted) throws InterruptedException {
     Set<String> existing =
         Stream.concat(folder.snapshots().stream(), folder.misdated().stream())
             .map(listed -> listed.name().key())
@@ -73,10 +82,12 @@ record RetentionCheck(
         .filter(loss -> loss.noticedAt().plus(REPORTED).isAfter(now))
         .filter(loss -> loss.keys().isEmpty() || !existing.containsAll(loss.keys()))
         .forEach(losses::add);
-    List<String> deleted = findDeleted(existing);
-    losses.forEach(loss -> deleted.removeAll(loss.keys()));
+    Set<String> deleted = new TreeSet<>();
+    problems.check("deleted snapshots", () -> deleted.addAll(findDeletedUnrecorded(existing)));
+    deleted.addAll(findDeleted(existing, deleted));
+    losses.forEach(loss -> loss.keys().forEach(deleted::remove));
     if (!deleted.isEmpty()) {
-      losses.add(new Loss(now, deleted));
+      losses.add(new Loss(now, List.copyOf(deleted)));
     }
     if (recordsDeleted) {
       losses.add(new Loss(now, List.of()));
@@ -101,15 +112,20 @@ record RetentionCheck(
   /**
    * Returns the S3 keys of the snapshots that are missing although their retention period hasn't
    * expired.
+   *
+   * @param unrecorded the keys of other deleted snapshots, which affect their neighbors' periods
    */
-  private List<String> findDeleted(Set<String> existing) {
+  private List<String> findDeleted(Set<String> existing, Set<String> unrecorded) {
     Map<SnapshotName, AuditedSnapshot> missing = new HashMap<>();
+    unrecorded.stream()
+        .flatMap(key -> catalog.name(key).stream())
+        .forEach(name -> missing.put(name, AuditedSnapshot.ofName(name)));
     for (SnapshotName name : folder.withoutSnapshot()) {
       // Count a receipt without a snapshot only if the snapshot may have been stored after the last
       // audit. That audit's record covers the older snapshots.
       if (previous.isEmpty()
           || name.scheduledAt().plus(EventReader.MAX_DELAY).isAfter(previous.get().finishedAt())) {
-        missing.put(name, AuditedSnapshot.ofReceipt(name));
+        missing.put(name, AuditedSnapshot.ofName(name));
       }
     }
     previous.stream()
@@ -126,6 +142,48 @@ record RetentionCheck(
       }
     }
     return deleted;
+  }
+
+  /**
+   * Returns the S3 keys of the snapshots that were both stored and deleted early since the last
+   * audit. If their receipts are gone too, only S3's version history shows them. Returns nothing if
+   * s3:ListBucketVersions is denied, as it is with an earlier template.
+   */
+  private List<String> findDeletedUnrecorded(Set<String> existing)
+      throws IOException, InterruptedException {
+    if (previous.isEmpty()) {
+      return List.of();
+    }
+    AuditRecord last = previous.get();
+    // Start before the last audit ended, because its listing lacks uploads that were still running.
+    // Skip old snapshots, whose tier is unknown once S3 has erased their expired neighbors.
+    Instant since =
+        Collections.max(List.of(last.finishedAt().minus(Backup.MAX_RUN_TIME), now.minus(REPORTED)));
+    // If audits were missed, snapshots may have expired under the last audit's setting.
+    RetentionDays periods =
+        last.retention().flatMap(RetentionDays::parse).orElse(SHORTEST).orShorter(days);
+    Set<String> recorded =
+        last.snapshots().stream().map(AuditedSnapshot::key).collect(Collectors.toSet());
+    return Task.unlessRefused(() -> new EarlyDeletions(catalog).storedAfter(since, folder, periods))
+        .orElse(List.of())
+        .stream()
+        .filter(key -> !existing.contains(key) && !recorded.contains(key))
+        .toList();
+  }
+
+  /**
+   * Reports a decrease of RetentionDays that is about to expire daily, weekly or monthly snapshots.
+   */
+  void checkDecrease() throws InterruptedException {
+    problems.check(
+        RetentionDecrease.SUBJECT,
+        () -> {
+          for (RetentionDecrease decrease : new RetentionHistory(catalog, folder).pending()) {
+            if (decrease.expiresLongTermSnapshots(folder.snapshots())) {
+              problems.add(RetentionDecrease.SUBJECT, decrease.describe());
+            }
+          }
+        });
   }
 
   private boolean mayHaveExpired(Stay stay, Optional<String> tag) {
@@ -173,6 +231,7 @@ record RetentionCheck(
    */
   Map<String, String> checkDue() throws InterruptedException {
     DueSnapshots due = new DueSnapshots(catalog, folder, days);
+    RetentionHistory history = new RetentionHistory(catalog, folder);
     Map<String, String> tags = new HashMap<>();
     for (Stay each : due.at(nextAudit())) {
       String key = each.name().key();
@@ -181,10 +240,39 @@ record RetentionCheck(
         // Start with the tag from the last audit's record. It stays if S3's tag can't be read now,
         // so that a snapshot that is being kept isn't recorded as expiring.
         knownTag(key).ifPresent(tag -> tags.put(key, tag));
-        problems.check(key, () -> tags.put(key, checkTag(due, each)));
+        problems.check(key, () -> tags.put(key, checkTag(due, history, each)));
       }
     }
+    for (Stay each : noLongerDue()) {
+      problems.check(
+          each.name().key(),
+          () -> {
+            // A snapshot that S3 has just expired has no tag either.
+            if (!each.expiresWith(catalog.retention(each.name()))
+                && catalog.find(each.name()).isPresent()) {
+              tags.put(each.name().key(), each.tier().orElseThrow().tagValue());
+            }
+          });
+    }
     return tags;
+  }
+
+  /**
+   * Returns the long-term snapshots that an audit recorded as expiring before RetentionDays was
+   * raised again. Unless the record is corrected, their deletion would pass for an expiry.
+   */
+  private List<Stay> noLongerDue() {
+    Set<String> expiring =
+        previous.stream()
+            .flatMap(record -> record.snapshots().stream())
+            .filter(known -> known.tag().equals(Optional.of(Tier.HOURLY.tagValue())))
+            .map(AuditedSnapshot::key)
+            .collect(Collectors.toSet());
+    return Retention.of(folder.snapshots(), days).stream()
+        .filter(stay -> stay.isLongTerm() && stay.end().isAfter(nextAudit()))
+        .filter(stay -> expiring.contains(stay.name().key()))
+        .limit(MAX_DUE)
+        .toList();
   }
 
   private Optional<String> knownTag(String key) {
@@ -200,7 +288,8 @@ record RetentionCheck(
    * expired: the tag that lets S3 delete it, or "kept" if it must outlast the next audit. Reports
    * the snapshot if its tag is overdue.
    */
-  private String checkTag(DueSnapshots due, Stay stay) throws IOException, InterruptedException {
+  private String checkTag(DueSnapshots due, RetentionHistory history, Stay stay)
+      throws IOException, InterruptedException {
     Optional<String> tag = catalog.retention(stay.name());
     if (stay.expiresWith(tag)) {
       return stay.expiryTag();
@@ -216,7 +305,8 @@ record RetentionCheck(
     // catch up after an outage or a change of the retention settings.
     Instant limit = folder.newestTimeUpTo(folder.newestTime().minus(DueSnapshots.MAX_DELAY));
     if (end.isBefore(limit)
-        && DueSnapshots.days(catalog, folder, limit).orElse(days).equals(days)) {
+        && history.pending().isEmpty()
+        && history.periodsAt(limit).orElse(days).equals(days)) {
       problems.add(
           stay.name().key(),
           "This snapshot should have expired, but it lacks the tag 'retention', which S3's lifecycle rules need to delete it. The next backup should add the tag. If this warning repeats tomorrow, check the snapshot function's log. The function can't tag a snapshot while its receipt has retention=kept (see \"Stop keeping a snapshot\" in docs/operate/retention.md).");

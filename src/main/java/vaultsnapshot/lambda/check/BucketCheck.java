@@ -195,7 +195,8 @@ public record BucketCheck(Bucket bucket) {
     String arn = "s3:::" + settings.bucket();
     String snapshot = arn + "/" + settings.keyPrefix() + "20261122T020000Z.snap";
     List<String> missing = new ArrayList<>();
-    if (!policy.denies("s3:GetObject", snapshot, "aws:SecureTransport")) {
+    if (!policy.deniesPlainHttp("s3:GetObject", snapshot)
+        || !policy.deniesPlainHttp("s3:PutObject", snapshot)) {
       missing.add("unencrypted (non-TLS) requests");
     }
     if (!policy.denies("s3:PutObject", snapshot, "s3:if-none-match")) {

@@ -36,12 +36,42 @@ final class BucketPolicy {
    * @param conditionKey a key that the statement's condition must use
    */
   boolean denies(String action, String resource, String conditionKey) {
+    return denialsOf(action, resource)
+        .anyMatch(statement ->
+            String.valueOf(statement.get("Condition")).contains("\"" + conditionKey + "\""));
+  }
+
+  /** Returns whether a statement denies {@code action} for {@code resource} without TLS. */
+  boolean deniesPlainHttp(String action, String resource) {
+    return denialsOf(action, resource)
+        .flatMap(statement -> list(statement, "Condition"))
+        .filter(JsonElement::isJsonObject)
+        .flatMap(condition -> condition.getAsJsonObject().entrySet().stream())
+        .anyMatch(test ->
+            test.getValue() instanceof JsonObject keys && matchesPlainHttp(test.getKey(), keys));
+  }
+
+  private static boolean matchesPlainHttp(String operator, JsonObject keys) {
+    List<String> values =
+        keys.keySet().stream()
+            .filter("aws:SecureTransport"::equalsIgnoreCase)
+            .flatMap(key -> list(keys, key))
+            .filter(JsonElement::isJsonPrimitive)
+            .map(JsonElement::getAsString)
+            .toList();
+    // The operator Null only tests whether a request has the key, and every request has this one.
+    if (values.isEmpty() || operator.equals("Null")) {
+      return false;
+    }
+    boolean listsFalse = values.stream().anyMatch("false"::equalsIgnoreCase);
+    return operator.contains("StringNot") ? !listsFalse : listsFalse;
+  }
+
+  private Stream<JsonObject> denialsOf(String action, String resource) {
     return denials.stream()
         .filter(statement -> list(statement, "Action").anyMatch(any -> matches(any, action)))
         .filter(statement ->
-            list(statement, "Resource").anyMatch(any -> matches(any, "arn:*:" + resource)))
-        .anyMatch(statement ->
-            String.valueOf(statement.get("Condition")).contains("\"" + conditionKey + "\""));
+            list(statement, "Resource").anyMatch(any -> matches(any, "arn:*:" + resource)));
   }
 
   /**

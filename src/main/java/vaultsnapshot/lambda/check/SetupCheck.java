@@ -22,6 +22,7 @@ import vaultsnapshot.core.backup.RunDependencies;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SharedFolder;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotListing;
 import vaultsnapshot.core.config.StagingMode;
 import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.config.Version;
@@ -59,6 +60,7 @@ public final class SetupCheck {
 
   private final RunDependencies dependencies;
   private final List<SetupReport.Check> checks = new ArrayList<>();
+  private boolean usesKmsSeal;
 
   /** Creates a setup check, which must be run only once. */
   public SetupCheck(RunDependencies dependencies) {
@@ -73,13 +75,15 @@ public final class SetupCheck {
     // Start a new time limit for the bucket checks, because a cluster that doesn't respond may have
     // used up the first one.
     Run run = startRun(request, deadline, cleanUpDeadline);
-    Optional<List<ListedSnapshot>> listing =
-        check("bucket: list", run.catalog()::list, _ -> "s3:ListBucket is granted.");
-    Optional<ListedSnapshot> newest = listing.flatMap(snapshots -> snapshots.stream().findFirst());
+    Optional<SnapshotListing> listing =
+        check("bucket: list", run.catalog()::listFolder, _ -> "s3:ListBucket is granted.");
+    Optional<ListedSnapshot> newest =
+        listing.flatMap(folder -> folder.snapshots().stream().findFirst());
     // Run the other bucket checks only if listing worked. HeadObject returns 404 both for a missing
     // object and for a missing bucket, so only the listing proves that the bucket exists.
     if (listing.isPresent()) {
       checkBucket(run.catalog(), newest);
+      checks.addAll(new ProtectionNotes(run.catalog(), listing.get(), usesKmsSeal).find());
     }
     markUntried("bucket: look up", "bucket: folder", "bucket: write", "bucket: tags");
     if (dependencies.settings().staging() == StagingMode.TMP) {
@@ -132,6 +136,7 @@ public final class SetupCheck {
     if (node.isEmpty()) {
       return;
     }
+    usesKmsSeal = node.get().sealType().equals("awskms");
     Optional<VaultSession> session =
         check(
             "login",

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -53,6 +54,15 @@ final class BackupHistory {
   /** The keys of the snapshots that backups have tagged. */
   final Set<String> expiring = new HashSet<>();
 
+  /** Whether the daily audit runs. */
+  boolean audits = true;
+
+  /** The different texts with which audits have reported a decrease of RetentionDays. */
+  final Set<String> decreaseAlerts = new HashSet<>();
+
+  /** When the first backup with the current settings ran. */
+  private Instant settingsUsedSince = Instant.MAX;
+
   private int cluster;
 
   private final DailyAudit audit = new DailyAudit();
@@ -76,6 +86,7 @@ final class BackupHistory {
   /** Deploys the template with other days. */
   void setDays(String retentionDays) {
     settings = retentionDays;
+    settingsUsedSince = Instant.MAX;
     bucket.rules =
         RULES.computeIfAbsent(
             retentionDays, days -> ExampleStack.with(Map.of("RetentionDays", days)).expirations());
@@ -106,6 +117,12 @@ final class BackupHistory {
     }
     if (!all.isEmpty() && all.lastEntry().getValue().cluster() != cluster) {
       metadata.put("cluster-change", "The cluster ID changed");
+    }
+    bucket.keys().stream()
+        .max(String::compareTo)
+        .ifPresent(key -> metadata.put("previous-key", key));
+    if (settingsUsedSince.isAfter(now)) {
+      settingsUsedSince = now;
     }
     all.put(name.key(), new Stored(name, now, cluster));
     bucket.put(name.key(), now, metadata);
@@ -162,14 +179,26 @@ final class BackupHistory {
         bucket.expire(now).stream()
             .filter(key -> !expiring.contains(key))
             .forEach(this::requireUnpromised);
-      } else if (!withoutRetentionDays) {
-        assertThat(audit.run(bucket.catalog(FakeBucket.settings(settings)), now))
+      } else if (audits && !withoutRetentionDays) {
+        assertThat(audit())
             .as("the audit at %s, RetentionDays %s", now, settings)
             .filteredOn(problem -> !(tagsWereRefused && problem.contains("should have expired")))
             .isEmpty();
       }
     }
     now = end;
+  }
+
+  /** Runs an audit, and returns its problems except for timely alerts about a decrease. */
+  List<String> audit() throws IOException, InterruptedException {
+    SnapshotCatalog catalog = bucket.catalog(FakeBucket.settings(settings));
+    boolean delayed =
+        catalog.listFolder().newestTime().minus(Duration.ofDays(3)).isBefore(settingsUsedSince);
+    List<String> problems = new ArrayList<>();
+    for (String problem : audit.run(catalog, now)) {
+      (delayed && problem.contains("was lowered") ? decreaseAlerts : problems).add(problem);
+    }
+    return problems;
   }
 
   private void requireUnpromised(String key) {

@@ -2,6 +2,7 @@ package vaultsnapshot.core.catalog;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -12,12 +13,16 @@ import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ServiceClientConfiguration;
+import software.amazon.awssdk.services.s3.model.DeleteMarkerEntry;
 import software.amazon.awssdk.services.s3.model.GetObjectTaggingRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectTaggingResponse;
 import software.amazon.awssdk.services.s3.model.HeadObjectRequest;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsRequest;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.ObjectVersion;
 import software.amazon.awssdk.services.s3.model.PutObjectTaggingRequest;
 import software.amazon.awssdk.services.s3.model.PutObjectTaggingResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
@@ -25,13 +30,15 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.Tag;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.s3.Bucket;
+import vaultsnapshot.core.s3.DeletedObject;
 
 /**
  * A bucket without a server, so that a test can simulate years in a second. It knows only the
- * requests of {@link RetentionTagger}.
+ * requests of {@link RetentionTagger}, and of the audit's retention checks.
  */
 final class MemoryBucket implements S3Client {
   private final TreeMap<String, Stored> objects = new TreeMap<>();
+  private final List<DeletedObject> noncurrent = new ArrayList<>();
 
   /** The lifecycle rules: after how many days they delete objects with a tag. */
   Map<String, Integer> rules = Map.of();
@@ -76,8 +83,32 @@ final class MemoryBucket implements S3Client {
             })
             .map(Map.Entry::getKey)
             .toList();
-    expired.forEach(objects::remove);
+    expired.forEach(key -> delete(key, midnight));
+    noncurrent.removeIf(each -> !each.deletedAt().plus(Duration.ofDays(7)).isAfter(midnight));
     return expired;
+  }
+
+  void delete(String key, Instant time) {
+    noncurrent.add(new DeletedObject(key, "version", find(key).at(), time));
+    objects.remove(key);
+  }
+
+  /** Omits the current versions, which show no deletion. */
+  @Override
+  public ListObjectVersionsResponse listObjectVersions(ListObjectVersionsRequest request) {
+    List<ObjectVersion> versions = new ArrayList<>();
+    List<DeleteMarkerEntry> markers = new ArrayList<>();
+    for (DeletedObject each : noncurrent) {
+      versions.add(
+          ObjectVersion.builder()
+              .key(each.key())
+              .versionId(each.versionId())
+              .lastModified(each.storedAt())
+              .build());
+      markers.add(
+          DeleteMarkerEntry.builder().key(each.key()).lastModified(each.deletedAt()).build());
+    }
+    return ListObjectVersionsResponse.builder().versions(versions).deleteMarkers(markers).build();
   }
 
   @Override

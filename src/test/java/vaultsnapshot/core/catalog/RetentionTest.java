@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.core.s3.FakeBucket;
 
 /** Plays months and years of backups. {@link BackupHistory} checks each deletion. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -58,17 +59,116 @@ final class RetentionTest {
   }
 
   @Test
-  void mistakeCanBeCorrectedForADay() throws Exception {
+  void mistakeCanBeCorrectedForThreeDays() throws Exception {
     BackupHistory history = new BackupHistory(0, DEFAULT);
     history.backUp(HOUR, 30);
     history.setDays("1,1,1,1");
-    history.backUp(HOUR, 1);
+    history.backUp(HOUR, 3);
     history.setDays(DEFAULT);
     history.backUp(HOUR, 1);
     assertThat(history.daysInARow()).isEqualTo(14);
     history.setDays("1,1,1,1");
-    history.backUp(HOUR, 3);
+    history.backUp(HOUR, 5);
     assertThat(history.daysInARow()).isLessThan(4);
+  }
+
+  /** A gap stands for a new stack that reuses the bucket. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ' ',
+      value = {"2,14,60 0", "2,14,60 20", "1,1,1 0", "1,1,1 20"})
+  void decreaseAlertsOnceAndAppliesAtItsDate(String shortTiers, int gap) throws Exception {
+    BackupHistory history = new BackupHistory(0, shortTiers + ",2555");
+    history.backUp(DAY, 100);
+    history.backUp(HOUR, 4);
+    String oldest = history.all.firstKey();
+    history.setDays(shortTiers + ",70");
+    history.pass(Duration.ofDays(gap).plusHours(15));
+    Instant date = history.now.plus(Duration.ofDays(3));
+
+    history.backUp(HOUR, 3);
+    assertThat(history.expiring).doesNotContain(oldest);
+    history.backUp(HOUR, 1);
+    assertThat(history.expiring).contains(oldest);
+
+    for (int day = 0; day < 10; day++) {
+      history.backUp(HOUR, 1);
+      SnapshotCatalog catalog = history.bucket.catalog(FakeBucket.settings(shortTiers + ",70"));
+      assertThat(new RetentionHistory(catalog, catalog.listFolder()).pending()).isEmpty();
+    }
+    assertThat(history.decreaseAlerts)
+        .singleElement()
+        .asString()
+        .contains("from %1$s,2555 to %1$s,70".formatted(shortTiers), date.toString());
+  }
+
+  @Test
+  void snapshotsOfTheCliDontShortenTheDelay() throws Exception {
+    BackupHistory history = new BackupHistory(0, DEFAULT);
+    history.backUp(DAY, 100);
+    for (int i = 0; i < 8; i++) {
+      String key = new SnapshotName("prod", history.now, Optional.of("cli-" + i)).key();
+      history.bucket.put(key, history.now, Map.of());
+    }
+    history.pass(HOUR);
+    history.setDays("2,14,60,70");
+    history.backUp(HOUR, 3);
+    assertThat(history.expiring).doesNotContain(history.all.firstKey());
+    assertThat(history.decreaseAlerts).hasSize(1);
+  }
+
+  @Test
+  void yearWithHarmlessChangesRaisesNoAlarm() throws Exception {
+    BackupHistory history = new BackupHistory(0, DEFAULT);
+    for (String days : List.of(DEFAULT, "7,14,60,2555", DEFAULT, "1,30,90,400")) {
+      history.setDays(days);
+      history.backUp(Duration.ofHours(4), 92);
+    }
+    assertThat(history.decreaseAlerts).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {6, 25})
+  void expiryWhileAuditsWereMissedIsNoDeletion(int days) throws Exception {
+    BackupHistory history = new BackupHistory(0, "1,2,2,3");
+    history.audit();
+    history.audits = false;
+    history.backUp(Duration.ofHours(4), days);
+    history.setDays("7,30,90,400");
+    assertThat(history.audit()).isEmpty();
+  }
+
+  @Test
+  void deletionOfAMonthlySnapshotThatNoAuditHasSeenIsReported() throws Exception {
+    BackupHistory history = new BackupHistory(0, DEFAULT);
+    history.backUp(Duration.ofHours(4), 31);
+    history.audits = false;
+    history.backUp(Duration.ofHours(4), 5);
+    String monthly = "prod/20260201T003000Z.snap";
+    history.bucket.delete(monthly, history.now);
+    assertThat(history.audit()).singleElement().asString().contains("expired: " + monthly + ".");
+  }
+
+  /** The audit itself asks for this deletion. */
+  @Test
+  void misdatedSnapshotMayBeDeleted() throws Exception {
+    BackupHistory history = new BackupHistory(0, DEFAULT);
+    history.backUp(DAY, 2);
+    history.bucket.put("prod/20990101T000000Z.snap", history.now, Map.of());
+    history.bucket.delete("prod/20990101T000000Z.snap", history.now);
+    assertThat(history.audit()).isEmpty();
+  }
+
+  @Test
+  void deletionAfterACorrectedDecreaseIsReported() throws Exception {
+    BackupHistory history = new BackupHistory(0, DEFAULT);
+    history.backUp(DAY, 100);
+    history.setDays("2,14,60,70");
+    history.backUp(DAY, 2);
+    history.setDays(DEFAULT);
+    history.backUp(DAY, 1);
+    history.bucket.delete(history.all.firstKey(), history.now);
+    assertThat(history.audit()).singleElement().asString().contains(history.all.firstKey());
   }
 
   /** The audit advises to add missing rules. */

@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.backup.BackupFixture;
+import vaultsnapshot.core.event.BackupRequest;
 import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.support.fakes.FakeVault;
@@ -53,6 +55,37 @@ final class SizeDropTest {
     assertThat(drop(small).orElseThrow()).isGreaterThan(90);
     assertThat(drop(second)).contains(0L);
     assertThat(drop(first)).isEmpty();
+  }
+
+  @Test
+  void manualSnapshotHidesNoDropFromTheNextScheduledOne() throws Exception {
+    vault.serveSnapshot(SyntheticSnapshot.small(INDEX));
+    backUpByHand("03:20");
+    assertThat(drop(backUpByHand("03:40"))).contains(0L);
+    Receipt next = backup.run(BackupFixture.scheduled("2026-11-22T04:00:00Z"));
+    assertThat(drop(next).orElseThrow()).isGreaterThan(90);
+  }
+
+  @Test
+  void dropSinceAManualSnapshotCountsEvenIfListingFails() throws Exception {
+    vault.serveSnapshot(SyntheticSnapshot.ofAtLeast(5_000_000, INDEX));
+    backUpByHand("03:20");
+    vault.serveSnapshot(SyntheticSnapshot.ofAtLeast(50_000, INDEX));
+    Receipt next = backup.run(BackupFixture.scheduled("2026-11-22T04:00:00Z"));
+    assertThat(drop(next).orElseThrow()).isGreaterThan(50);
+    bucket.refusing(1, FakeBucket.LIST, 403, "AccessDenied");
+    assertThat(drop(next).orElseThrow()).isGreaterThan(50);
+    assertThat(log.toString(StandardCharsets.UTF_8)).contains("can't be listed");
+  }
+
+  private Receipt backUpByHand(String time) throws Exception {
+    return backup.run(
+        new BackupRequest(
+            BackupRequest.Action.BACKUP,
+            Instant.parse("2026-11-22T" + time + ":00Z"),
+            Optional.empty(),
+            Optional.of("by-hand"),
+            "cli"));
   }
 
   /** The run that wrote the receipt may have ended before it reported the drop. */

@@ -27,7 +27,8 @@ final class RequiredResultsTest {
         lacking("ETag", bucket -> bucket.head(KEY)),
         lacking("upload ID", bucket -> bucket.uploads().create(KEY, Map.of())),
         lacking("TagSet", bucket -> bucket.tags(KEY)),
-        lacking("listing", Bucket::list));
+        lacking("listing", Bucket::list),
+        lacking("listing", Bucket::listDeleted));
   }
 
   private static Arguments lacking(String result, ThrowingConsumer<Bucket> operation) {

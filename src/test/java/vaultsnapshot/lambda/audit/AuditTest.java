@@ -3,6 +3,7 @@ package vaultsnapshot.lambda.audit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import vaultsnapshot.core.catalog.Tier;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.lambda.audit.AuditReport.Problem;
 import vaultsnapshot.template.ExampleStack;
 
@@ -188,6 +190,28 @@ final class AuditTest {
                           + snapshot(MONTHLY)));
     }
     assertThat(audit(NOW.plus(Duration.ofDays(9))).problems()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"403, AccessDenied, 1", "501, NotImplemented, 1", "500, InternalError, 2"})
+  void recordedDeletionIsReportedIfVersionsCantBeListed(int status, String code, int problems)
+      throws Exception {
+    audit(NOW);
+    bucket.delete(snapshot(MONTHLY));
+    bucket.refusing(9, "GET .*versions.*", status, code);
+    assertThat(audit(NOW.plus(Duration.ofDays(1))).problems())
+        .hasSize(problems)
+        .anyMatch(problem -> problem.message().contains(snapshot(MONTHLY)));
+  }
+
+  @Test
+  void recordFromBeforeAnUpgradeCausesNoProblem() throws Exception {
+    audit(NOW);
+    String key = bucket.catalog().auditRecordKey(NOW);
+    JsonObject record = Json.object(new String(bucket.content(key), UTF_8)).orElseThrow();
+    assertThat(record.remove("retention")).isNotNull();
+    bucket.put(key, record.toString().getBytes(UTF_8), Map.of());
+    assertThat(audit(NOW.plus(Duration.ofDays(1))).problems()).isEmpty();
   }
 
   @Test

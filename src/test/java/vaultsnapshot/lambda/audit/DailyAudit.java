@@ -31,6 +31,7 @@ public final class DailyAudit {
             problems);
     List<AuditRecord.Loss> losses = check.checkLosses(false);
     check.checkNewest();
+    check.checkDecrease();
     Map<String, String> tags = check.checkDue();
     List<AuditRecord.AuditedSnapshot> snapshots =
         Audit.candidates(folder.snapshots(), previous).stream()
@@ -47,7 +48,8 @@ public final class DailyAudit {
                 Optional.empty(),
                 List.of(),
                 Optional.empty(),
-                Optional.empty()));
+                Optional.empty(),
+                Optional.of(check.days().text())));
     return problems.ids();
   }
 }

@@ -10,12 +10,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.backup.BackupFixture;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
 
 /** The requests of a run depend on what has changed, not on the number of stored snapshots. */
@@ -50,6 +53,7 @@ final class RequestCountTest {
           bucket.tag(name.key(), Map.of("retention", "hourly"));
         }
       }
+      bucket.answering("GET .*versions.*", LoopbackServer.text(200, deletedVersions(snapshots)));
       int before = requests(bucket);
       backups.run(BackupFixture.scheduled(NOW.toString()));
       int backup = requests(bucket);
@@ -60,6 +64,16 @@ final class RequestCountTest {
       audit(bucket, NOW.plus(Duration.ofDays(1)));
       return new Count(backup - before, firstAudit - backup, requests(bucket) - secondBackup);
     }
+  }
+
+  /** Returns a listing of snapshots that were stored and deleted between the two audits. */
+  private static String deletedVersions(int count) {
+    return IntStream.range(0, count)
+        .mapToObj(i ->
+            "<Key>prod/20261122T040000Z-n%d.snap</Key><VersionId>1</VersionId><LastModified>2026-11-22T04:00:00Z</LastModified>"
+                .formatted(i))
+        .map("<Version>%1$s</Version><DeleteMarker>%1$s</DeleteMarker>"::formatted)
+        .collect(Collectors.joining("", "<ListVersionsResult>", "</ListVersionsResult>"));
   }
 
   private static void audit(FakeBucket bucket, Instant now) throws Exception {

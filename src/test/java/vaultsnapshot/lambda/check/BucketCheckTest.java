@@ -132,6 +132,33 @@ final class BucketCheckTest {
     assertThat(check("bucket: policy").result()).isEqualTo(WARNING);
   }
 
+  @ParameterizedTest
+  @CsvSource({"s3:GetObject, WARNING", "s3:PutObject, WARNING", "s3:*Object, PASSED"})
+  void plainHttpMustBeDeniedForReadsAndWrites(String action, SetupReport.Result result)
+      throws Exception {
+    policy = policy.replace("s3:*", action);
+    assertThat(check("bucket: policy").result()).isEqualTo(result);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"Bool": {"aws:SecureTransport": "true"}} | WARNING
+          {"Null": {"aws:SecureTransport": "false"}} | WARNING
+          {"StringNotEquals": {"aws:SecureTransport": "false"}} | WARNING
+          {"StringNotEquals": {"aws:SourceVpc": "vpc-1"}} | WARNING
+          {"Bool": {"aws:SecureTransport": [null, {}]}, "Null": 1} | WARNING
+          {"StringNotEquals": {"aws:SecureTransport": "true"}} | PASSED
+          {"BoolIfExists": {"aws:securetransport": [false]}} | PASSED
+          {"Bool": {"aws:SecureTransport": false, "aws:PrincipalIsAWSService": false}} | PASSED
+          """)
+  void conditionMustMatchPlainHttp(String condition, SetupReport.Result result) throws Exception {
+    policy = policy.replace("{\"Bool\":{\"aws:SecureTransport\":\"false\"}}", condition);
+    assertThat(check("bucket: policy").result()).isEqualTo(result);
+  }
+
   @Test
   void statementsForAnotherFolderOrUserAreMissing() throws Exception {
     policy = templatePolicy().replace("backups/*", "backups/other/*");

@@ -30,7 +30,6 @@ record RequiredPermissions(String region, String key) {
           "lifecycle", "s3:GetLifecycleConfiguration",
           "policy", "s3:GetBucketPolicy",
           "encryption", "s3:GetEncryptionConfiguration",
-          "versions", "s3:ListBucketVersions",
           "uploads", "s3:ListBucketMultipartUploads");
 
   List<AccessRequest> of(RecordedRequest request) {
@@ -122,8 +121,9 @@ record RequiredPermissions(String region, String key) {
   }
 
   private static AccessRequest ofBucket(String bucket, HttpUrl url) {
-    if (url.queryParameter("list-type") != null) {
-      return AccessRequest.of("s3:ListBucket", bucket)
+    boolean versions = url.queryParameterNames().contains("versions");
+    if (versions || url.queryParameter("list-type") != null) {
+      return AccessRequest.of(versions ? "s3:ListBucketVersions" : "s3:ListBucket", bucket)
           .with("s3:prefix", Objects.requireNonNullElse(url.queryParameter("prefix"), ""));
     }
     return url.queryParameterNames().stream()

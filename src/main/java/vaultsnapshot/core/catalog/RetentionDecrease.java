@@ -1,0 +1,51 @@
+package vaultsnapshot.core.catalog;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.catalog.Retention.Stay;
+import vaultsnapshot.core.config.RetentionDays;
+
+/**
+ * A change of RetentionDays that shortens at least one period, and that no backup has applied yet.
+ *
+ * @param appliesAt when backups begin to use the shorter periods; empty until the first backup with
+ *     the new setting, which starts the delay
+ */
+public record RetentionDecrease(RetentionDays from, RetentionDays to, Optional<Instant> appliesAt) {
+  /** The name of the finding in the setup check and in the backup audit. */
+  public static final String SUBJECT = "retention";
+
+  /**
+   * Returns whether the delay has started, and its end will expire daily, weekly or monthly
+   * snapshots that the earlier setting would have kept.
+   */
+  public boolean expiresLongTermSnapshots(List<ListedSnapshot> snapshots) {
+    if (appliesAt.isEmpty()) {
+      return false;
+    }
+    Set<SnapshotName> promised =
+        Retention.of(snapshots, from).stream()
+            .filter(stay -> stay.isLongTerm() && stay.end().isAfter(appliesAt.get()))
+            .map(Stay::name)
+            .collect(Collectors.toSet());
+    return Retention.of(snapshots, to).stream()
+        .anyMatch(stay -> promised.contains(stay.name()) && !stay.end().isAfter(appliesAt.get()));
+  }
+
+  /**
+   * Returns the message for users. It has no counts, because the audit alerts if a text changes.
+   */
+  public String describe() {
+    return "RetentionDays was lowered from %s to %s. Starting %s, snapshots that are older than the new periods will expire. If this is a mistake, deploy the previous value before then. Otherwise, no action is needed."
+        .formatted(
+            from.text(),
+            to.text(),
+            appliesAt
+                .map(time -> "at " + time.truncatedTo(ChronoUnit.MINUTES))
+                .orElse(RetentionHistory.DELAY_DAYS + " days after the next backup"));
+  }
+}

@@ -1,0 +1,48 @@
+package vaultsnapshot.lambda.check;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import vaultsnapshot.core.catalog.RetentionDecrease;
+import vaultsnapshot.core.catalog.RetentionHistory;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotListing;
+import vaultsnapshot.core.catalog.SpareKeyFolder;
+import vaultsnapshot.core.errors.Failures;
+
+/** Finds risks to the snapshots that a team may accept on purpose, and that fail no check. */
+record ProtectionNotes(SnapshotCatalog catalog, SnapshotListing folder, boolean usesKmsSeal) {
+  private static final String SPARE_KEY = "spare key";
+
+  List<SetupReport.Check> find() throws InterruptedException {
+    List<SetupReport.Check> notes = new ArrayList<>();
+    try {
+      for (RetentionDecrease decrease : new RetentionHistory(catalog, folder).pending()) {
+        notes.add(note(RetentionDecrease.SUBJECT, decrease.describe()));
+      }
+    } catch (IOException failure) {
+      notes.add(
+          note(
+              RetentionDecrease.SUBJECT,
+              "Couldn't check whether RetentionDays was lowered. " + Failures.message(failure)));
+    }
+    try {
+      if (usesKmsSeal && new SpareKeyFolder(catalog.bucket()).list().isEmpty()) {
+        notes.add(
+            note(
+                SPARE_KEY,
+                "The bucket has no spare key for this cluster. Without one, losing Vault's auto-unseal KMS key makes all snapshots unreadable. To create one, run 'vault-snapshot spare-key' after a backup (docs/setup/spare-key.md)."));
+      }
+    } catch (IOException failure) {
+      notes.add(
+          note(
+              SPARE_KEY,
+              "Couldn't check whether a spare key exists. " + Failures.message(failure)));
+    }
+    return notes;
+  }
+
+  private static SetupReport.Check note(String name, String finding) {
+    return new SetupReport.Check(name, SetupReport.Result.NOTE, finding);
+  }
+}
