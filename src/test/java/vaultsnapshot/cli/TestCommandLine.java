@@ -16,7 +16,7 @@ import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.SafeOutput;
-import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.support.fakes.NoAws;
 import vaultsnapshot.support.servers.StateHome;
 import vaultsnapshot.support.servers.WorkFolder;

@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.pause.PauseListener;
 import vaultsnapshot.recovery.pause.PauseResult;
 import vaultsnapshot.recovery.pause.PauseRunner;
 import vaultsnapshot.recovery.recover.RecoverRun;
-import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 
 /** Records the milestones of a run. It ignores progress, which depends on timing. */

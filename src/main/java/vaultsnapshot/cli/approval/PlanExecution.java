@@ -28,7 +28,7 @@ import vaultsnapshot.recovery.pause.PauseWriter;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.recovery.restore.Effect;
+import vaultsnapshot.recovery.restore.send.Effect;
 import vaultsnapshot.recovery.saved.ApprovedPlan;
 import vaultsnapshot.recovery.saved.LimitedRun;
 import vaultsnapshot.recovery.saved.SavedPlanCheck;

@@ -20,7 +20,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.BackupPlace;
-import vaultsnapshot.recovery.restore.ClusterComparison;
+import vaultsnapshot.recovery.restore.check.ClusterComparison;
 
 /**
  * The backup of a cluster that a command takes before it writes, so that the user can roll back.

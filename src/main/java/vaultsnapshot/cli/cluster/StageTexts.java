@@ -5,8 +5,8 @@ import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.SealableNamespace;
-import vaultsnapshot.recovery.restore.Effect;
-import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.restore.send.Effect;
+import vaultsnapshot.recovery.restore.send.Stage;
 
 /**
  * The progress and status messages of a restore. A pause of {@code recover} or {@code undo} uses

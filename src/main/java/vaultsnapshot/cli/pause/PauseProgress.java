@@ -11,7 +11,7 @@ import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.recovery.cluster.RunningRequests;
 import vaultsnapshot.recovery.pause.Activity;
 import vaultsnapshot.recovery.pause.PauseListener;
-import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.restore.send.Stage;
 
 /** Shows what happens while the clients are paused. */
 public final class PauseProgress implements PauseListener {

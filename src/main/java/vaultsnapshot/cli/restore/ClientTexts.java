@@ -3,7 +3,7 @@ package vaultsnapshot.cli.restore;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.terminal.Folding;
-import vaultsnapshot.recovery.restore.Consequences;
+import vaultsnapshot.recovery.restore.consequences.Consequences;
 import vaultsnapshot.recovery.snapshot.Lease;
 
 /** The next steps for Vault's clients after a restore. */

@@ -12,9 +12,9 @@ import vaultsnapshot.cli.plan.notes.AccessTexts;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.restore.Consequences;
-import vaultsnapshot.recovery.restore.ItemChanges;
-import vaultsnapshot.recovery.restore.Rotations;
+import vaultsnapshot.recovery.restore.consequences.Consequences;
+import vaultsnapshot.recovery.restore.consequences.ItemChanges;
+import vaultsnapshot.recovery.restore.consequences.Rotations;
 import vaultsnapshot.recovery.snapshot.Lease;
 
 /**

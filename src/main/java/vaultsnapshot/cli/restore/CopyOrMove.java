@@ -7,9 +7,9 @@ import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.restore.ClusterComparison;
-import vaultsnapshot.recovery.restore.OldCluster;
 import vaultsnapshot.recovery.restore.RestorePlan;
+import vaultsnapshot.recovery.restore.check.ClusterComparison;
+import vaultsnapshot.recovery.restore.check.OldCluster;
 
 /**
  * Finds out from the user whether a restore makes a test copy, or takes over the snapshot's leases.

@@ -14,12 +14,12 @@ import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.restore.Access;
-import vaultsnapshot.recovery.restore.ClusterComparison;
-import vaultsnapshot.recovery.restore.Consequences;
 import vaultsnapshot.recovery.restore.Node;
-import vaultsnapshot.recovery.restore.OldCluster;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.RestoreResult;
+import vaultsnapshot.recovery.restore.check.ClusterComparison;
+import vaultsnapshot.recovery.restore.check.OldCluster;
+import vaultsnapshot.recovery.restore.consequences.Consequences;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /** Texts that {@code restore} prints after the user has confirmed. */

@@ -6,9 +6,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.CommandRenderer;
-import vaultsnapshot.recovery.restore.Rotations;
-import vaultsnapshot.recovery.restore.Rotations.LostKey;
-import vaultsnapshot.recovery.restore.Rotations.Repair;
+import vaultsnapshot.recovery.restore.consequences.Rotations;
+import vaultsnapshot.recovery.restore.consequences.Rotations.LostKey;
+import vaultsnapshot.recovery.restore.consequences.Rotations.Repair;
 
 /**
  * The commands that a user can run after a restore to recover newer keys and passwords from the

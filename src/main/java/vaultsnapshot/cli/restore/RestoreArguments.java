@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.Optional;
 import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.cli.terminal.CommandContext;
-import vaultsnapshot.recovery.restore.ClusterComparison;
-import vaultsnapshot.recovery.restore.OldCluster;
+import vaultsnapshot.recovery.restore.check.ClusterComparison;
+import vaultsnapshot.recovery.restore.check.OldCluster;
 
 /**
  * The options of {@code restore}.

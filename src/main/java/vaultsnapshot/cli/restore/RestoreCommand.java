@@ -18,8 +18,8 @@ import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.vault.VaultClient;
-import vaultsnapshot.recovery.restore.OldCluster;
 import vaultsnapshot.recovery.restore.RestoreDamage;
+import vaultsnapshot.recovery.restore.check.OldCluster;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
 /** Restores a cluster from a snapshot. */

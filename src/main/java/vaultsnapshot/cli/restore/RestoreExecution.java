@@ -18,15 +18,15 @@ import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.recovery.restore.ClusterComparison;
-import vaultsnapshot.recovery.restore.Consequences;
-import vaultsnapshot.recovery.restore.Effect;
-import vaultsnapshot.recovery.restore.OldCluster;
-import vaultsnapshot.recovery.restore.Restore;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.RestoreResult;
-import vaultsnapshot.recovery.restore.Rotations;
-import vaultsnapshot.recovery.restore.TickGuard;
+import vaultsnapshot.recovery.restore.check.ClusterComparison;
+import vaultsnapshot.recovery.restore.check.OldCluster;
+import vaultsnapshot.recovery.restore.consequences.Consequences;
+import vaultsnapshot.recovery.restore.consequences.Rotations;
+import vaultsnapshot.recovery.restore.send.Effect;
+import vaultsnapshot.recovery.restore.send.Restore;
+import vaultsnapshot.recovery.restore.send.TickGuard;
 
 /**
  * Shows a restore's plan, asks for confirmation, backs up the current data, restores the snapshot,

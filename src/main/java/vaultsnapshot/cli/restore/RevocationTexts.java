@@ -9,7 +9,7 @@ import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.Access;
-import vaultsnapshot.recovery.restore.LeaseChanges;
+import vaultsnapshot.recovery.restore.consequences.LeaseChanges;
 import vaultsnapshot.recovery.snapshot.Lease;
 import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 

@@ -9,7 +9,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.Link;
 import vaultsnapshot.recovery.cluster.RunningRequests;
 import vaultsnapshot.recovery.cluster.WriteCounters;
-import vaultsnapshot.recovery.restore.TickGuard;
+import vaultsnapshot.recovery.restore.send.TickGuard;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 
 /** Detects the writes that the cluster has made since a pause attempt took its snapshot. */

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.cluster.PauseState;
-import vaultsnapshot.recovery.restore.Effect;
+import vaultsnapshot.recovery.restore.send.Effect;
 
 /**
  * What {@link PausedRestore} has done.

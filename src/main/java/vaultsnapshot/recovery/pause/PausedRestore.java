@@ -31,10 +31,10 @@ import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.cluster.RunningRequests;
 import vaultsnapshot.recovery.cluster.ServerClock;
-import vaultsnapshot.recovery.restore.Effect;
-import vaultsnapshot.recovery.restore.Restore;
-import vaultsnapshot.recovery.restore.Stage;
-import vaultsnapshot.recovery.restore.TickGuard;
+import vaultsnapshot.recovery.restore.send.Effect;
+import vaultsnapshot.recovery.restore.send.Restore;
+import vaultsnapshot.recovery.restore.send.Stage;
+import vaultsnapshot.recovery.restore.send.TickGuard;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 

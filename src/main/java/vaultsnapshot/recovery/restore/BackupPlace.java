@@ -7,6 +7,7 @@ import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.restore.check.ClusterComparison;
 
 /**
  * Where the backup of the target cluster is stored before a restore. It must not go under another

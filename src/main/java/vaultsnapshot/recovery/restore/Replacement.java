@@ -2,6 +2,8 @@ package vaultsnapshot.recovery.restore;
 
 import java.io.IOException;
 import vaultsnapshot.core.tasks.IoRunnable;
+import vaultsnapshot.recovery.restore.check.IncomingSnapshot;
+import vaultsnapshot.recovery.restore.send.Restore;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 
 /** The data that a restore uploads: a snapshot, either unchanged or rewritten for the target. */

@@ -1,6 +1,8 @@
 package vaultsnapshot.recovery.restore;
 
 import java.util.function.Predicate;
+import vaultsnapshot.recovery.restore.check.ClusterComparison;
+import vaultsnapshot.recovery.restore.check.OldCluster;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /** How {@code restore} sends a snapshot to a cluster. */

@@ -21,6 +21,14 @@ import vaultsnapshot.recovery.cluster.PolicyCheck;
 import vaultsnapshot.recovery.cluster.SealableNamespace;
 import vaultsnapshot.recovery.cluster.Standbys;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.restore.check.ClusterComparison;
+import vaultsnapshot.recovery.restore.check.OldCluster;
+import vaultsnapshot.recovery.restore.check.TargetCheck;
+import vaultsnapshot.recovery.restore.check.TargetWarning;
+import vaultsnapshot.recovery.restore.check.UploadCheck;
+import vaultsnapshot.recovery.restore.send.Effect;
+import vaultsnapshot.recovery.restore.send.Restore;
+import vaultsnapshot.recovery.restore.send.TickGuard;
 import vaultsnapshot.recovery.snapshot.edit.AuditDevices;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
 

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Predicate;
 import vaultsnapshot.core.tasks.IoRunnable;
+import vaultsnapshot.recovery.restore.check.IncomingSnapshot;
+import vaultsnapshot.recovery.restore.send.Restore;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;

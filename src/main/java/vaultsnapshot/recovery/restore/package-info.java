@@ -1,6 +1,6 @@
 /**
  * Restores a cluster from a snapshot. Start reading at {@code RestorePlan}, which says what will
- * happen. {@code TargetCheck} checks the cluster first, and {@code Restore} sends the snapshot.
+ * happen. The subpackages check the cluster, work out the consequences, and send the snapshot.
  */
 @NullMarked
 package vaultsnapshot.recovery.restore;

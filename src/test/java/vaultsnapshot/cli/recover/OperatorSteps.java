@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.pause.PauseProgress;
-import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.restore.send.Stage;
 
 /** What an operator does in reaction to a command's output. */
 public final class OperatorSteps {

@@ -10,9 +10,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.terminal.Folding;
-import vaultsnapshot.recovery.restore.ClusterComparison;
 import vaultsnapshot.recovery.restore.Comparisons;
-import vaultsnapshot.recovery.restore.LeaseChanges;
+import vaultsnapshot.recovery.restore.check.ClusterComparison;
+import vaultsnapshot.recovery.restore.consequences.LeaseChanges;
 import vaultsnapshot.recovery.snapshot.Lease;
 
 final class NextStepsTest {

@@ -32,7 +32,7 @@ import vaultsnapshot.cli.FakeKms;
 import vaultsnapshot.cli.PrintedCommand;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.terminal.ExitCode;
-import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.support.servers.BaoAnswer;
 import vaultsnapshot.support.servers.BaoApi;

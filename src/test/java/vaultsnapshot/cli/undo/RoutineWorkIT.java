@@ -22,7 +22,7 @@ import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.cli.recover.OperatorSteps;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.support.servers.LdapServer;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.PostgresServer;

@@ -14,7 +14,7 @@ import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.support.servers.DynamicUsers;
 import vaultsnapshot.support.servers.PostgresServer;
 import vaultsnapshot.support.servers.Waiting;

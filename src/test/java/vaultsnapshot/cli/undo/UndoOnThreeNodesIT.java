@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
-import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.LocalNode;

@@ -29,7 +29,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.lambda.check.SetupReport;
 import vaultsnapshot.recovery.cluster.Link;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.restore.Restore;
+import vaultsnapshot.recovery.restore.send.Restore;
 import vaultsnapshot.support.fakes.FaultProxy;
 import vaultsnapshot.support.fakes.RefusingPort;
 import vaultsnapshot.support.servers.BaoSetup;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.ExpiringTokens;
 

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.pause.PauseProgress;
-import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.support.production.ProductionCluster;
 import vaultsnapshot.support.production.WorkingClients;
 import vaultsnapshot.support.servers.ExpiringTokens;

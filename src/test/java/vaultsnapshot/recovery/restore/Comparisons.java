@@ -9,6 +9,7 @@ import java.util.Set;
 import vaultsnapshot.core.archive.SnapshotMeta;
 import vaultsnapshot.recovery.cluster.ClusterContents;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.restore.check.ClusterComparison;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
 import vaultsnapshot.support.fakes.SimulatedCluster;

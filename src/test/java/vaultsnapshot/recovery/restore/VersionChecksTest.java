@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.cluster.WarningTexts;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.restore.check.IncomingSnapshot;
+import vaultsnapshot.recovery.restore.check.TargetCheck;
 import vaultsnapshot.recovery.snapshot.CraftedSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;

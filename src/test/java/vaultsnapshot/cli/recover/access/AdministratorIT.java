@@ -34,7 +34,7 @@ import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.servers.Waiting;
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.cli.recover.OperatorSteps;
-import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.restore.send.Stage;
 
 /** A recovered CA gets its CRL, and becomes the default again. */
 @Tag("both-products")

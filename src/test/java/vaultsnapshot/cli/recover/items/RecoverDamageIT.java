@@ -30,7 +30,7 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
-import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.damage.Incident;
 import vaultsnapshot.support.everything.Everything;

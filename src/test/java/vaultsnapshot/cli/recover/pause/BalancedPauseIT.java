@@ -26,7 +26,7 @@ import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.recover.OperatedCluster;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.production.ProductionCluster;
 import vaultsnapshot.support.servers.BaoAnswer;

@@ -25,7 +25,7 @@ import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.LocalCluster;

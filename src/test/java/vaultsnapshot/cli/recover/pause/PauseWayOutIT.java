@@ -33,7 +33,7 @@ import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.plan.Problem;
-import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.servers.BaoAnswer;

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.recovery.restore.send;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

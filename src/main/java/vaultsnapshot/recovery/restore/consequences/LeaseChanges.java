@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.recovery.restore.consequences;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -125,7 +125,7 @@ public record LeaseChanges(
    * Returns the last segment of a lease ID or storage key, without the namespace ID that can follow
    * it after a dot.
    */
-  static String storedName(String id) {
+  public static String storedName(String id) {
     String name = id.substring(id.lastIndexOf('/') + 1);
     return name.contains(".") ? name.substring(0, name.indexOf('.')) : name;
   }

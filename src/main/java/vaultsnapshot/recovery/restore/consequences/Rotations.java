@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.recovery.restore.consequences;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -6,8 +6,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.restore.SharedSecrets.Password;
-import vaultsnapshot.recovery.restore.SharedSecrets.StoredKey;
+import vaultsnapshot.recovery.restore.consequences.SharedSecrets.Password;
+import vaultsnapshot.recovery.restore.consequences.SharedSecrets.StoredKey;
 
 /**
  * The cryptographic keys and passwords that a restore reverts, although existing ciphertexts and

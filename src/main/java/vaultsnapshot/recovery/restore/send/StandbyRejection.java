@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.recovery.restore.send;
 
 import java.io.InputStream;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.recovery.restore.send;
 
 import java.io.IOException;
 import java.io.InputStream;

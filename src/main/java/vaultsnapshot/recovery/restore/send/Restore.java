@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.recovery.restore.send;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -425,7 +425,7 @@ public final class Restore {
    * If the nodes have sealed themselves, unseals them with the cluster's own keys, and checks that
    * they have the restored data.
    */
-  void unseal(List<byte[]> keys) throws IOException, InterruptedException {
+  public void unseal(List<byte[]> keys) throws IOException, InterruptedException {
     if (!sealedItself || !target.seal().isShamir()) {
       requireActiveNode();
       return;

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.recovery.restore.send;
 
 /** What a restore did to the cluster's data. */
 public enum Effect {

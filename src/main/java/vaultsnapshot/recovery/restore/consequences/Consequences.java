@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.recovery.restore.consequences;
 
 import java.io.IOException;
 import java.time.Instant;
@@ -35,7 +35,7 @@ public record Consequences(
    * @param current a fresh snapshot of the target cluster to compare with; empty if it isn't
    *     available, or if the snapshot comes from an unrelated cluster
    */
-  static Consequences of(OpenSnapshot snapshot, Optional<OpenSnapshot> current, Instant now)
+  public static Consequences of(OpenSnapshot snapshot, Optional<OpenSnapshot> current, Instant now)
       throws IOException, InterruptedException {
     SharedSecrets secrets = SharedSecrets.read(snapshot);
     SecretIds secretIds = SecretIds.of(snapshot, current, now);

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.recovery.restore.send;
 
 /**
  * The slow steps of a restore or pause. The CLI reports them as progress, and tests wait for them.

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.recovery.restore.consequences;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.recovery.restore.SharedSecrets.Password;
-import vaultsnapshot.recovery.restore.SharedSecrets.StoredKey;
+import vaultsnapshot.recovery.restore.consequences.SharedSecrets.Password;
+import vaultsnapshot.recovery.restore.consequences.SharedSecrets.StoredKey;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 

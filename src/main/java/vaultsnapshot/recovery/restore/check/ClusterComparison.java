@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.recovery.restore.check;
 
 import java.io.IOException;
 import java.util.Collections;
@@ -124,7 +124,7 @@ public record ClusterComparison(
   }
 
   /** Returns whether the cluster may have replaced its recovery keys since the snapshot. */
-  boolean mayHaveOtherRecoveryKeys() {
+  public boolean mayHaveOtherRecoveryKeys() {
     return source() != Source.OTHER_CLUSTER
         && !target.seal().isShamir()
         && !target.keys().recoveryKeySha256().equals(origin.keys().recoveryKeySha256());

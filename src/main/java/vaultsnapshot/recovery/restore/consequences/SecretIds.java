@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.recovery.restore.consequences;
 
 import java.io.IOException;
 import java.time.Instant;

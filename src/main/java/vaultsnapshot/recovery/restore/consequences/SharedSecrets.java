@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.recovery.restore.consequences;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.recovery.restore.check;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
