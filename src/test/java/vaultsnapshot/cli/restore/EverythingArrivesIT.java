@@ -66,7 +66,7 @@ final class EverythingArrivesIT {
               "team/.*|.*/(special|ending|restricted|listing|values)|transit/keys/(xchacha.*|mldsa)|ssh/.*/second|auth/jwt/cel/.*|sys/audit/file|sys/locked-users");
 
   private static final String NOT_IN_COPY =
-      "(team/child/)?(database/(creds|static-roles)/.*|auth/token/create/(child|orphan|periodic))|sys/audit/file";
+      "(team/child/)?(database/(creds|static-roles)/.*|auth/token/create/(batch|child|orphan|periodic))|sys/audit/file";
 
   private static final String NOT_IN_OPENED =
       "(team/child/)?(database|(auth/)?empty-|auth/(cert|jwt|kubernetes|ldap)|identity/mfa/|sys/plugins/).*";
@@ -228,7 +228,7 @@ final class EverythingArrivesIT {
 
     assertThat(copy.output())
         .contains(
-            "All its other tokens and credentials will stop working",
+            "All tokens will stop working here, except this cluster's own root tokens",
             "before you use them: database/",
             "The secrets engines and auth methods weren't checked",
             "No node needs a restart");
