@@ -35,7 +35,7 @@ PATH=/nonexistent
 
   /** Returns the user pages that have commands. */
   static List<String> pages() throws IOException {
-    List<String> pages = new ArrayList<>(List.of("README.md"));
+    List<String> pages = new ArrayList<>(List.of("README.md", "docs/dev/aws-checklist.md"));
     for (String page : Page.allIn("docs")) {
       if (!page.startsWith("docs/dev/") && !Page.read(page).commands().isEmpty()) {
         pages.add(page);

@@ -10,10 +10,10 @@ import org.junit.jupiter.api.Test;
  * A row of docs/reference/untried.md that no step of the checklist covers would stay untried for
  * ever.
  */
-final class FirstRunChecklistTest {
+final class AwsChecklistTest {
   @Test
   void eachUntriedRowAboutAwsNamesStepsThatSayWhatMustBeSeen() throws IOException {
-    Page checklist = Page.read("docs/setup/first-run.md");
+    Page checklist = Page.read("docs/dev/aws-checklist.md");
     List<String> rows =
         Page.read("docs/reference/untried.md")
             .section("In AWS")
