@@ -52,6 +52,17 @@ public final class IdentityMerge {
       UndoSelection selection,
       IdentityScope scope,
       Set<String> returning) {
+    return of(states, mount, selection, scope, returning, Denials.NONE);
+  }
+
+  /** Also keeps each added entity or group in the groups that give it one of these denials. */
+  static MergedIdentities of(
+      ThreeStates states,
+      MountState mount,
+      UndoSelection selection,
+      IdentityScope scope,
+      Set<String> returning,
+      Denials denials) {
     IdentityDraft byIds = new IdentityDraft(states, mount, scope, Map.of());
     Map<String, String> copies = findStandingCopies(states, byIds, byIds.now, selection);
     while (true) {
@@ -61,7 +72,8 @@ public final class IdentityMerge {
               new IdentityDraft(states, mount, scope, Map.copyOf(copies)),
               mount,
               selection,
-              returning);
+              returning,
+              denials);
       // The merge's own changes can turn an entity or group into an exact copy of a deleted one
       // with the same name. Merge again in that case, or the copy would get the original's
       // memberships only in the next run.
@@ -79,10 +91,13 @@ public final class IdentityMerge {
       IdentityDraft draft,
       MountState mount,
       UndoSelection selection,
-      Set<String> returning) {
+      Set<String> returning,
+      Denials denials) {
     if (states.now.hasNamespaceOf(mount)) {
       new IdentityMerge(draft, selection, states.mode).run();
-      new MembershipMerge(draft, selection).run();
+      new MembershipMerge(
+              draft, selection, policy -> denials.include(mount.mount().namespacePrefix(), policy))
+          .run();
       new AliasMerge(draft, selection, states, returning).run();
     } else {
       draft.from.all().stream()

@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.merge;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.items.Identity;
@@ -21,6 +23,7 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
 final class MembershipMerge {
   private final IdentityDraft draft;
   private final UndoSelection selection;
+  private final Predicate<String> isDenyingPolicy;
 
   /**
    * The merged member entity IDs of each changed group, by group ID. The next field holds the
@@ -34,9 +37,13 @@ final class MembershipMerge {
   /** The memberships in the running cluster, except those that the merge removes. */
   private final Set<Membership> staying;
 
-  MembershipMerge(IdentityDraft draft, UndoSelection selection) {
+  /** The removed memberships of entities and groups that were added, and are kept. */
+  private final List<Membership> ofAdded = new ArrayList<>();
+
+  MembershipMerge(IdentityDraft draft, UndoSelection selection, Predicate<String> isDenyingPolicy) {
     this.draft = draft;
     this.selection = selection;
+    this.isDenyingPolicy = isDenyingPolicy;
     this.staying = Membership.allIn(draft.now);
   }
 
@@ -55,6 +62,8 @@ final class MembershipMerge {
         revertRemoval(link);
       }
     }
+    // What a group denies depends on its merged parents, so these come last.
+    ofAdded.forEach(this::keepIfDenying);
     members.forEach((group, ids) -> draft.change(group, each -> each.withMembers(ids)));
     parents.forEach((group, ids) -> draft.change(group, each -> each.withParents(ids)));
   }
@@ -96,6 +105,24 @@ final class MembershipMerge {
     } else {
       linksOf(link).remove(link.other());
       staying.remove(link);
+      if (draft.from.get(link.member()).isEmpty() && !draft.isRemoved(link.member())) {
+        ofAdded.add(link);
+      }
+    }
+  }
+
+  private void keepIfDenying(Membership link) {
+    boolean denies =
+        withAncestors(link.group()).stream()
+            .flatMap(id -> draft.get(id).stream())
+            .flatMap(group -> group.policies().stream())
+            .anyMatch(isDenyingPolicy);
+    if (denies && !isInside(link.group(), link.member())) {
+      linksOf(link).add(link.other());
+      draft.leave(
+          link.member(),
+          MergeSkipReason.KEPT_IN_DENYING_GROUP,
+          List.of(draft.refOf(link.group()).path().text()));
     }
   }
 
@@ -173,6 +200,10 @@ final class MembershipMerge {
 
   /** Returns whether {@code group} is {@code outer}, or a direct or indirect member of it. */
   private boolean isInside(String group, String outer) {
+    return withAncestors(group).contains(outer);
+  }
+
+  private Set<String> withAncestors(String group) {
     Set<String> seen = new HashSet<>();
     Deque<String> open = new ArrayDeque<>(List.of(group));
     while (!open.isEmpty()) {
@@ -184,7 +215,7 @@ final class MembershipMerge {
                 : draft.get(id).map(Identity::parents).orElse(List.of()));
       }
     }
-    return seen.contains(outer);
+    return seen;
   }
 
   /** Returns the mutable set of parent or member IDs in the group that stores this membership. */

@@ -37,17 +37,20 @@ public record Merge(List<Revert> wanted, List<Leftover> leftovers) {
             .filter(Revert.WholeMount.class::isInstance)
             .map(mount -> mount.item().id())
             .collect(Collectors.toSet());
+    Merge items = new ItemMerge(states, selection).run();
+    Denials denials = states.mode.revertsRun() ? Denials.after(items, states.now) : Denials.NONE;
     return join(Stream.of(
             mounts,
             new SettingsMerge(states, selection).run(),
             new QuotaMerge(states, selection, returning).run(),
-            new ItemMerge(states, selection).run(),
+            items,
             new SecretMerge(states, selection).run(),
             join(
                 states.from.identities().keySet().stream()
                     .map(folder -> states.oldMountIn(folder).orElseThrow())
                     .map(mount ->
-                        IdentityMerge.of(states, mount, selection, IdentityScope.UNDO, returning)
+                        IdentityMerge.of(
+                                states, mount, selection, IdentityScope.UNDO, returning, denials)
                             .merge()))))
         .withOneLeftoverPerDeletedNamespace();
   }

@@ -128,6 +128,11 @@ public enum MergeSkipReason implements Note.Code {
    */
   KEPT_SIGNING_KEYS_AFTER_RUN(Kind.NOTE),
   /**
+   * An entity or group that a run created stays in a group that gives it a {@code deny} rule. The
+   * detail is that group's path.
+   */
+  KEPT_IN_DENYING_GROUP(Kind.NOTE),
+  /**
    * A reference, such as a membership or alias, isn't reverted because its target is excluded or no
    * longer exists. The detail is the target's path.
    */
@@ -190,6 +195,7 @@ public enum MergeSkipReason implements Note.Code {
           LINK_TO_NAMESAKE,
           NAMESPACE_DELETED,
           NAMESPACE_LOCKED,
+          KEPT_IN_DENYING_GROUP,
           LINK_LEFT_OUT,
           LINKED_TO_COPY ->
           true;

@@ -12,6 +12,7 @@ import vaultsnapshot.recovery.access.SecretId;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Omission;
@@ -47,6 +48,9 @@ final class ReviewedFacts {
   private static final Set<Note.Code> HARMLESS =
       Set.of(Omission.UNREADABLE_LIMITS, SideEffect.REGAINS_ALIAS_MEMBERS, Problem.PATH_SYNTAX);
 
+  /** The notes that need no review, because they only hold back a write that could open access. */
+  private static final Set<Note.Code> SAFEGUARDS = Set.of(MergeSkipReason.KEPT_IN_DENYING_GROUP);
+
   /**
    * The notes whose values aren't compared with the saved plan, because the values are error
    * messages, or counts that change all the time.
@@ -71,6 +75,7 @@ final class ReviewedFacts {
     saved.plan().changes().forEach(change -> add(change.path(), change.notes()));
     saved.plan().skipped().forEach(skip -> add(skip.path(), skip.reasons()));
     ignored.addAll(HARMLESS);
+    ignored.addAll(SAFEGUARDS);
     if (saved.isLegacy()) {
       ignored.addAll(
           Set.of(

@@ -133,6 +133,7 @@ public final class Incident {
     }
     if (mode.revertsRun()) {
       touched.addHiddenCredentials();
+      touched.addPolicies();
     }
     this.before = touched.readFrom(older, Map.of());
     SnapshotMounts second = new SnapshotMounts(to);

@@ -51,6 +51,7 @@ final class TouchedItems {
   private final Set<String> partKeys = new HashSet<>();
   private final Set<String> identityFolders = new HashSet<>();
   private boolean hasQuotas;
+  private final Set<String> policyFolders = new HashSet<>();
 
   /**
    * The changed KV secrets, by their engine's storage prefix and then by name. Each value
@@ -93,6 +94,16 @@ final class TouchedItems {
     }
     StoredItem.find(older.snapshot(), olderNames, folders, (_, _) -> true)
         .forEach((id, item) -> add(item.source(), Set.of(id)));
+  }
+
+  /** Adds all ACL policies, even unchanged ones, to find their denials. */
+  void addPolicies() {
+    for (NamespacedMount mount : older.all()) {
+      if (mount.entry().rootType().equals("system")) {
+        policyFolders.add(older.folderOf(mount) + "policy/");
+      }
+    }
+    itemFolders.addAll(policyFolders);
   }
 
   void add(RecordName source, Set<String> ids) {
@@ -186,6 +197,7 @@ final class TouchedItems {
         || name.type().form().isStoredById()
         || CaRecords.isNeeded(name)
         || (hasQuotas && name.isQuota())
+        || policyFolders.stream().anyMatch(name.key()::startsWith)
         || items.contains(name.folder() + name.itemName() + path.substring(name.path().length()));
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.contentOf;
 import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -316,9 +317,13 @@ final class RevertIT {
   }
 
   @Test
-  void recoveredEntityLeavesTheGroupThatItRejoined() {
-    vault.identity(
-        "group", "admins", "{'member_entity_ids':'%s'}", vault.identity("entity", "leaver", "{}"));
+  void recoveredEntityLeavesTheGroupsThatDenyNothing() {
+    new BaoSetup(vault.admin()).policy("no-b", "path \"kv/b\" { capabilities = [\"deny\"] }");
+    vault.write("auth/userpass/users/leaver", "{'password':'p'}");
+    String id = vault.identity("entity", "leaver", "{'policies':'narrow'}");
+    vault.alias(id, vault.read("sys/auth/userpass", "accessor"), "leaver");
+    vault.identity("group", "admins", "{'policies':'admin','member_entity_ids':'%s'}", id);
+    vault.identity("group", "guests", "{'policies':'no-b','member_entity_ids':'%s'}", id);
     String from = vault.snapshot();
     vault.delete("identity/entity/name/leaver");
     vault.write("kv/a", "{'value':'newer'}");
@@ -326,7 +331,13 @@ final class RevertIT {
     assertThat(Json.texts(vault.read("identity/group/name/admins"), "member_entity_ids"))
         .hasSize(1);
 
-    revert(run, 0);
+    String revert = revert(run, 0);
+
+    JsonObject login = vault.logIn("auth/userpass/login/leaver", "{'password':'p'}");
+    assertThat(List.of("kv/a", "kv/b"))
+        .filteredOn(path -> vault.mayRead(login, path))
+        .containsExactly("kv/a");
+    assertThat(revert).contains("stays in identity/group/name/guests");
 
     assertThat(Json.texts(vault.read("identity/group/name/admins"), "member_entity_ids")).isEmpty();
   }

@@ -117,4 +117,28 @@ final class MembershipMergeTest {
   void recoverLinksWhatComesBack(String snapshot, String now, String options, String result) {
     assertThat(describe(recover(snapshot, now, options).merge())).isEqualTo(result);
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # from                     | to                                | result
+          group G g +No              | group G g +No @A; entity A a      | KEPT_IN_DENYING_GROUP entity/a (group/g)
+          group G g ^H               | group G g ^H @A; entity A a       | KEPT_IN_DENYING_GROUP entity/a (group/g)
+          ''                         | group N n ^H @A; entity A a       | KEPT_IN_DENYING_GROUP group/n (group/h)
+          group G g +comment         | group G g +comment @A; entity A a | G g +comment
+          group G g +no; entity A a  | group G g +no @A; entity A a      | G g +no
+          # The denial is reverted too, so staying would only grant access.
+          group G g                  | group G g +no @A; entity A a      | G g
+          group G g                  | group G g ^H @A; entity A a       | G g
+          group G g +no; policy no x | group G g +no @A; entity A a      | G g +no; write sys/policies/acl/no Raw=x
+          """)
+  void revertKeepsTheDenialsOfWhatTheRunCreated(String from, String to, String result) {
+    ThreeStates states =
+        states("policy no [\"deny\"]; policy comment #\"deny\"; group H h +no", from, to, "=");
+
+    assertThat(SampleMerge.revert(states, "")).isEqualTo(result);
+    assertThat(undo(states)).doesNotContain("KEPT");
+  }
 }

@@ -71,6 +71,11 @@ public final class SampleMerge {
         .collect(toSet());
   }
 
+  /** Merges as the revert of a run does. */
+  static String revert(ThreeStates states, String options) {
+    return undo(new ThreeStates(states.from, states.to, states.now, UndoMode.RUN), options);
+  }
+
   static String undo(ThreeStates states) {
     return undo(states, "");
   }

@@ -96,6 +96,9 @@ public final class ReasonTexts {
       case KEPT_SIGNING_KEYS ->
           "keeps its current signing keys, because the old ones may have leaked. To trust the old keys again, "
               + withOldCredentials(note);
+      case KEPT_IN_DENYING_GROUP ->
+          "stays in %s, and keeps the access that this grants, because leaving would lift a deny rule"
+              .formatted(note.paths());
       case LINK_LEFT_OUT ->
           "its link to %s (an alias or group membership) isn't recovered, because that path no longer exists or you excluded it"
               .formatted(note.paths());

@@ -2,6 +2,7 @@ package vaultsnapshot.cli.recover.simulations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,6 +10,8 @@ import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.PrintedCommand;
 import vaultsnapshot.cli.recover.OperatedCluster;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.simulation.ClusterView;
 import vaultsnapshot.support.simulation.Judge;
 import vaultsnapshot.support.simulation.RandomWork;
@@ -33,7 +36,14 @@ record RevertTrial(Map<String, Thing> before, Map<String, Thing> after, JsonPlan
     Map<String, Thing> later = ClusterView.read(vault.admin());
     Result result = vault.paste(command.get(), "--confirm", "127.0.0.1", "--json");
     JsonPlan revert = JsonPlan.parse(result.out());
-    Judge judge = new Judge(before, after, later, ClusterView.read(vault.admin()), "", "");
+    Judge judge =
+        new Judge(
+            before,
+            withoutKeptLinks(after, revert),
+            withoutKeptLinks(later, revert),
+            withoutKeptLinks(ClusterView.read(vault.admin()), revert),
+            "",
+            "");
     List<String> faults = judge.withCopies().findFaults(result.exitCode(), revert);
     System.out.printf("Seed %d: reverted %d items%n", seed, revert.written().size());
 
@@ -41,5 +51,26 @@ record RevertTrial(Map<String, Thing> before, Map<String, Thing> after, JsonPlan
         .as(() ->
             work.story(test, seed) + run.json() + "\n# the revert\n" + result.out() + result.err())
         .isEmpty();
+  }
+
+  /** Unlike an ordinary undo, a revert may leave a created member in a group, if it says so. */
+  private Map<String, Thing> withoutKeptLinks(Map<String, Thing> view, JsonPlan revert) {
+    Map<String, Thing> rest = new HashMap<>(view);
+    rest.values()
+        .removeIf(link ->
+            link.needs().size() == 2
+                && (isKept(link.needs(), revert) || isKept(link.needs().reversed(), revert)));
+    return rest;
+  }
+
+  private boolean isKept(List<String> groupAndMember, JsonPlan revert) {
+    Thing group = before.get(groupAndMember.getFirst());
+    Thing member = after.get(groupAndMember.getLast());
+    return group != null
+        && member != null
+        && !before.containsKey(member.id())
+        && revert
+            .notes(member.path())
+            .contains(MergeSkipReason.KEPT_IN_DENYING_GROUP.about(new FullPath(group.path())));
   }
 }
