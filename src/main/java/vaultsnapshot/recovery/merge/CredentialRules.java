@@ -39,6 +39,20 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
         : reverts(item, successor, now);
   }
 
+  /**
+   * Returns whether a user or role still has a password or ID that the run may have written.
+   * Vault's own account, such as an LDAP bind password, lets nobody log in.
+   */
+  boolean hasLoginOfRun(StoredItem old, StoredItem to, StoredItem now) {
+    Set<String> fields = new HashSet<>(rulesOf(old).credentials());
+    rulesOf(old).accounts().forEach(account -> account.password().forEach(fields::remove));
+    return mode.revertsRun()
+        && old.source().isOfAuthMethod()
+        && fields.stream()
+            .map(List::of)
+            .anyMatch(field -> differ(field, old, to) && !differ(field, to, now));
+  }
+
   MergeSkipReason reasonForKeeping(StoredItem item) {
     if (!isOidcKey(item)) {
       return MergeSkipReason.KEPT_CREDENTIALS;

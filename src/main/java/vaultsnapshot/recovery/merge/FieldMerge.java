@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.Fields;
@@ -307,6 +308,12 @@ public final class FieldMerge {
         List.copyOf(editedBeside),
         List.copyOf(boundToPassword),
         List.copyOf(boundToSettings));
+  }
+
+  static Set<String> policiesIn(JsonObject fields) {
+    return POLICIES.stream()
+        .flatMap(field -> Json.texts(fields, field).stream())
+        .collect(Collectors.toSet());
   }
 
   private boolean isAlwaysList(String field) {

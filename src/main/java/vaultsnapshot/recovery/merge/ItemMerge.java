@@ -29,6 +29,7 @@ final class ItemMerge {
 
   private final Successors successorsThen;
   private final Successors successorsNow;
+  private final Denials denialsNow;
 
   /**
    * The item IDs of the private keys and default settings that are recovered without being
@@ -42,6 +43,8 @@ final class ItemMerge {
     this.credentials = new CredentialRules(states.mode, selection);
     this.successorsThen = new Successors(states.from.items(), states.to.items());
     this.successorsNow = new Successors(states.from.items(), states.now.items());
+    this.denialsNow =
+        states.mode.revertsRun() ? Denials.after(Merge.NOTHING, states.now) : Denials.NONE;
     CaRecords cas = new CaRecords(states.from.items(), states.to.items());
     for (StoredItem old : states.from.items().values()) {
       if (states.to.item(old.id()).isEmpty() && CaRecords.isIssuer(old) && isChosen(old)) {
@@ -209,6 +212,12 @@ final class ItemMerge {
     }
     List<String> lost = new ArrayList<>(credentials.lostIn(old, now.get()));
     lost.retainAll(credentials.lostIn(old, to));
+    if (!oldCredentials
+        && credentials.hasLoginOfRun(old, to, now.get())
+        && mayGrantMore(mount, now.get().fields(), result.fields())) {
+      // The other settings stay too, because they say who may log in with these policies.
+      return Merge.leaving(item, MergeSkipReason.BOUND_TO_RUN_CREDENTIALS);
+    }
     if (oldCredentials && !lost.isEmpty() && old.source().type().isKey()) {
       // Revert the whole key instead of merging its fields, because its current settings can refer
       // to versions that the old key lacks.
@@ -230,6 +239,16 @@ final class ItemMerge {
                     Optional.of(withFields(old, result.fields())),
                     oldCredentials))
         .noting(item, credentials.reasonForKeeping(old), oldCredentials ? List.of() : kept);
+  }
+
+  /** Returns whether a login gains a policy, or loses one that denies something. */
+  private boolean mayGrantMore(NamespacedMount mount, JsonObject now, JsonObject merged) {
+    Set<String> current = FieldMerge.policiesIn(now);
+    Set<String> wanted = FieldMerge.policiesIn(merged);
+    return !current.containsAll(wanted)
+        || current.stream()
+            .filter(policy -> !wanted.contains(policy))
+            .anyMatch(policy -> denialsNow.include(mount.namespacePrefix(), policy));
   }
 
   /**

@@ -40,6 +40,11 @@ public enum MergeSkipReason implements Note.Code {
    * reverted. The details name those settings.
    */
   BOUND_TO_SETTINGS(Kind.CONFLICT),
+  /**
+   * A user or role isn't reverted, because it keeps credentials that a run may have brought back,
+   * and their holders could gain access.
+   */
+  BOUND_TO_RUN_CREDENTIALS(Kind.CONFLICT),
   /** Reverting a CRL would make certificates valid again that the current CRL revokes. */
   LIFTS_REVOCATION(Kind.CONFLICT),
   /**

@@ -49,7 +49,8 @@ final class ReviewedFacts {
       Set.of(Omission.UNREADABLE_LIMITS, SideEffect.REGAINS_ALIAS_MEMBERS, Problem.PATH_SYNTAX);
 
   /** The notes that need no review, because they only hold back a write that could open access. */
-  private static final Set<Note.Code> SAFEGUARDS = Set.of(MergeSkipReason.KEPT_IN_DENYING_GROUP);
+  private static final Set<Note.Code> SAFEGUARDS =
+      Set.of(MergeSkipReason.KEPT_IN_DENYING_GROUP, MergeSkipReason.BOUND_TO_RUN_CREDENTIALS);
 
   /**
    * The notes whose values aren't compared with the saved plan, because the values are error

@@ -720,4 +720,29 @@ final class RevertIT {
         .contains("expiring (version 2)", "space ' (version 2)", "unconfirmed (version 2)");
     assertThat(PastedVaultCommands.in(instructions())).isEmpty();
   }
+
+  @Test
+  @Tag("openbao-only")
+  void retiredPasswordGetsNoWiderPolicies() throws IOException {
+    String user = "auth/userpass/users/lee";
+    vault.write(user, "{'password':'current','token_policies':'admin'}");
+    String before = vault.snapshot();
+    vault.write(user, "{'password':'retired','token_policies':'narrow'}");
+
+    Result revert = vault.undo(before, pathsOfRun(user));
+
+    assertThat(Json.texts(vault.read(user), "token_policies")).containsExactly("narrow");
+    assertThat(output(revert, 3)).contains("keeps its current policies");
+    output(vault.paste(PrintedCommand.allIn(revert.out()).getFirst(), "--confirm=127.0.0.1"), 0);
+    assertThat(
+            Json.texts(
+                vault.logIn("auth/userpass/login/lee", "{'password':'current'}"), "policies"))
+        .contains("admin");
+  }
+
+  /** Returns the option that reverts a run's write, so that a test needs no pause to make it. */
+  private String pathsOfRun(String path) throws IOException {
+    return "--paths="
+        + Files.writeString(home.resolve("paths"), "~ " + path + RevertSelection.MARK);
+  }
 }

@@ -201,4 +201,41 @@ final class ItemMergeTest {
       String from, String to, String now, String options, String result) {
     assertThat(undo(states(from, to, now), options)).isEqualTo(result);
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # now                                 | options               | result
+          PasswordHash=run token_policies=few   | ''                    | BOUND_TO_RUN_CREDENTIALS auth/l/users/u
+          PasswordHash=run token_policies=few   | old-credentials:auth/ | write auth/l/users/u PasswordHash=old token_policies=many
+          PasswordHash=later token_policies=few | old-credentials:auth/ | write auth/l/users/u PasswordHash=later token_policies=many
+          PasswordHash=run token_policies=many  | ''                    | KEPT_CREDENTIALS
+          """)
+  void passwordOfARunGetsNoWiderPolicies(String now, String options, String result) {
+    String user = "item L user/u ";
+    ThreeStates states =
+        states(
+            "login L l/",
+            user + "PasswordHash=old token_policies=many",
+            user + "PasswordHash=run token_policies=few",
+            user + now);
+
+    assertThat(SampleMerge.revert(states, options)).startsWith(result);
+    assertThat(undo(states, options)).doesNotContain("BOUND");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"read, write auth/l/users/u", "deny, BOUND_TO_RUN_CREDENTIALS"})
+  void passwordOfARunLosesOnlyPoliciesThatDenyNothing(String capability, String result) {
+    ThreeStates states =
+        states(
+            "login L l/; policy p [\"%s\"]".formatted(capability),
+            "item L user/u PasswordHash=old token_policies=a",
+            "item L user/u PasswordHash=run token_policies=a+p",
+            "=");
+
+    assertThat(SampleMerge.revert(states, "")).startsWith(result);
+  }
 }

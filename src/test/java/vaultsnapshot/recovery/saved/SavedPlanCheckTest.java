@@ -387,4 +387,16 @@ final class SavedPlanCheckTest {
 
     assertThat(outdated(plan(update("group")), fresh)).isEmpty();
   }
+
+  @Test
+  void safeguardOfARevertOutdatesNoPlan() throws Exception {
+    Plan saved = plan(update("login"), update("kv/a"));
+    Note credentials = MergeSkipReason.BOUND_TO_RUN_CREDENTIALS.note();
+    Note denial = MergeSkipReason.KEPT_IN_DENYING_GROUP.about(new FullPath("group"));
+
+    assertThat(outdated(saved, skipping("login", Category.CONFLICT, credentials, update("kv/a"))))
+        .isEmpty();
+    assertThat(outdated(saved, skipping("login", Category.OMITTED, denial, update("kv/a"))))
+        .isEmpty();
+  }
 }

@@ -34,6 +34,8 @@ public final class ReasonTexts {
       case BOUND_TO_PASSWORD ->
           "the change to %s isn't reverted, because the old settings may not work with its new password or key"
               .formatted(note.values());
+      case BOUND_TO_RUN_CREDENTIALS ->
+          "keeps its current policies and settings, because it keeps a password or role ID that the run may have brought back";
       case BOUND_TO_SETTINGS ->
           "its policies aren't reverted, because a change to %s stays in place; together with that change, the old policies could grant unintended access"
               .formatted(note.values());
@@ -154,7 +156,7 @@ public final class ReasonTexts {
       case UNKNOWN_RECORD ->
           "To revert it anyway, "
               + (note.isUndo() ? suggest.undoUpToNow(items) : note.recover(Flag.OVERWRITE));
-      case BOUND_TO_PASSWORD ->
+      case BOUND_TO_PASSWORD, BOUND_TO_RUN_CREDENTIALS ->
           "To revert both the settings and the password or key, " + withOldCredentials(note);
       case LIFTS_REVOCATION ->
           "To revert it anyway, and let those certificates log in again, "
