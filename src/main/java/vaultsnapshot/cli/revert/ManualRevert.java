@@ -84,7 +84,9 @@ final class ManualRevert {
     return new RevertStep(
         "If this run was a mistake, you can roll back %s. This doesn't ask, and also replaces later writes:"
             .formatted(Amounts.count(commands.size(), "KV value")),
-        commands);
+        commands,
+        List.of(
+            "If several mistaken runs overwrote a secret, use only the earliest run's rollback for it. Each rollback adds a version, so max_versions could evict the one that you need."));
   }
 
   private Optional<String> rollback(FormerVersion former) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import vaultsnapshot.core.errors.Problems;
 
 /**
@@ -39,7 +40,10 @@ record RevertInstructions(
   }
 
   List<String> forFile() {
-    return paragraphs(Integer.MAX_VALUE, paths -> String.join(", ", paths));
+    return Stream.concat(
+            steps.stream().flatMap(step -> step.fileNotes().stream()),
+            paragraphs(Integer.MAX_VALUE, paths -> String.join(", ", paths)).stream())
+        .toList();
   }
 
   private List<String> paragraphs(int maxCommands, Function<List<String>, String> list) {

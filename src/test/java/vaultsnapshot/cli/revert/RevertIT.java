@@ -745,4 +745,24 @@ final class RevertIT {
     return "--paths="
         + Files.writeString(home.resolve("paths"), "~ " + path + RevertSelection.MARK);
   }
+
+  @Test
+  @Tag("openbao-only")
+  void earliestRollbackRevertsTwoRuns() throws Exception {
+    vault.write("secret/metadata/twice", "{'max_versions':3}");
+    put("twice", "older");
+    String[] snapshots = vault.around(() -> put("twice", "old"));
+    put("twice", "new");
+    output(
+        vault.recover(new TestCommandLine(variables), snapshots[0], "secret/twice", "--overwrite"),
+        0);
+    String earliest = instructions();
+    output(vault.recover(snapshots[1], "secret/twice", "--overwrite"), 0);
+
+    PastedVaultCommands.run(earliest, variables);
+
+    assertThat(get("twice")).isEqualTo("new");
+    assertThat(earliest)
+        .containsSubsequence("only the earliest run's rollback", "vault kv rollback");
+  }
 }
