@@ -1,6 +1,8 @@
 package vaultsnapshot.cli.revert;
 
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -8,10 +10,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.advice.VaultCommands;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FormerVersion;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
@@ -49,6 +54,8 @@ final class ManualRevert {
           "cert",
           "certs/");
 
+  private static final String EXPIRY = "delete_version_after";
+
   private final PlanReport report;
   private final Optional<SnapshotMounts> source;
   private final VaultCommands vault;
@@ -58,6 +65,9 @@ final class ManualRevert {
    * time a command is pasted.
    */
   private final Set<FullPath> moving = new HashSet<>();
+
+  /** The changes of {@code delete_version_after}, in secrets and in the config of mounts. */
+  private final Map<FullPath, PlannedChange> expiries = new HashMap<>();
 
   /**
    * Prepares the commands for a plan.
@@ -72,15 +82,15 @@ final class ManualRevert {
       change.notes().stream()
           .filter(note -> note.is(SideEffect.MOVES_MOUNT))
           .forEach(note -> moving.addAll(List.of(change.path(), note.path(0))));
+      if (settingsIn(change).map(FieldDiff::name).anyMatch(EXPIRY::equals)) {
+        expiries.put(change.path(), change);
+      }
     }
   }
 
   private RevertStep rollbacks(Predicate<FullPath> isWritten) {
     List<String> commands =
-        changes(isWritten)
-            .flatMap(change -> change.formerVersion().stream())
-            .flatMap(former -> rollback(former).stream())
-            .toList();
+        changes(isWritten).flatMap(change -> rollback(change).stream()).toList();
     return new RevertStep(
         "If this run was a mistake, you can roll back %s. This doesn't ask, and also replaces later writes:"
             .formatted(Amounts.count(commands.size(), "KV value")),
@@ -89,24 +99,58 @@ final class ManualRevert {
             "If several mistaken runs overwrote a secret, use only the earliest run's rollback for it. Each rollback adds a version, so max_versions could evict the one that you need."));
   }
 
-  private Optional<String> rollback(FormerVersion former) {
-    return vault
-        .rollback(former.namespace(), former.secret(), former.number())
-        .filter(_ -> !former.expires() && staysInPlace(former.secret()));
+  private Optional<String> rollback(PlannedChange change) {
+    return change
+        .formerVersion()
+        .filter(former ->
+            !former.expires() && staysInPlace(former.secret()) && newExpiriesOf(change).isEmpty())
+        .flatMap(former -> vault.rollback(former.namespace(), former.secret(), former.number()));
+  }
+
+  /** Returns the run's changes that would make a secret's rolled back value expire. */
+  private List<PlannedChange> newExpiriesOf(PlannedChange secret) {
+    if (!secret.has(SideEffect.DELETED_AFTER)) {
+      return List.of();
+    }
+    return secret.path().withFolders().stream()
+        .map(path -> path.isFolder() ? path.resolve("config") : path)
+        .distinct()
+        .flatMap(path -> Stream.ofNullable(expiries.get(path)))
+        .toList();
+  }
+
+  private static Stream<FieldDiff.Value> settingsIn(PlannedChange change) {
+    return change.fields().stream()
+        .filter(FieldDiff.Value.class::isInstance)
+        .map(FieldDiff.Value.class::cast);
+  }
+
+  private String describeFormer(PlannedChange secret) {
+    FormerVersion former = secret.formerVersion().orElseThrow();
+    List<String> parts = new ArrayList<>(List.of("version " + former.number()));
+    for (PlannedChange expiry : newExpiriesOf(secret)) {
+      parts.add(
+          "first set %s in %s"
+              .formatted(
+                  settingsIn(expiry)
+                      .map(field ->
+                          SafeText.word(field.name()) + "=" + SafeText.word(field.before()))
+                      .collect(Collectors.joining(" ")),
+                  expiry.path().equals(secret.path())
+                      ? "its metadata"
+                      : report.suggestions().path(expiry.path())));
+    }
+    return "%s (%s)"
+        .formatted(report.suggestions().path(former.secret()), String.join("; ", parts));
   }
 
   /** Returns the secrets that the run may have overwritten, and for which there is no command. */
   private List<String> otherValues(
       Predicate<FullPath> mayBeWritten, Predicate<FullPath> isWritten) {
     return changes(mayBeWritten)
-        .flatMap(change ->
-            change
-                .formerVersion()
-                .filter(former -> !isWritten.test(change.path()) || rollback(former).isEmpty())
-                .stream())
-        .map(former ->
-            "%s (version %d)"
-                .formatted(report.suggestions().commands().path(former.secret()), former.number()))
+        .filter(change -> change.formerVersion().isPresent())
+        .filter(change -> !isWritten.test(change.path()) || rollback(change).isEmpty())
+        .map(this::describeFormer)
         .toList();
   }
 

@@ -765,4 +765,28 @@ final class RevertIT {
     assertThat(earliest)
         .containsSubsequence("only the earliest run's rollback", "vault kv rollback");
   }
+
+  @ParameterizedTest
+  @CsvSource({"recover, metadata/a", "undo, metadata/a", "recover, config", "undo, config"})
+  @Tag("openbao-only")
+  void rollbackThatWouldExpireIsLeftToTheUser(String command, String settings) {
+    String mount = command + "-" + settings.replace('/', '-');
+    vault.enable(mount, "kv2");
+    vault.write(mount + "/data/a", "{'data':{'value':'old'}}");
+    vault.write(mount + "/" + settings, "{'delete_version_after':'24h'}");
+    String from = vault.snapshot();
+    vault.write(mount + "/" + settings, "{'delete_version_after':'0s'}");
+    vault.write(mount + "/data/a", "{'data':{'value':'new'}}");
+
+    Result run =
+        command.equals("undo")
+            ? vault.undo(from, "--no-backup")
+            : vault.recover(from, mount + "/", "--overwrite", "--no-backup");
+
+    assertThat(output(run, 0))
+        .doesNotContain("vault kv rollback")
+        .contains(
+            "by hand: %s/a (version 2; first set delete_version_after=0s in %s)"
+                .formatted(mount, settings.equals("config") ? mount + "/config" : "its metadata"));
+  }
 }
