@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
@@ -41,26 +42,38 @@ public final class EarlierRuns {
 
   private EarlierRuns() {}
 
-  private record Run(String clusterId, Instant started, String advice) {}
+  /**
+   * What an undo covers.
+   *
+   * @param fromFile the FROM snapshot, if it is a local file
+   */
+  public record Period(String clusterId, Instant from, Instant to, Optional<Path> fromFile) {}
+
+  private record Run(String clusterId, Instant started, String reminder, String command) {}
 
   /** Returns a paragraph for each of the latest runs on this cluster between two snapshots. */
-  public static List<String> between(
-      CommandContext context, String clusterId, Instant from, Instant to) {
-    return between(RunDirectory.parent(context), clusterId, from, to);
+  public static List<String> between(CommandContext context, Period period) {
+    return between(RunDirectory.parent(context), period, /* withCommands= */ true);
   }
 
-  static List<String> between(Path parent, String clusterId, Instant from, Instant to) {
+  /** Only names the files, because a script may run the first command that a refusal prints. */
+  public static List<String> forRefusal(CommandContext context, Period period) {
+    return between(RunDirectory.parent(context), period, /* withCommands= */ false);
+  }
+
+  static List<String> between(Path parent, Period period, boolean withCommands) {
     List<String> all =
         Stream.ofNullable(parent.toFile().listFiles())
             .flatMap(Stream::of)
             .flatMap(
                 directory -> read(new RunDirectory(directory.toPath()).instructions()).stream())
-            .filter(run -> run.clusterId().equals(clusterId))
+            .filter(run -> run.clusterId().equals(period.clusterId()))
+            .filter(run -> period.fromFile().filter(file -> isBackupOf(run, file)).isEmpty())
             .filter(run ->
-                run.started().isAfter(from.minus(ROUNDING))
-                    && run.started().isBefore(to.plus(ROUNDING)))
+                run.started().isAfter(period.from().minus(ROUNDING))
+                    && run.started().isBefore(period.to().plus(ROUNDING)))
             .sorted(Comparator.comparing(Run::started).reversed())
-            .map(Run::advice)
+            .map(run -> run.reminder() + (withCommands ? run.command() : ""))
             .toList();
     return all.size() <= MAX_SHOWN
         ? all
@@ -74,6 +87,12 @@ public final class EarlierRuns {
             .toList();
   }
 
+  /** A revert suggests commands that start from its backup, so a reminder would be circular. */
+  private static boolean isBackupOf(Run run, Path snapshot) {
+    return Stream.of(snapshot, snapshot.toAbsolutePath().normalize())
+        .anyMatch(path -> run.command().contains(" undo " + SafeText.word(path.toString()) + " "));
+  }
+
   private static Optional<Run> read(Path file) {
     if (!Files.isRegularFile(file)) {
       return Optional.empty();
@@ -82,21 +101,22 @@ public final class EarlierRuns {
       String text = TextDecoder.decode(in.readNBytes(MAX_BYTES));
       Instant started = Instant.parse(valueOf(RevertInstructions.STARTED, text).orElse(""));
       Matcher command = COMMAND.matcher(text);
-      String advice =
+      String reminder =
           "If your run at %s%s was the mistake, follow %s instead."
+              .formatted(
+                  started.truncatedTo(ChronoUnit.SECONDS),
+                  valueOf(RevertInstructions.PATHS, text)
+                      .map(paths -> " for " + Printable.line(paths))
+                      .orElse(""),
+                  Printable.shellWord(file.toString()));
+      String quoted =
+          command.find()
+              ? " To revert that run%s\n  %s"
                   .formatted(
-                      started.truncatedTo(ChronoUnit.SECONDS),
-                      valueOf(RevertInstructions.PATHS, text)
-                          .map(paths -> " for " + Printable.line(paths))
-                          .orElse(""),
-                      Printable.shellWord(file.toString()))
-              + (command.find()
-                  ? " To revert that run%s\n  %s"
-                      .formatted(
-                          Printable.line(command.group(1)),
-                          Printable.line(command.group(2).strip()))
-                  : "");
-      return valueOf(RevertInstructions.CLUSTER, text).map(id -> new Run(id, started, advice));
+                      Printable.line(command.group(1)), Printable.line(command.group(2).strip()))
+              : "";
+      return valueOf(RevertInstructions.CLUSTER, text)
+          .map(id -> new Run(id, started, reminder, quoted));
     } catch (IOException | DateTimeException unreadable) {
       // A reminder must not stop the undo.
       return Optional.empty();

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,8 +26,15 @@ final class EarlierRunsTest {
   @TempDir private Path runs;
 
   private List<String> adviceFor(String text) throws IOException {
+    return adviceFor(text, Optional.empty());
+  }
+
+  private List<String> adviceFor(String text, Optional<Path> from) throws IOException {
     Files.writeString(Files.createDirectories(runs.resolve("run")).resolve("revert.txt"), text);
-    return EarlierRuns.between(runs, "ours", NOON, NOON.plusSeconds(3600));
+    return EarlierRuns.between(
+        runs,
+        new EarlierRuns.Period("ours", NOON, NOON.plusSeconds(3600), from),
+        /* withCommands= */ true);
   }
 
   @Test
@@ -64,5 +72,13 @@ final class EarlierRunsTest {
               .toString();
       assertThat(adviceFor(text)).allMatch(advice -> advice.matches("\\P{Cc}*(\n  \\P{Cc}*)?"));
     }
+  }
+
+  @Test
+  void ignoresTheRunWhoseBackupIsFrom() throws IOException {
+    String text = FILE.replace("before.snap", "'/my runs/a/before.snap'");
+
+    assertThat(adviceFor(text, Optional.of(Path.of("/my runs/b/../a/before.snap")))).isEmpty();
+    assertThat(adviceFor(text, Optional.of(Path.of("/my runs/b/before.snap")))).hasSize(1);
   }
 }

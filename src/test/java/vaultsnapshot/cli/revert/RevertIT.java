@@ -548,6 +548,21 @@ final class RevertIT {
 
     String undo = output(vault.undo(new TestCommandLine(variables), from), 0);
     assertThat(undo).contains("There is nothing to undo", "for kv/only was the mistake");
+    assertThat(
+            output(
+                vault.undo(
+                    new TestCommandLine(variables), from, vault.snapshot(), "--path=kv/only"),
+                2))
+        .contains("nothing has changed", directories().getFirst() + "/revert.txt")
+        .doesNotContain("before.snap");
+    assertThat(
+            output(
+                vault.undo(
+                    new TestCommandLine(variables),
+                    directories().getFirst() + "/before.snap",
+                    "--dry-run"),
+                0))
+        .doesNotContain("was the mistake");
     assertThat(vault.read("kv/only", "value")).isEqualTo("old");
     Path plan = home.resolve("plan.json");
     output(vault.paste(PrintedCommand.allIn(undo).getFirst(), "--out=" + plan), 0);
