@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -356,6 +357,9 @@ public final class RecordComparison {
           holdsKey(current)
               ? SideEffect.DESTROYS_KEY.note()
               : SideEffect.REPLACES_CREDENTIALS.listing(credentials));
+      if (isOverdueOidcKey(then, current.main().orElseThrow().takenAt())) {
+        remarks.add(SideEffect.OVERDUE_KEY.note());
+      }
     }
     if (!then.secretIdFolder().equals(current.secretIdFolder()) && current.secretIdCount() > 0) {
       remarks.add(SideEffect.INVALIDATES_SECRET_IDS.note(current.secretIdCount()));
@@ -387,6 +391,14 @@ public final class RecordComparison {
 
   private static boolean isStaticRole(StoredItem item) {
     return item.source().name().startsWith("static-role/");
+  }
+
+  private static boolean isOverdueOidcKey(StoredItem item, Instant now) {
+    return item.source().type().form() == RecordType.Form.OIDC_KEY
+        && Json.text(item.fields(), "next_rotation")
+            .map(Instant::parse)
+            .filter(now::isAfter)
+            .isPresent();
   }
 
   private static boolean holdsKey(StoredItem item) {

@@ -86,6 +86,8 @@ public enum SideEffect implements Note.Code {
   /** The write invalidates current secret IDs of an AppRole. The note's value is their number. */
   INVALIDATES_SECRET_IDS,
   DESTROYS_KEY,
+  /** The OIDC key that replaces the current one is overdue, so Vault rotates it within a minute. */
+  OVERDUE_KEY,
   /**
    * The current transit key is renamed to make room for the key from the snapshot. The note's path
    * is its new path.

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,7 @@ import vaultsnapshot.support.servers.Waiting;
 @Tag("both-products")
 final class RevertIT {
   private static final String BACKING_UP = "Backing up the cluster to";
+  private static final String OIDC_KEY = "identity/oidc/key/overdue";
   @AutoClose private static OperatedCluster vault;
   private static String snapshot;
   private static Instant takenAt;
@@ -70,6 +72,7 @@ final class RevertIT {
   @BeforeAll
   static void takeSnapshot() throws InterruptedException {
     vault = new OperatedCluster(1);
+    vault.write(OIDC_KEY, "{'algorithm':'ES256','rotation_period':'1m','verification_ttl':'1m'}");
     Map.of("kv", "kv1", "secret", "kv2", "auth/userpass", "userpass", "moved", "kv1")
         .forEach(vault::enable);
     Stream.of("single", "deleted")
@@ -91,6 +94,7 @@ final class RevertIT {
     Thread.sleep(1600);
     takenAt = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     snapshot = vault.snapshot();
+    vault.write(OIDC_KEY, "{'rotation_period':'24h'}");
     Thread.sleep(1100);
   }
 
@@ -647,7 +651,8 @@ final class RevertIT {
 
     for (String either : List.of(run[1], "--old-credentials=auth/")) {
       assertThat(output(vault.undo(run[0], either, "--paths=" + paths), 0))
-          .contains("The passwords or keys of 2 items weren't reverted");
+          .contains("The passwords or keys of 2 items weren't reverted")
+          .doesNotContain("nothing to undo");
     }
 
     assertThat(logsIn("kim", "after")).isTrue();
@@ -803,5 +808,36 @@ final class RevertIT {
         .contains(
             "by hand: %s/a (version 2; first set delete_version_after=0s in %s)"
                 .formatted(mount, settings.equals("config") ? mount + "/config" : "its metadata"));
+  }
+
+  /** Runs last, because the shortest rotation period is a minute. */
+  @Nested
+  final class AMinuteLater {
+    @Test
+    @Tag("openbao-only")
+    void overdueKeyIsNotPromisedBack() throws IOException {
+      Waiting.until(
+          "the snapshot's key is overdue",
+          Duration.ofMinutes(2),
+          () -> Instant.now().isAfter(takenAt.plusSeconds(61)));
+      Runnable rotate = () -> vault.write(OIDC_KEY + "/rotate", "{}");
+      String[] run = vault.around(rotate);
+      rotate.run();
+
+      assertThat(output(overwrite(OIDC_KEY + " --old-credentials --dry-run"), 0))
+          .containsPattern("won't return.*" + OIDC_KEY);
+      assertThat(
+              output(
+                  vault.recover(run[0], OIDC_KEY, "--overwrite", "--old-credentials", "--dry-run"),
+                  0))
+          .contains("Backup: taken")
+          .doesNotContain("won't return");
+      assertThat(
+              output(
+                  vault.undo(run[0], run[1], pathsOfRun(OIDC_KEY), "--old-credentials=" + OIDC_KEY),
+                  0))
+          .contains("The signing keys of 1 OIDC key weren't reverted")
+          .doesNotContain("nothing to undo");
+    }
   }
 }

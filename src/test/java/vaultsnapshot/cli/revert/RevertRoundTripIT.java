@@ -175,6 +175,7 @@ final class RevertRoundTripIT {
           new Exemption("Describes the item, and adds nothing to its write.");
       case REBUILDS_CRL, CHECKS_IN_ACCOUNTS, REATTACHES_QUOTA ->
           new Exemption("Makes a recovered CA, library or mount work, and stays with it.");
+      case OVERDUE_KEY -> new Exemption("The rotation is the later work of OIDC_KEY.");
       case UNRECOGNIZED_RECORD ->
           new Exemption("Only an external plugin's clients can observe such a record.");
     };

@@ -399,4 +399,9 @@ final class SavedPlanCheckTest {
     assertThat(outdated(saved, skipping("login", Category.OMITTED, denial, update("kv/a"))))
         .isEmpty();
   }
+
+  @Test
+  void keyMayBecomeOverdueDuringTheReview() throws Exception {
+    assertThat(covers(update("key"), update("key", SideEffect.OVERDUE_KEY.note()))).isTrue();
+  }
 }

@@ -65,6 +65,7 @@ final class SideEffectTexts {
       case INVALIDATES_SECRET_IDS -> "invalidates " + note.count(0, "current secret ID");
       case DESTROYS_KEY ->
           "permanently deletes the current key, so anything it encrypted or signed becomes unusable";
+      case OVERDUE_KEY -> "the recovered key is overdue, so Vault will rotate it within a minute";
       case RENAMES_KEY ->
           "renames the current key to %s; use that name for anything it encrypted or signed"
               .formatted(note.paths());

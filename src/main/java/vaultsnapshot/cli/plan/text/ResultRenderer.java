@@ -171,12 +171,19 @@ public record ResultRenderer(
       return unchanged;
     }
     if (report.operation() == PlanReport.Operation.UNDO) {
-      return "There is nothing to undo." + reminders();
+      boolean keepsWantedCredentials =
+          report.plan().notices().contains(Notice.REVERTS_RUN.note())
+              && (credentials > 0 || countKeptSigningKeys() > 0);
+      return (keepsWantedCredentials ? unchanged() : "There is nothing to undo.") + reminders();
     }
     return unchanged
         + (countNeedingOverwrite() > 0
             ? " " + overwriteAdvice()
             : undoAdvice().map(" "::concat).orElse(""));
+  }
+
+  private int countKeptSigningKeys() {
+    return remaining(note -> note.is(MergeSkipReason.KEPT_SIGNING_KEYS_AFTER_RUN)).size();
   }
 
   private long countNeedingOverwrite() {
@@ -355,6 +362,10 @@ public record ResultRenderer(
             ? ""
             : " Older versions of %s are still missing; the plan shows how to read them."
                 .formatted(Amounts.count(versions, "secret")))
+        + (countKeptSigningKeys() == 0
+            ? ""
+            : " The signing keys of %s weren't reverted; the plan shows how to replace them."
+                .formatted(Amounts.count(countKeptSigningKeys(), "OIDC key")))
         + (credentials.isEmpty()
             ? ""
             : " The passwords or keys of %s weren't reverted, because %s. %s"

@@ -14,6 +14,7 @@ enum RevertLimit {
   EVICTED_VERSIONS(Outcome.LOST, "evicted KV versions"),
   REVOKED_LEASES(Outcome.LOST, "revoked leases and tokens"),
   ROTATED_PASSWORDS(Outcome.LOST, "rotated passwords"),
+  SIGNING_KEYS(Outcome.LOST, "signing keys that an overdue OIDC key replaces"),
   CREATED_ITEMS(Outcome.STAYS, "created items"),
   RECOVERED_MOUNTS(Outcome.STAYS, "recovered mounts"),
   REVIVED_SECRET_IDS(Outcome.STAYS, "revived secret IDs"),
@@ -41,6 +42,7 @@ enum RevertLimit {
       case REVOKED_LEASES -> change.has(SideEffect.REVOKES_LEASES);
       case ROTATED_PASSWORDS ->
           change.has(SideEffect.ROTATES_PASSWORD) || change.has(SideEffect.CHECKS_IN_ACCOUNTS);
+      case SIGNING_KEYS -> change.has(SideEffect.OVERDUE_KEY);
       case CREATED_ITEMS ->
           change.action() == PlannedChange.Action.CREATE && !change.has(SideEffect.WHOLE_MOUNT);
       case RECOVERED_MOUNTS -> change.has(SideEffect.WHOLE_MOUNT);
