@@ -52,6 +52,19 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
         .toList();
   }
 
+  /**
+   * Returns the recovered PKI issuers and keys that took another one's name. Unlike a transit key,
+   * they have IDs, so {@code undo} keeps them as added items.
+   */
+  List<String> namesInTheWay() {
+    return changes.stream()
+        .filter(change -> change.has(SideEffect.RENAMES_KEY))
+        .map(change -> change.path().typedIn(namespace))
+        .filter(path -> path.matches(".*/(issuer|key)/[^/]+"))
+        .map(SafeText::word)
+        .toList();
+  }
+
   List<String> lines() {
     return changes.stream()
         .flatMap(change -> change.writtenPaths().stream())

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -271,14 +272,20 @@ public final class RunBackup {
 
   private RevertStep undo(RevertSelection written, Optional<Path> after) throws IOException {
     CliCommand command = written.command(before.orElseThrow(), after, directory().pathFile());
-    List<String> inTheWay = written.mountsInTheWay();
+    List<String> first = new ArrayList<>();
+    if (!written.mountsInTheWay().isEmpty()) {
+      first.add(
+          "move %s to another path".formatted(String.join(" and ", written.mountsInTheWay())));
+    }
+    if (!written.namesInTheWay().isEmpty()) {
+      first.add("rename " + String.join(" and ", written.namesInTheWay()));
+    }
     return new RevertStep(
         RevertInstructions.TO_REVERT
             + (after.isPresent() ? "" : ", and also any later edits at its paths")
-            + (inTheWay.isEmpty()
+            + (first.isEmpty()
                 ? ":"
-                : ", first move %s to another path, and then run:"
-                    .formatted(String.join(" and ", inTheWay))),
+                : ", first %s, and then run:".formatted(String.join(", ", first))),
         List.of(report.suggestions().commands().namingTarget().render(command).orElseThrow()));
   }
 

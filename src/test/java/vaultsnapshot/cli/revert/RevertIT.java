@@ -722,6 +722,30 @@ final class RevertIT {
   }
 
   @Test
+  @Tag("openbao-only")
+  void replacedIssuerReturnsOnceItsNameIsFree() {
+    vault.enable("ca", "pki");
+    String root =
+        "{'common_name':'CA','issuer_name':'root','key_name':'root','key_type':'ec','ttl':'24h'}";
+    vault.write("ca/root/generate/internal", root);
+    vault.write(
+        "ca/roles/web", "{'issuer_ref':'root','allow_any_name':true,'key_type':'ec','ttl':'1h'}");
+    String from = vault.snapshot();
+    vault.delete("ca/issuer/root", "ca/key/root");
+    JsonElement current = vault.write("ca/root/generate/internal", root).get("certificate");
+
+    Result run = vault.undo(from, "--path", "ca/");
+    assertThat(output(run, 0)).contains("first rename ca/issuer/root and ca/key/root, and then");
+    vault.write("ca/issuer/root", "{'issuer_name':'retired'}");
+    vault.write("ca/key/root", "{'key_name':'retired'}");
+    revert(run, 0);
+
+    assertThat(vault.write("ca/issue/web", "{'common_name':'web'}").get("issuing_ca"))
+        .isEqualTo(current);
+    assertThat(vault.read("ca/issuer/default", "issuer_name")).isEqualTo("root");
+  }
+
+  @Test
   void valuesWithoutARollbackAreNamed() {
     List<String> names = List.of("manual/expiring", "manual/space%20", "manual/unconfirmed");
     names.forEach(name -> put(name, "old"));
