@@ -85,7 +85,10 @@ final class SecretMerge {
       SecretState to,
       Optional<SecretState> now) {
     if (now.isEmpty()) {
-      return Merge.leaving(item, MergeSkipReason.DELETED_LATER);
+      // Removing a secret that the run revived leaves nothing to revert.
+      boolean wasRevived =
+          states.mode.revertsRun() && old.hash().isEmpty() && to.hash().isPresent();
+      return wasRevived ? Merge.NOTHING : Merge.leaving(item, MergeSkipReason.DELETED_LATER);
     }
     JsonObject before = old.fields();
     JsonObject after = to.fields();

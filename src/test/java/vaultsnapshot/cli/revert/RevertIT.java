@@ -77,7 +77,8 @@ final class RevertIT {
         .forEach(vault::enable);
     Stream.of("single", "deleted")
         .forEach(name -> vault.write("secret/metadata/" + name, "{'max_versions':1}"));
-    Stream.of("single", "deleted", "history", "tagged", "held").forEach(name -> put(name, "old"));
+    Stream.of("single", "deleted", "history", "tagged", "held", "revived")
+        .forEach(name -> put(name, "old"));
     Stream.of("kv/a", "kv/b", "kv/gone", "moved/a")
         .forEach(path -> vault.write(path, "{'value':'old'}"));
     Stream.of("ann", "bob")
@@ -211,6 +212,18 @@ final class RevertIT {
         .doesNotContain("Backup:");
     assertThat(directories())
         .allSatisfy(run -> assertThat(run.toFile().list()).containsExactly("revert.txt"));
+  }
+
+  @Test
+  void revivedSecretMayBeRemovedAgain() {
+    vault.delete("secret/data/revived");
+    Result run = overwrite("kv/a secret/revived");
+    vault.delete("secret/metadata/revived");
+
+    revert(run, 0);
+
+    assertThat(values()).containsOnly("new");
+    assertThat(vault.has("secret/metadata/revived")).isFalse();
   }
 
   @Test

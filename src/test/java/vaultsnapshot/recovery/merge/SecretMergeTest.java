@@ -130,4 +130,17 @@ final class SecretMergeTest {
     assertThat(now.entryHashes().get("user")).isEqualTo(old.entryHashes().get("user"));
     assertThat(now.entryHashes().get("password")).isNotEqualTo(old.entryHashes().get("password"));
   }
+
+  @ParameterizedTest
+  @CsvSource({"-, ''", "1, DELETED_LATER a/s"})
+  void removalAfterARunConflictsOnlyWithAFormerValue(String former, String result) {
+    ThreeStates states =
+        states(
+            "engine A a/",
+            "secret A s %s version:1".formatted(former),
+            "secret A s 2 version:2",
+            "");
+
+    assertThat(SampleMerge.revert(states, "")).isEqualTo(result);
+  }
 }
