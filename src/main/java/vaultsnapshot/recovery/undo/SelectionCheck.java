@@ -74,7 +74,10 @@ public final class SelectionCheck {
     require("--path", selection.paths(), typeable, selection, incident);
     requireNoFolder(selection, changed, typeable);
     require("--paths", selection.lines(), changed, selection, incident);
-    require("--old-credentials", selection.oldCredentials(), typeable, selection, incident);
+    // A run's printed command still has this option after the user has deleted the item's line.
+    if (!incident.mode().revertsRun()) {
+      require("--old-credentials", selection.oldCredentials(), typeable, selection, incident);
+    }
     // --exclude also accepts entities and groups that didn't change themselves. For example,
     // excluding an entity keeps the undo from adding it back to a group that it was removed from on
     // purpose.

@@ -387,6 +387,23 @@ final class RevertIT {
   }
 
   @Test
+  @Tag("openbao-only")
+  void deletedLineMayKeepItsOption() throws IOException {
+    String[] run =
+        vault.around(() -> {
+          vault.write("kv/a", "{'value':'old'}");
+          vault.write(OIDC_KEY + "/rotate", "{}");
+        });
+    String option = "--old-credentials=" + OIDC_KEY;
+
+    assertThat(output(vault.undo(run[0], run[1], option), 2)).contains("typo");
+    assertThat(
+            JsonPlan.of(vault.undo(run[0], run[1], option, pathsOfRun("kv/a"), "--json"), 0)
+                .written())
+        .containsExactly("kv/a");
+  }
+
+  @Test
   void interruptedRunCanBeReverted() {
     Thread command = Thread.currentThread();
     try (FaultyConnection connection = new FaultyConnection(vault)) {
