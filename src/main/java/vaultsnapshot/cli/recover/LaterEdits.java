@@ -31,9 +31,11 @@ import vaultsnapshot.recovery.undo.SecretFields;
  *
  * @param from the location of the plan's snapshot
  * @param to the location of the next snapshot
+ * @param policies the policies whose text changed both times, so that no command keeps the second
+ *     edit
  */
-record LaterEdits(String from, String to, Set<FullPath> items) {
-  static final LaterEdits NONE = new LaterEdits("", "", Set.of());
+record LaterEdits(String from, String to, Set<FullPath> items, Set<FullPath> policies) {
+  static final LaterEdits NONE = new LaterEdits("", "", Set.of(), Set.of());
 
   /** Compares the plans of two consecutive snapshots, which must both be open. */
   static LaterEdits between(SnapshotPlan older, SnapshotPlan next)
@@ -49,13 +51,19 @@ record LaterEdits(String from, String to, Set<FullPath> items) {
     SnapshotDiff diff = SnapshotDiff.between(source, next.run().source(), scope);
     Map<String, List<FieldDiff>> secretFields =
         SecretFields.between(source, next.run().source(), diff);
+    Set<FullPath> policies =
+        diff.items().stream()
+            .filter(item -> !diff.otherCluster() && hasOtherPolicyText(item))
+            .map(item -> new FullPath(item.change().path()))
+            .filter(items::contains)
+            .collect(Collectors.toSet());
     items.retainAll(
         diff.items().stream()
             .filter(item -> !diff.otherCluster() && isMergedByField(item, secretFields))
             .map(item -> new FullPath(item.change().path()))
             .collect(Collectors.toSet()));
     removeParents(items, source);
-    return new LaterEdits(older.location(), next.location(), items);
+    return new LaterEdits(older.location(), next.location(), items, policies);
   }
 
   /** KV data and a policy's text are each one field, so a later edit would only be a conflict. */
@@ -68,7 +76,11 @@ record LaterEdits(String from, String to, Set<FullPath> items) {
         && !change.isOnlyOfCredentials()
         && !SnapshotPlan.isRewrite(change, secretFields)
         && secretFields.getOrDefault(change.path(), List.of()).isEmpty()
-        && item.policy().filter(texts -> !texts.before().equals(texts.after())).isEmpty();
+        && !hasOtherPolicyText(item);
+  }
+
+  private static boolean hasOtherPolicyText(ChangedItem item) {
+    return item.policy().filter(texts -> !texts.before().equals(texts.after())).isPresent();
   }
 
   /** {@code undo --path} would also select the items below a path. */
@@ -93,16 +105,24 @@ record LaterEdits(String from, String to, Set<FullPath> items) {
     return plan.changes().stream()
         .filter(change -> location.equals(from) && change.action() == PlannedChange.Action.UPDATE)
         .map(PlannedChange::path)
-        .filter(items::contains)
-        .flatMap(item ->
-            commands
-                .render(SuggestedUndo.of(from, Optional.of(to), List.of(item)))
-                .map(command ->
-                    Hint.of(
-                        item,
-                        "This also reverts edits made after the next snapshot. An undo may keep those later edits, so consider running this instead:"
-                            + command))
-                .stream())
+        .flatMap(item -> hintFor(item, commands).stream())
         .toList();
+  }
+
+  private Optional<Hint> hintFor(FullPath item, CommandRenderer commands) {
+    if (policies.contains(item)) {
+      return Optional.of(
+          Hint.of(
+              item,
+              "This also reverts edits made after the next snapshot. To keep them, edit the policy by hand instead."));
+    }
+    return commands
+        .render(SuggestedUndo.of(from, Optional.of(to), List.of(item)))
+        .filter(_ -> items.contains(item))
+        .map(command ->
+            Hint.of(
+                item,
+                "This also reverts edits made after the next snapshot. An undo may keep those later edits, so consider running this instead:"
+                    + command));
   }
 }

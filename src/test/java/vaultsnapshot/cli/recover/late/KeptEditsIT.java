@@ -47,7 +47,9 @@ final class KeptEditsIT {
     Stream.of("limits", "parent", "parent/child", "rotated")
         .forEach(name -> cluster.put(name, "old"));
     edit(people.subList(0, 2), "right", "{'max_versions':20}");
+    vault.write("sys/policies/acl/once", "{'policy':'# right'}");
     cluster.backUpUntil(3);
+    vault.write("sys/policies/acl/once", "{'policy':'# wrong'}");
     edit(List.of(), "wrong", "{'max_versions':5}");
     cluster.backUpUntil(1);
     edit(people.subList(2, 3), "wrong,later", "{'custom_metadata':{'owner':'later'}}");
@@ -84,9 +86,22 @@ final class KeptEditsIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"secret/parent", "kv/value", "sys/policies/acl/text"})
+  @ValueSource(strings = {"secret/parent", "kv/value"})
   void noUndoIsOfferedThatSelectsMoreOrOnlyConflicts(String path) {
     assertThat(undosOfferedFor(path)).isEmpty();
+  }
+
+  @Test
+  void laterEditOfAPolicyGetsAWarningWithoutACommand() {
+    String screen =
+        output(
+            cluster.atPrompt("recover sys/policies/acl/once sys/policies/acl/text", "o", "q"), 3);
+
+    assertThat(BackedUpCluster.unwrapped(screen))
+        .containsOnlyOnce("also reverts edits")
+        .containsSubsequence(
+            "~ sys/policies/acl/once", "~ sys/policies/acl/text", "also reverts edits")
+        .doesNotContain("vault-snapshot undo");
   }
 
   @Test
