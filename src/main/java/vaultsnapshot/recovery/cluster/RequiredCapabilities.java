@@ -44,7 +44,7 @@ public enum RequiredCapabilities {
           sys/policies/password/*: create read update
           sys/workflows/manage/*: create read update
           sys/storage/raft/autopilot/configuration: read update
-          auth/*: create read update
+          auth/*: create read update list
           """),
 
   RESTORE(

@@ -213,6 +213,20 @@ final class PermissionsIT {
     assertThat(result.out().contains("[pause]")).isEqualTo(pauses);
   }
 
+  @Test
+  void documentedPolicyCountsWhoHasAPolicy() {
+    String policy = "sys/policies/acl/counted";
+    vault.write(policy, "{'policy':'# right'}");
+    vault.write("auth/userpass/users/holder", "{'password':'p','token_policies':'counted'}");
+    String snapshot = vault.snapshot();
+    vault.delete(policy);
+
+    Result result = vault.recover(with(RequiredCapabilities.UNDO), snapshot, policy);
+
+    assertNothingIsMissing(result);
+    assertThat(result.out()).contains("currently attached to 1 user");
+  }
+
   /** The policy has rules for the mounts' original paths only. */
   @Test
   void undoRunsEveryKindOfStepWithTheDocumentedPolicy() {
