@@ -16,11 +16,13 @@ import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.advice.VaultCommands;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.merge.Denials;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FormerVersion;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.IdentityPath;
 import vaultsnapshot.recovery.snapshot.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
@@ -185,19 +187,37 @@ final class ManualRevert {
         changes(isWritten).flatMap(change -> deletion(change).stream()).toList());
   }
 
-  /**
-   * Returns the paths of the access that the run may have created, and for which there is no
-   * command.
-   */
-  private List<String> otherAccess(
+  /** Returns the access that the run may have created, and for which there is no command. */
+  private List<RevertInstructions.Access> otherAccess(
       Predicate<FullPath> mayBeWritten, Predicate<FullPath> isWritten) {
     return changes(mayBeWritten)
         .filter(change -> change.access().isPresent())
         .filter(change ->
             change.action() == PlannedChange.Action.CREATE || change.has(SideEffect.WHOLE_MOUNT))
         .filter(change -> !isWritten.test(change.path()) || deletion(change).isEmpty())
-        .map(change -> report.suggestions().commands().path(change.path()))
+        .map(change ->
+            new RevertInstructions.Access(
+                report.suggestions().path(change.path()), mayDeny(change)))
         .toList();
+  }
+
+  private boolean mayDeny(PlannedChange change) {
+    String path = change.path().text();
+    return IdentityPath.byName(path).isPresent()
+        || source
+            .flatMap(mounts -> mounts.owning(path))
+            .filter(mount -> isMapping(mount, change.path()))
+            .isPresent()
+        || change.fields().stream()
+            .anyMatch(field ->
+                field instanceof FieldDiff.Document policy && Denials.areIn(policy.after()));
+  }
+
+  /** Returns whether an item gives policies to people whom another system authenticates. */
+  private static boolean isMapping(NamespacedMount mount, FullPath path) {
+    return mount.entry().isAuthMethod()
+        && !isLogin(mount, path)
+        && path.text().matches(Pattern.quote(mount.pathText()) + "(users|groups|map)/.+");
   }
 
   private Optional<String> deletion(PlannedChange change) {

@@ -12,10 +12,10 @@ import vaultsnapshot.core.errors.Problems;
  *
  * @param otherValues the overwritten KV secrets for which no step has a command, with their former
  *     versions
- * @param otherAccess the paths of created access for which no step has a command
+ * @param otherAccess the created access for which no step has a command
  */
 record RevertInstructions(
-    List<RevertStep> steps, List<String> otherValues, List<String> otherAccess) {
+    List<RevertStep> steps, List<String> otherValues, List<Access> otherAccess) {
   static final String CLUSTER = "Cluster ID: ";
   static final String STARTED = "Started: ";
   static final String PATHS = "Planned paths: ";
@@ -24,6 +24,8 @@ record RevertInstructions(
   static final String TO_REVERT = "To revert this run";
 
   private static final int MAX_SHOWN = 3;
+
+  record Access(String path, boolean mayDeny) {}
 
   RevertInstructions {
     steps = steps.stream().filter(step -> !step.commands().isEmpty()).toList();
@@ -63,10 +65,25 @@ record RevertInstructions(
               + list.apply(otherValues));
     }
     if (!otherAccess.isEmpty()) {
+      List<String> granting = accessPaths(/* mayDeny= */ false);
+      List<String> denying = accessPaths(/* mayDeny= */ true);
       paragraphs.add(
-          "If this run was a mistake, review the access that it created. Deleting it can lift a denial: "
-              + list.apply(otherAccess));
+          "If this run was a mistake, review the access that it created"
+              + (granting.isEmpty() ? "" : ": " + list.apply(granting))
+              + (denying.isEmpty()
+                  ? ""
+                  : (granting.isEmpty()
+                          ? ". Deleting it can lift a denial: "
+                          : ". Also review these, but deleting them can lift a denial: ")
+                      + list.apply(denying)));
     }
     return paragraphs;
+  }
+
+  private List<String> accessPaths(boolean mayDeny) {
+    return otherAccess.stream()
+        .filter(access -> access.mayDeny() == mayDeny)
+        .map(Access::path)
+        .toList();
   }
 }

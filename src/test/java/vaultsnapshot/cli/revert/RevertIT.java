@@ -658,9 +658,28 @@ final class RevertIT {
     String run = output(vault.undo(new TestCommandLine(variables), from), 0);
     PastedVaultCommands.run(run, variables);
 
-    assertThat(run).contains("lift a denial: sys/policies/acl/denials\n");
+    assertThat(run).contains("access that it created: sys/policies/acl/denials\n");
     assertThat(vault.has("team/auth/k8s/role/app")).isFalse();
     assertThat(vault.has("team/sys/policies/acl/denials")).isTrue();
+  }
+
+  @Test
+  void onlyWhatCanDenyGetsThatWarning() {
+    vault.enable("issuing", "pki");
+    vault.write("issuing/roles/web", "{}");
+    vault.identity("group", "denied", "{}");
+    new BaoSetup(vault.admin()).policy("denying", "path \"a\" { capabilities = [\"deny\"] }");
+    String[] paths = {
+      "issuing/roles/web", "identity/group/name/denied", "sys/policies/acl/denying"
+    };
+    String from = vault.snapshot();
+    vault.delete(paths);
+
+    assertThat(output(vault.recover(new TestCommandLine(variables), from, paths), 0))
+        .contains(
+            "access that it created: issuing/roles/web. ",
+            "lift a denial: identity/group/name/denied, sys/policies/acl/denying\n");
+    assertThat(directories()).isEmpty();
   }
 
   @Test

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.recover.OperatedCluster;
@@ -210,7 +211,10 @@ final class LdapRecoveryIT {
     String before = vault.snapshot();
     vault.delete("auth/" + name + "/" + item, okta);
 
-    assertThat(JsonPlan.of(vault.undo(cli, before, "--json"), 0).flagged("pause")).isEmpty();
+    Result run = vault.undo(cli, before, "--json");
+
+    assertThat(JsonPlan.of(run, 0).flagged("pause")).isEmpty();
+    assertThat(run.err()).contains("Deleting it can lift a denial: auth/" + name + "/" + item);
     assertThat(policiesAtLogin(name)).containsExactly("default", "web");
     assertThat(vault.read(okta)).isEqualTo(original);
   }
