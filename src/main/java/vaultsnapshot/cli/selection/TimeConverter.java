@@ -26,7 +26,12 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
   /** Matches an age such as {@code 2h}. As in Vault's durations, m means minutes. */
   private static final Pattern AGO = Pattern.compile("(\\d{1,6})([mhdw])");
 
-  private static final Pattern TODAY = Pattern.compile("\\d?\\d:\\d\\d(:\\d\\d)?Z?");
+  private static final Pattern TODAY =
+      Pattern.compile("\\d?\\d:\\d\\d(:\\d\\d(\\.\\d+)?)?(Z| UTC)?");
+
+  /** Matches the time in a snapshot's name, such as {@code 20261122T020000Z}. */
+  private static final Pattern STAMP =
+      Pattern.compile("(\\d{4})(\\d\\d)(\\d\\dT\\d\\d)(\\d\\d)(\\d\\dZ)");
 
   private static final int DATE_LENGTH = "2026-11-22".length();
 
@@ -63,7 +68,7 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
 
   /** Returns whether a text is a date or a time that doesn't name its zone. */
   static boolean lacksZone(String text) {
-    return endOf(text).isPresent() && !text.substring(DATE_LENGTH).matches(".*[Zz+-].*");
+    return endOf(text).isPresent() && !toIso(text).substring(DATE_LENGTH).matches(".*[Zz+-].*");
   }
 
   static boolean isRelative(String text) {
@@ -77,7 +82,8 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
     }
     Matcher ago = AGO.matcher(text);
     if (!ago.matches()) {
-      return absolute(text);
+      // Accept a stamp only here: an argument that selects a snapshot takes it as an exact name.
+      return absolute(STAMP.matcher(text).replaceFirst("$1-$2-$3:$4:$5"));
     }
     Duration unit =
         switch (ago.group(2)) {
@@ -107,11 +113,18 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
     return time;
   }
 
+  /** Converts the forms in plans ({@code 13:23:00 UTC}) and in the server's log ({@code +0100}). */
+  private static String toIso(String text) {
+    return text.replaceFirst(" UTC$", "Z")
+        .replaceFirst("([+-]\\d\\d)(\\d\\d)$", "$1:$2")
+        .replace(' ', 'T');
+  }
+
   private static Instant absolute(String text) {
     try {
       return text.length() == DATE_LENGTH
           ? LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant()
-          : Instant.from(TIME.parse(text.replace(' ', 'T')));
+          : Instant.from(TIME.parse(toIso(text)));
     } catch (DateTimeException notATime) {
       throw new TypeConversionException("Use " + FORMS);
     }

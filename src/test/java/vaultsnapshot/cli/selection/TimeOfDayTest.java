@@ -20,7 +20,7 @@ final class TimeOfDayTest {
       new RelativeTime(InstantSource.fixed(Instant.parse("2026-12-24T09:13:30Z")));
 
   @ParameterizedTest
-  @ValueSource(strings = {"09:13", "9:13", "09:13:00", "09:13Z"})
+  @ValueSource(strings = {"09:13", "9:13", "09:13:00", "09:13Z", "09:13:00 UTC", "09:13:00.000"})
   void meansTodayInUtc(String typed) {
     assertThat(times.convert(typed)).isEqualTo("2026-12-24T09:13:00Z");
   }
