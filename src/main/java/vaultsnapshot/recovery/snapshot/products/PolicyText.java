@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.snapshot.products;
 
 import com.google.gson.JsonObject;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.text.Json;
 
@@ -33,6 +34,10 @@ public record PolicyText(String rules) {
 
   private static final Pattern IDENTITY_TEMPLATE = Pattern.compile("\\{\\{\\s*identity\\.");
 
+  private static final Pattern TOKEN = Pattern.compile(STRING + "|[\\w-]++|\\s++|(?s:.)");
+  private static final Pattern PARAMETERS =
+      Pattern.compile("\"?(allowed|denied|required)_parameters\"?");
+
   public static PolicyText of(JsonObject stored) {
     return new PolicyText(
         STRING_OR_COMMENT.matcher(Json.text(stored, "Raw").orElse("")).replaceAll("$1"));
@@ -50,14 +55,40 @@ public record PolicyText(String rules) {
    */
   public List<String> unknownTo(boolean openBao) {
     return (openBao ? VAULTS_WORDS : OPENBAOS_WORDS)
-        .matcher(rules)
+        .matcher(withoutParameters())
         .results()
         .map(word -> word.group().replaceAll("\\W", ""))
         .toList();
   }
 
+  /**
+   * Returns the rules without the content of {@code denied_parameters} and its siblings, which
+   * names a request's fields and values rather than settings and capabilities.
+   */
+  private String withoutParameters() {
+    StringBuilder kept = new StringBuilder();
+    String previous = "";
+    boolean followsName = false;
+    int depth = 0;
+    for (String token : TOKEN.matcher(rules).results().map(MatchResult::group).toList()) {
+      if ("[{".contains(token) && (followsName || depth > 0)) {
+        depth++;
+        followsName = false;
+      } else if (depth > 0) {
+        depth -= "]}".contains(token) ? 1 : 0;
+      } else {
+        kept.append(token);
+        if (!token.isBlank() && !"=:".contains(token)) {
+          followsName = PARAMETERS.matcher(token).matches() && !previous.equals("path");
+          previous = token;
+        }
+      }
+    }
+    return kept.toString();
+  }
+
   boolean has(String block) {
-    return Pattern.compile(start(block)).matcher(rules).find();
+    return Pattern.compile(start(block)).matcher(withoutParameters()).find();
   }
 
   boolean hasTemplate() {

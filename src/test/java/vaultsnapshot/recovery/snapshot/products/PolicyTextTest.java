@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.snapshot.products;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.Seed;
 
 final class PolicyTextTest {
   @ParameterizedTest
@@ -44,6 +46,27 @@ final class PolicyTextTest {
   void onlyCompetingWildcardsChangeListings(boolean inVault, boolean inOpenBao, String text) {
     assertThat(ListingRules.allowMoreIn(false, policy(text))).isEqualTo(inVault);
     assertThat(ListingRules.allowMoreIn(true, policy(text))).isEqualTo(inOpenBao);
+  }
+
+  @Test
+  void parametersAreNeitherSettingsNorCapabilities() {
+    Random random = Seed.random();
+    List<String> rules =
+        List.of(
+            "denied_parameters = { \"expiration\" = [] }",
+            "allowed_parameters { \"}\" = [\"scan\", \"recover\"] pagination_limit = [] }",
+            "\"denied_parameters\": [{\"a\": [{\"control_group\": {}}], \"expiration\": [\"\\\"]\"]}],",
+            "required_parameters = [\"scan\", \"subscribe\"]");
+    for (int run = 0; run < 200; run++) {
+      List<String> lines =
+          new ArrayList<>(random.ints(3, 0, rules.size()).mapToObj(rules::get).toList());
+      lines.add(random.nextInt(4), "expiration = \"2030-01-01\"");
+      PolicyText text = policy("path \"denied_parameters\" {" + String.join("\n", lines) + "}");
+
+      assertThat(text.unknownTo(false)).as(text.rules()).containsExactly("expiration");
+      assertThat(text.unknownTo(true)).as(text.rules()).isEmpty();
+      assertThat(text.has("control_group")).as(text.rules()).isFalse();
+    }
   }
 
   @Test
