@@ -153,6 +153,42 @@ final class CommandLineIT {
   }
 
   @Test
+  void movedSnapshotFailsButIsCalledIntact() {
+    String key = backUp(cli("old"));
+    for (String old : List.of(key, key.replace(".snap", ".json"))) {
+      s3().copyObject(copy ->
+          copy.sourceBucket(bucket)
+              .sourceKey(old)
+              .destinationBucket(bucket)
+              .destinationKey(old.replace("old/", "new/")));
+    }
+
+    Result moved = cli("new").run("verify");
+
+    assertThat(moved.exitCode()).isEqualTo(ExitCode.DAMAGED);
+    assertThat(moved.out() + moved.err())
+        .contains("is intact, but was stored under old/")
+        .doesNotContain("Don't restore");
+
+    flipBit(key.replace("old/", "new/"));
+    Result damaged = cli("new").run("verify");
+    assertThat(damaged.out() + damaged.err()).contains("Don't restore").doesNotContain("intact");
+  }
+
+  @Test
+  void emptyCaFileIsNamed() throws IOException {
+    Map<String, String> variables = new HashMap<>(cli("empty-ca").variables());
+    Path empty = Files.writeString(folder.resolve("empty.pem"), "\n");
+    variables.put("VAULT_CACERT", empty.toString());
+
+    for (String command : List.of("snapshot", "raft peers")) {
+      assertThat(new CommandRunner(variables).run(command.split(" ", -1)).err())
+          .contains("TLS failed", "VAULT_CACERT is '" + empty + "', which is an empty file")
+          .doesNotContain("If a private CA");
+    }
+  }
+
+  @Test
   void changedBitIsReported() {
     CommandRunner cli = cli("damaged");
     String key = backUp(cli);

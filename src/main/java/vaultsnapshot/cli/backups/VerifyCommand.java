@@ -125,10 +125,13 @@ public final class VerifyCommand implements Callable<Integer> {
     if (report.passed()) {
       context.note("Passed: %s, complete and undamaged.".formatted(all));
     } else {
-      long bad = report.snapshots().stream().filter(one -> !one.problems().isEmpty()).count();
-      context.fail(
-          "Failed: %d of %s. Don't restore a snapshot that is marked BAD, unless its only problem is a missing or unreadable receipt (.json metadata file)."
-              .formatted(bad, all));
+      List<SnapshotResult> bad =
+          report.snapshots().stream().filter(one -> !one.problems().isEmpty()).toList();
+      String advice =
+          bad.stream().allMatch(StoredSnapshotCheck::isOnlyMoved)
+              ? "Before you restore a snapshot that was moved, check that its old prefix belongs to the right cluster."
+              : "Don't restore a snapshot that is marked BAD, unless its only problem is a missing or unreadable receipt (.json metadata file).";
+      context.fail("Failed: %d of %s. %s".formatted(bad.size(), all, advice));
     }
   }
 

@@ -14,6 +14,7 @@ import vaultsnapshot.core.catalog.VerificationReport.SnapshotResult;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.text.Printable;
 
 /**
  * Reads a stored snapshot completely, and compares it with its receipt and S3's checksum.
@@ -22,6 +23,7 @@ import vaultsnapshot.core.s3.BucketObject;
  */
 public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongConsumer onBytes) {
   private static final String MISSING_RECEIPT = "The receipt is missing";
+  static final String MOVED = "The snapshot is intact, but was stored under ";
 
   /**
    * The result of a check, which keeps the snapshot's own problems apart from an unreadable
@@ -81,7 +83,27 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
       problems.addAll(differences(version, found));
       receipt.ifPresent(expected -> problems.addAll(differences(expected, found)));
     });
+    Optional<String> oldPrefix = receipt.flatMap(expected -> oldPrefix(version, expected));
+    // Another prefix always causes one problem, so everything else matches.
+    if (oldPrefix.isPresent() && problems.size() == 1) {
+      problems.set(
+          0, MOVED + Printable.line(oldPrefix.get()) + ", so it may belong to another cluster");
+    }
     return new SnapshotResult(version.key(), version.sizeBytes(), content, problems);
+  }
+
+  /** Returns whether a snapshot's only problem is that its receipt has another S3 prefix. */
+  public static boolean isOnlyMoved(SnapshotResult result) {
+    return result.problems().stream().anyMatch(problem -> problem.startsWith(MOVED));
+  }
+
+  /** Returns the prefix of the receipt's S3 key, if the object's key differs only in its prefix. */
+  private static Optional<String> oldPrefix(BucketObject stored, Receipt receipt) {
+    String old = receipt.object().key();
+    int slash = old.lastIndexOf('/');
+    return slash >= 0 && !old.equals(stored.key()) && stored.key().endsWith(old.substring(slash))
+        ? Optional.of(old.substring(0, slash + 1))
+        : Optional.empty();
   }
 
   /** Reads the receipt, and adds a problem if it is missing or describes another object. */

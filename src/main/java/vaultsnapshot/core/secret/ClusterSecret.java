@@ -17,12 +17,14 @@ import vaultsnapshot.core.errors.Problems;
  * docs/reference/secret.md} explains the fields.
  *
  * @param caCertificates the cluster's private CAs; empty if public CAs signed its certificates
+ * @param emptyCaFile the file in VAULT_CACERT if it is empty, which explains a TLS failure
  * @param ignoredKeys the names of the secret's JSON keys that weren't used, in a form that is safe
  *     to log
  */
 public record ClusterSecret(
     Login login,
     List<X509Certificate> caCertificates,
+    Optional<String> emptyCaFile,
     Optional<String> tlsServerName,
     List<HostPattern> allowedHosts,
     Optional<ClientCertificate> clientCertificate,
@@ -41,6 +43,18 @@ public record ClusterSecret(
     return ClusterSecretReader.read(json, naming, problems);
   }
 
+  ClusterSecret withEmptyCaFile(Optional<String> file) {
+    return new ClusterSecret(
+        login,
+        caCertificates,
+        file,
+        tlsServerName,
+        allowedHosts,
+        clientCertificate,
+        headers,
+        ignoredKeys);
+  }
+
   /** Returns a warning if the Secrets Manager secret has unknown JSON keys. */
   public Optional<String> warning() {
     return ignoredKeys.isEmpty()
@@ -56,6 +70,7 @@ public record ClusterSecret(
         addresses,
         proxy,
         caCertificates,
+        emptyCaFile,
         tlsServerName,
         allowedHosts,
         clientCertificate,

@@ -69,7 +69,10 @@ final class ClusterSecretReader {
     if (json.isEmpty()) {
       problems.add(
           "The Secrets Manager secret",
-          "isn't a JSON object, or has a duplicate key. Use a value such as {\"role_id\": \"...\", \"secret_id\": \"...\"}. Store it from a file, because some shells strip the quotes");
+          JsonSyntax.findError(text)
+                  .map("has a JSON syntax error near "::concat)
+                  .orElse("isn't a JSON object, or has a duplicate key")
+              + ". Use a value such as {\"role_id\": \"...\", \"secret_id\": \"...\"}. Store it from a file, because some shells strip the quotes");
     }
     ClusterSecretReader reader = new ClusterSecretReader(naming, problems);
     json.ifPresent(object -> object.entrySet().forEach(reader::add));
@@ -174,6 +177,7 @@ final class ClusterSecretReader {
     return new ClusterSecret(
         login,
         certificates("ca_cert"),
+        Optional.empty(),
         text("tls_server_name", "[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?", "a host name"),
         text("allowed_hosts").stream()
             .flatMap(hosts -> Stream.of(hosts.split(",")))

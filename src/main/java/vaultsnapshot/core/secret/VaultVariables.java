@@ -90,10 +90,10 @@ public final class VaultVariables {
   }
 
   private static ClusterSecret read(Environment environment, String token) {
+    Optional<String> caFileText = readPem(environment, "VAULT_CACERT");
     Optional<String> cas =
-        readPem(environment, "VAULT_CACERT")
-            .or(() ->
-                environment.text("VAULT_CAPATH").flatMap(all -> readPemFolder(environment, all)));
+        caFileText.or(
+            () -> environment.text("VAULT_CAPATH").flatMap(all -> readPemFolder(environment, all)));
     JsonObject secret =
         Json.of(
             "token", token,
@@ -102,8 +102,11 @@ public final class VaultVariables {
             "client_key", readPem(environment, "VAULT_CLIENT_KEY"),
             "headers", environment.text("VAULT_HEADERS"),
             "tls_server_name", environment.text("VAULT_TLS_SERVER_NAME"));
-    return ClusterSecret.read(
-        secret.toString(), VaultVariables::variableOf, environment.problems());
+    // An empty file is no error yet, because the JVM's CAs may verify the server.
+    Optional<String> emptyFile =
+        caFileText.filter(String::isBlank).flatMap(_ -> environment.text("VAULT_CACERT"));
+    return ClusterSecret.read(secret.toString(), VaultVariables::variableOf, environment.problems())
+        .withEmptyCaFile(emptyFile);
   }
 
   private static String variableOf(String key) {

@@ -141,6 +141,7 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
             vault.addresses(),
             vault.proxy(),
             secret.caCertificates(),
+            secret.emptyCaFile(),
             vault.tlsServerName(),
             vault.allowedHosts(),
             vault.clientCertificate(),

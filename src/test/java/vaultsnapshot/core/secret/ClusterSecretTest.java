@@ -166,6 +166,34 @@ final class ClusterSecretTest {
         .noneSatisfy(found -> assertThat(found).contains("canary"));
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        ",}",
+        " 'canary':1}",
+        "}canary",
+        ",canary:1}",
+        ",'a':'\\canary'}",
+        ",'a':'\\ucanary'}",
+        ""
+      })
+  void syntaxErrorHasItsPositionButNoText(String end) {
+    Random random = Seed.random();
+    for (int run = 0; run < 20; run++) {
+      int breaks = random.nextInt(1, 50);
+      String valid = " ".repeat(random.nextInt(2_000)) + "'canary at line 0 column 0':'canary'";
+
+      read("{" + "\n".repeat(breaks) + valid + end);
+
+      String problem = problems.found().getLast();
+      assertThat(problem)
+          .contains("near line " + (breaks + 1) + ", column ")
+          .doesNotContain("canary");
+      assertThat(Integer.parseInt(problem.replaceFirst(".*column (\\d+).*", "$1")))
+          .isBetween(valid.length() + 1, valid.length() + end.length() + 1);
+    }
+  }
+
   @Test
   void allProblemsAreReportedTogether() {
     read("{'method':'cert','ca_cert':'x','jwt':'x'}");

@@ -146,6 +146,9 @@ public final class ConnectionErrorMapper {
               "The certificate in ca_cert can't sign other certificates, because it lacks CA:TRUE. Create a new CA, or store the server's own certificate as ca_cert in the Secrets Manager secret (command line: VAULT_CACERT)";
           case GeneralSecurityException _ when !settings.caCertificates().isEmpty() ->
               "The server's certificate wasn't signed by any CA that you configured. Add the missing intermediate or root certificate to ca_cert in the Secrets Manager secret (command line: VAULT_CACERT)";
+          case GeneralSecurityException _ when settings.emptyCaFile().isPresent() ->
+              "VAULT_CACERT is '%s', which is an empty file. Save the CA's root certificate in it"
+                  .formatted(settings.emptyCaFile().orElseThrow());
           case GeneralSecurityException _ ->
               "If a private CA signed the server's certificate, store the CA's root certificate as ca_cert in the Secrets Manager secret (command line: VAULT_CACERT). If a public CA signed it, add the CA's intermediate certificate to Vault's tls_cert_file";
           // An alert shows that the server speaks TLS.
