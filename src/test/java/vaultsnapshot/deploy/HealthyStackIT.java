@@ -185,6 +185,18 @@ final class HealthyStackIT {
   }
 
   @Test
+  void changedScheduleWithoutAKnownIntervalIsANote() {
+    assertThat(cli.run("status").err()).doesNotContain("schedule");
+    toChange().putRule(SCHEDULE, "cron(0 4 1 1 ? 2099)");
+
+    Result status = cli.run("status");
+
+    assertThat(status.exitCode()).isZero();
+    assertThat(status.err())
+        .contains("cron(0 4 1 1 ? 2099), which differs from the stack's Schedule, rate(1 hour)");
+  }
+
+  @Test
   void scheduleWithoutATargetFailsTheCheck() {
     removeTarget();
 

@@ -15,6 +15,8 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.Schedule;
+import vaultsnapshot.stack.check.StackCheck.Finding;
+import vaultsnapshot.stack.check.StackCheck.Result;
 import vaultsnapshot.stack.status.Problem.Severity;
 
 /**
@@ -48,13 +50,13 @@ record ScheduleStatus(BackupStack stack) {
         problems.addAll(rule(other.getValue(), name, Severity.WARNING).problems());
       }
     }
-    return new Health(backups.state(), Optional.empty(), problems);
+    return new Health(backups.state(), Optional.empty(), problems, backups.findings());
   }
 
   /**
    * Checks the EventBridge rule that starts backups. A schedule that is too infrequent is reported
    * only if it has drifted from the stack's Schedule parameter, because {@code check} already
-   * reports a parameter that is too infrequent.
+   * reports a parameter that is too infrequent. Any other drift is a note.
    */
   private Health backupRule(String name) throws ExplainedException {
     Health rule = rule("The schedule", name, Severity.FAILED);
@@ -62,9 +64,12 @@ record ScheduleStatus(BackupStack stack) {
       return rule;
     }
     Schedule schedule = new Schedule(rule.state());
+    if (schedule.expression().equals(stack.parameter("Schedule"))) {
+      return Health.good(schedule.describe());
+    }
     boolean tooSlow =
         schedule.longestInterval().filter(time -> time.compareTo(stack.maxAge()) > 0).isPresent();
-    if (tooSlow && !schedule.expression().equals(stack.parameter("Schedule"))) {
+    if (tooSlow) {
       return Health.bad(
           schedule.describe(),
           Severity.FAILED,
@@ -75,7 +80,14 @@ record ScheduleStatus(BackupStack stack) {
                   name,
                   stack.parameter("Schedule")));
     }
-    return Health.good(schedule.describe());
+    String drift =
+        "The schedule is %s, which differs from the stack's Schedule, %s. Change the EventBridge rule %s back, or update the parameter."
+            .formatted(schedule.expression(), stack.parameter("Schedule"), name);
+    return new Health(
+        schedule.describe(),
+        Optional.empty(),
+        List.of(),
+        List.of(new Finding(Result.NOTE, "schedule", drift)));
   }
 
   /**
