@@ -39,7 +39,10 @@ public record BackupStack(
               CloudFormationClient.builder(),
               "cloudformation:DescribeStacks",
               stacks -> stacks.describeStacks(request -> request.stackName(name)).stacks());
-      return found.stream().findFirst().map(stack -> of(account, stack));
+      return found.stream()
+          .map(stack -> of(account, stack))
+          .filter(BackupStack::exists)
+          .findFirst();
     } catch (ExplainedException failure) {
       // Match the message, because CloudFormation has no specific error code for a missing stack.
       if (failure.getMessage().contains("does not exist")) {
@@ -57,13 +60,17 @@ public record BackupStack(
     Optional<BackupStack> stack = find(account, name);
     if (stack.isEmpty()) {
       throw new InvalidInputException(
-          "The stack "
-              + name
-              + " doesn't exist in %s. Deploy it, or check the Region and your AWS profile."
-                  .formatted(account.region()));
+          "The stack %s doesn't exist in %s. Check the Region and your AWS profile, or deploy the stack if it is new.\n%s"
+              .formatted(name, account.region(), retainedBucketAdvice(account)));
     }
     stack.get().requireFunction();
     return stack.get();
+  }
+
+  /** Returns how to reach a deleted stack's snapshots. A new stack would get an empty bucket. */
+  public static String retainedBucketAdvice(AwsAccount account) {
+    return "If the stack was deleted, its bucket outlives it. Find the name for SNAPSHOT_BUCKET with 'aws s3 ls %s'. It begins like the stack's name, unless you set ExistingBucketName."
+        .formatted(account.cliOptions());
   }
 
   /** Returns all stacks in the Region that were deployed from this project's template. */
@@ -75,7 +82,7 @@ public record BackupStack(
             stacks -> stacks.describeStacksPaginator().stacks().stream().toList());
     return all.stream()
         .map(stack -> of(account, stack))
-        .filter(stack -> stack.isOurs() && !stack.state().equals("DELETE_COMPLETE"))
+        .filter(stack -> stack.isOurs() && stack.exists())
         .toList();
   }
 
@@ -108,8 +115,26 @@ public record BackupStack(
     return parameters.keySet().containsAll(Set.of("ClusterName", "VaultAddr", SamConfig.SECRET));
   }
 
-  /** Fails if the stack's creation hasn't succeeded, or if its template is too old. */
+  /**
+   * Returns whether the stack is known to come from another template. A stack without parameters
+   * must have been deployed to count, because ours has none until its first change set runs.
+   */
+  public boolean isForeign() {
+    return !isOurs()
+        && (!parameters.isEmpty() || state.matches("(CREATE|UPDATE|IMPORT).*_COMPLETE"));
+  }
+
+  private boolean exists() {
+    return !state.equals("DELETE_COMPLETE");
+  }
+
+  /** Fails if the stack's creation hasn't succeeded, or if its template is too old or not ours. */
   public void requireFunction() throws ExplainedException {
+    if (function().isEmpty() && isForeign()) {
+      throw new ExplainedException(
+          "The stack %s belongs to another application. Check the stack's name, the Region and your AWS profile."
+              .formatted(name));
+    }
     if (parameters.containsKey("BucketName")) {
       throw new ExplainedException(
           "The stack %s was deployed by an older vault-snapshot release, whose template this CLI doesn't support. Don't update the stack in place. Follow \"A stack with the parameter BucketName\" in docs/operate/upgrade.md."
@@ -125,7 +150,7 @@ public record BackupStack(
     if (function().isEmpty()) {
       throw new ExplainedException(
           "The stack %s isn't ready: its status is %s, and its outputs list no backup function (SnapshotFunction). %s"
-              .formatted(name, state, adviceWithoutFunction()));
+              .formatted(name, state, rollbackAdvice().orElseGet(this::adviceWithoutFunction)));
     }
   }
 

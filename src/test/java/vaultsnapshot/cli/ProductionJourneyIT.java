@@ -106,7 +106,7 @@ final class ProductionJourneyIT {
                 .replace("stack_name = \"vault-snapshot", "stack_name = \"" + name));
     Map<String, String> ofAdmin = production.variables();
     ofAdmin.put("VAULT_TOKEN", production.adminToken());
-    ofAdmin.put("AWS_ENDPOINT_URL_STS", LocalAws.shared().endpoint().toString());
+    ofAdmin.put("AWS_ENDPOINT_URL", LocalAws.shared().endpoint().toString());
     CommandLineProcess.Running setup =
         new CommandLineProcess(folder, ofAdmin)
             .start(

@@ -33,6 +33,7 @@ import vaultsnapshot.docs.Page;
 import vaultsnapshot.docs.Shell;
 import vaultsnapshot.support.iam.GuardedAws;
 import vaultsnapshot.support.iam.Policies;
+import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Waiting;
@@ -300,6 +301,29 @@ final class DeployIT {
             .contains("-before-upgrade.snap", "\"audited\"")
             .doesNotContain("FunctionError");
       }
+    }
+  }
+
+  @Test
+  void backupsResumeInAnotherRegion() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1)) {
+      LostRegion page = new LostRegion(stack, cluster);
+      page.restoreFromReplica();
+      new BaoSetup(cluster.admin())
+          .kv("after")
+          .write("outage", Map.of("value", "only-in-the-new-cluster"));
+
+      assertThat(page.setUp())
+          .contains("VaultAddr=" + cluster.vaultAddress())
+          .containsPattern("skip .*RetentionDays")
+          .doesNotContain("--config-env NEW");
+      page.editSamConfig();
+      assertThat(page.deployAndBackUp()).contains("stored s3://vault-snapshot-recovery-");
+
+      assertThat(page.functionVariables())
+          .contains(LostRegion.RETENTION, ":secretsmanager:eu-west-1:")
+          .doesNotContain("eu-central-1");
+      assertThat(page.readFromNewestBackup("after/outage")).contains("only-in-the-new-cluster");
     }
   }
 

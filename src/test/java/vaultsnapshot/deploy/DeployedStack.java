@@ -10,6 +10,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.stream.Collectors;
 import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.docs.Page;
+import vaultsnapshot.support.servers.ClusterKeys;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
@@ -58,6 +60,10 @@ final class DeployedStack implements AutoCloseable {
     environment.put("AWS_ENDPOINT_URL_S3", endpoint());
     environment.put("AWS_CA_BUNDLE", aws.caFile().toString());
     environment.put("SAM_CLI_TELEMETRY", "0");
+    // A recent lastVersionCheck keeps SAM from asking PyPI for updates.
+    Files.writeString(
+        folder.folder(".aws-sam").resolve("metadata.json"),
+        Json.of("lastVersionCheck", Instant.now().getEpochSecond()).toString());
     writeProject();
     List<String> lines = withLocalNames(commands).replace("\\\n", "").lines().toList();
     // Each command gets its own shell, and so its own time limit.
@@ -138,6 +144,20 @@ final class DeployedStack implements AutoCloseable {
     Files.createSymbolicLink(programs.resolve("vault"), InstalledTools.openBao());
     Files.createSymbolicLink(programs.resolve("bao"), InstalledTools.openBao());
     return "PATH='%s':\"$PATH\" %s < '%s'".formatted(programs, command, keys);
+  }
+
+  /**
+   * Returns a new directory with what a user keeps for an outage: the CLI, its settings and a
+   * build.
+   */
+  Path saveProject() throws IOException, InterruptedException {
+    Path saved = folder.folder("saved");
+    type("cp -R vault-snapshot samconfig.toml .aws-sam '%s'".formatted(saved));
+    return saved;
+  }
+
+  ClusterKeys keys() {
+    return cluster.keys();
   }
 
   void editSamConfig(String text, String replacement) throws IOException {

@@ -188,6 +188,20 @@ final class FindBucketIT {
   }
 
   @Test
+  void setupAcceptsOurStackAndOneThatItCannotRead() throws IOException {
+    logIn();
+    String setup = "setup --dry-run --cluster-name " + FIRST.name;
+
+    assertThat(StatusIT.output(cli.run(setup), 0)).contains(CommandContext.DRY_RUN);
+    try (GuardedCommands denied = new GuardedCommands(Policies.allBut("cloudformation:*"))) {
+      denied.variables.putAll(cli.variables);
+      denied.samConfig = cli.samConfig;
+      assertThat(StatusIT.output(denied.run(setup), 0)).contains(CommandContext.DRY_RUN);
+      assertThat(denied.guard.refused()).isNotEmpty();
+    }
+  }
+
+  @Test
   void deniedSearchKeepsTheErrorAboutTheBucket() {
     try (GuardedCommands denied = new GuardedCommands(Policies.allBut("cloudformation:*"))) {
       Result refused = denied.run("list");
@@ -231,6 +245,94 @@ final class FindBucketIT {
     configure(FIRST.name, "gone");
     assertThat(cli.run("status").out())
         .contains(FIRST.name, SECOND.name, "gone: The stack gone doesn't exist");
+  }
+
+  @Test
+  void failedRollbackWithoutOutputsNamesBothWaysOut() throws IOException {
+    configure(FIRST.name);
+    cli.showStackStateWithoutOutputs("UPDATE_ROLLBACK_FAILED");
+
+    assertThat(cli.run("list").err())
+        .contains(
+            "continue-update-rollback --region eu-central-1 --stack-name " + FIRST.name + "\n",
+            "SNAPSHOT_BUCKET")
+        .doesNotContain("Deploy");
+  }
+
+  @Test
+  void deletedStackLeadsToItsBucket() throws IOException {
+    String name;
+    String key;
+    try (StandInStack deleted = new StandInStack(Map.of())) {
+      name = deleted.name;
+      key = deleted.addSnapshot(Instant.parse("2026-01-01T00:00:00Z"));
+    }
+    String[] advice = {
+      "bucket outlives it", "'aws s3 ls --region eu-central-1'", "SNAPSHOT_BUCKET"
+    };
+    assertRefused("list --cluster " + name, advice);
+    logIn();
+    configure(name);
+    assertRefused("list", advice);
+    assertRefused("restore newest", advice);
+    assertThat(cli.run("status").out()).contains(advice);
+
+    cli.variables.putAll(Map.of("SNAPSHOT_BUCKET", name, "CLUSTER_NAME", name));
+    assertThat(cli.run("list").out()).contains(key);
+  }
+
+  @Test
+  void unreadableEnvironmentIsSkippedOnlyIfAReadableOneIsNamed() throws IOException {
+    configure(FIRST.name, SECOND.name);
+    editSamConfig("'ClusterName=" + SECOND.name + ".*", "['file://staging.yaml']");
+
+    assertThat(cli.run("list --cluster " + FIRST.name).out()).contains(FIRST_KEY);
+    assertRefused("list", "line 6", "--cluster NAME", "SNAPSHOT_BUCKET");
+    assertRefused("list --cluster " + SECOND.name, "line 6", "SNAPSHOT_BUCKET");
+    cli.variables.put("CLUSTER_NAME", FIRST.name);
+    assertThat(cli.run("list").out()).contains(FIRST_KEY);
+    // This command covers all clusters, whatever the variable says.
+    assertRefused("status", "line 6", "--cluster NAME");
+  }
+
+  @Test
+  void unreadableFileNamesTheWayAround() throws IOException {
+    configure(FIRST.name);
+    editSamConfig("stack_name", "<<<<<<< HEAD\nstack_name");
+
+    assertRefused("list", "line 2", "SNAPSHOT_BUCKET");
+    cli.variables.put("SNAPSHOT_BUCKET", FIRST.name);
+    assertThat(cli.run("list").out()).contains(FIRST_KEY);
+  }
+
+  @Test
+  void missingStackNameIsReported() throws IOException {
+    configure("default");
+    editSamConfig("stack_name.*", "");
+
+    String problem = "has no stack_name in the environment [default]";
+    assertRefused("check", problem);
+    assertRefused("list", problem, "SNAPSHOT_BUCKET");
+  }
+
+  @Test
+  void missingStackNameNeverSelectsAnotherCluster() throws IOException {
+    configure(FIRST.name, SECOND.name);
+    editSamConfig("stack_name.*", "");
+
+    assertRefused("list", "several clusters");
+    assertThat(cli.run("list --cluster " + FIRST.name).out()).contains(FIRST_KEY);
+  }
+
+  private void editSamConfig(String regex, String replacement) throws IOException {
+    Path file = cli.samConfig.orElseThrow();
+    Files.writeString(file, Files.readString(file).replaceFirst(regex, replacement));
+  }
+
+  private void assertRefused(String command, String... texts) {
+    Result refused = cli.run(command);
+    assertThat(refused.err()).as(command).contains(texts);
+    assertThat(refused.exitCode()).as(command).isEqualTo(ExitCode.USAGE);
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.UnaryOperator;
 import mockwebserver3.MockResponse;
 import mockwebserver3.RecordedRequest;
 import okio.Buffer;
@@ -101,7 +102,21 @@ final class GuardedCommands implements AutoCloseable {
     replaceInResponses("DescribeStacks", "CREATE_COMPLETE", state);
   }
 
+  /**
+   * Presents all stacks in this state and without outputs, as AWS reportedly does in a rollback.
+   */
+  void showStackStateWithoutOutputs(String state) {
+    editResponses(
+        "DescribeStacks",
+        body ->
+            body.replace("CREATE_COMPLETE", state).replaceAll("(?s)<Outputs>.*?</Outputs>", ""));
+  }
+
   private void replaceInResponses(String action, String text, String replacement) {
+    editResponses(action, body -> body.replace(text, replacement));
+  }
+
+  private void editResponses(String action, UnaryOperator<String> edit) {
     guard
         .proxy()
         .fault(
@@ -110,7 +125,7 @@ final class GuardedCommands implements AutoCloseable {
             request -> {
               Buffer body = new Buffer();
               guard.proxy().forward(request).getBody().writeTo(body);
-              return LoopbackServer.text(200, body.readUtf8().replace(text, replacement));
+              return LoopbackServer.text(200, edit.apply(body.readUtf8()));
             });
   }
 

@@ -19,6 +19,8 @@ final class BackupStackTest {
     "ROLLBACK_FAILED, aws cloudformation delete-stack",
     "ROLLBACK_IN_PROGRESS, Wait until",
     "CREATE_IN_PROGRESS, Wait until",
+    "UPDATE_ROLLBACK_IN_PROGRESS, Wait until",
+    "UPDATE_ROLLBACK_FAILED, aws cloudformation continue-update-rollback",
     "DELETE_FAILED, Delete the stack again",
     "REVIEW_IN_PROGRESS, Deploy the stack again",
     "CREATE_FAILED, Deploy the stack again"
@@ -26,6 +28,12 @@ final class BackupStackTest {
   void stackWithoutFunctionGetsAdviceThatCloudFormationAccepts(String state, String advice) {
     assertThatThrownBy(stack(state, Map.of())::requireFunction)
         .hasMessageContainingAll(state, advice);
+  }
+
+  @Test
+  void anotherApplicationIsNotToBeDeployedOver() {
+    assertThatThrownBy(stack("UPDATE_COMPLETE", Map.of("BucketName", "shop"))::requireFunction)
+        .hasMessageContaining("belongs to another application");
   }
 
   @Test

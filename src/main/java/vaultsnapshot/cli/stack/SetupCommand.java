@@ -93,9 +93,11 @@ public final class SetupCommand implements Callable<Integer> {
     try (VaultClient vault = ClusterLogin.connectWithRetries(context)) {
       VaultSettings settings = VaultVariables.settings(context.environment());
       Setup setup = new Setup(ClusterLogin.logIn(context, vault), settings, context.aws());
-      SetupPlan plan =
-          setup.plan(
-              new SetupRequest(cluster, role, sam.locate(context), sam.environment, parameters));
+      SetupRequest request =
+          new SetupRequest(cluster, role, sam.locate(context), sam.environment, parameters);
+      // Warn before planning, which fails if the environment's Region is down.
+      warnAboutRegion(request.readConfig());
+      SetupPlan plan = setup.plan(request);
       AccountDialog account = new AccountDialog(context, plan.target());
       context.print(describe(plan, account, settings));
       if (plan.choosesAccount() && !account.confirmAccount(dryRun)) {
@@ -240,6 +242,9 @@ public final class SetupCommand implements Callable<Integer> {
                                     .orElse(""));
           });
     }
+    if (!plan.parameters().containsKey("VaultAddr")) {
+      table.row("keep", "VaultAddr=" + plan.config().parameters().getOrDefault("VaultAddr", ""));
+    }
     plan.parameters().forEach((name, value) -> table.row("set", name + "=" + value));
     if (plan.secretArn().isEmpty()) {
       table.row("set", "CredentialsSecretArn to the new secret");
@@ -263,6 +268,20 @@ public final class SetupCommand implements Callable<Integer> {
                 ? ""
                 : "\nOptional: the function can also reach the nodes directly if you add their addresses to VaultAddr: "
                     + SetupPlan.join(plan.nodes()));
+  }
+
+  private void warnAboutRegion(SamConfig config) throws InvalidInputException {
+    // The Region in the sample's secret ARN is only a placeholder.
+    Optional<String> saved = config.isUsed() ? config.region() : config.setting("region");
+    if (saved.isEmpty()) {
+      return;
+    }
+    Optional<String> current = context.aws().namedRegion(config.setting("profile"));
+    if (current.isPresent() && !current.equals(saved)) {
+      context.warn(
+          "Warning: [%1$s] in %2$s is for %3$s, but your current Region is %4$s. Setup doesn't move an environment or its secret. For a new stack in %4$s, run setup with --region %4$s --config-env NEW, where NEW is an unused name."
+              .formatted(config.environment(), config.file(), saved.get(), current.get()));
+    }
   }
 
   private void warn(SetupPlan plan, VaultSettings vault) {

@@ -74,8 +74,7 @@ final class StackOptions {
     Optional<String> name = config.stackName();
     if (name.isEmpty()) {
       throw new InvalidInputException(
-          sam.file
-              + " has no stack_name in this environment. Check --config-env, or use --stack-name.");
+          config.missingStackName() + " Check --config-env, or use --stack-name.");
     }
     AwsAccount account = AwsAccount.of(context.aws(), config);
     // Ignore the example samconfig.toml if its stack doesn't exist. The release archive contains

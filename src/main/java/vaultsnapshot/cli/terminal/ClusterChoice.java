@@ -101,7 +101,7 @@ public final class ClusterChoice {
                     .formatted(yaml)));
     return samConfig.isPresent()
         ? StackFinder.of(context.aws(), samConfig.get())
-        : new StackFinder(context.aws(), List.of());
+        : new StackFinder(context.aws(), List.of(), Optional.empty());
   }
 
   /**
@@ -139,12 +139,9 @@ public final class ClusterChoice {
         searchRegion(finder, variable);
       }
     } catch (InvalidInputException wrong) {
-      throw wrong;
+      throw new InvalidInputException(withWayAround(wrong));
     } catch (ExplainedException failure) {
-      throw new ExplainedException(
-          failure.getMessage()
-              + " To work without the stack, set SNAPSHOT_BUCKET and CLUSTER_NAME.",
-          failure);
+      throw new ExplainedException(withWayAround(failure), failure);
     }
     isDecided = true;
     if (stack.isPresent() && option.isEmpty()) {
@@ -152,6 +149,12 @@ public final class ClusterChoice {
           "Reading the snapshots of %s, from the stack %s."
               .formatted(stack.get().cluster(), stack.get().name()));
     }
+  }
+
+  /** Adds the hint on its own line, because the message may end with a command to paste. */
+  private static String withWayAround(ExplainedException failure) {
+    return failure.getMessage()
+        + "\nTo work without the stack, set SNAPSHOT_BUCKET and CLUSTER_NAME.";
   }
 
   private boolean commandOnlyReads() {

@@ -94,12 +94,16 @@ public final class SamConfig {
     return toml.text();
   }
 
+  public List<SamConfig> environments() {
+    return toml.topTables().stream().map(this::in).toList();
+  }
+
   /** Returns all environments in the file that have been set up for a real cluster. */
   public List<SamConfig> used() throws InvalidInputException {
     List<SamConfig> used = new ArrayList<>();
-    for (String name : toml.topTables()) {
-      if (in(name).isUsed()) {
-        used.add(in(name));
+    for (SamConfig config : environments()) {
+      if (config.isUsed()) {
+        used.add(config);
       }
     }
     return used;
@@ -147,6 +151,11 @@ public final class SamConfig {
 
   public Optional<String> stackName() {
     return setting("stack_name");
+  }
+
+  /** Returns the sentence that says that this environment names no stack. */
+  public String missingStackName() {
+    return "%s has no stack_name in the environment [%s].".formatted(file, environment);
   }
 
   public String cluster() throws InvalidInputException {
@@ -320,10 +329,11 @@ public final class SamConfig {
     Token last = tokens.getLast();
     if (tokens.size() == 1) {
       // Match the existing syntax, because SAM can't mix Name=value and ParameterKey= in one
-      // string.
+      // string. SAM ignores a line break at the end, but would add it to the last value if more
+      // followed.
       return replace(
           last,
-          last.text()
+          last.text().stripTrailing()
               + (last.text().contains("ParameterKey=")
                   ? " ParameterKey=%s,ParameterValue=%s".formatted(name, value)
                   : " %s=%s".formatted(name, value)));

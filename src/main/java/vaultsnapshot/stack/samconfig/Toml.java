@@ -26,7 +26,8 @@ public final class Toml {
           | [\\w+:-]++ | [\\[\\]{}=,.] | (?<newline> \\r?\\n | \\z )
           """,
           Pattern.COMMENTS | Pattern.DOTALL);
-  private static final Pattern ESCAPE = Pattern.compile("\\\\(u\\p{XDigit}{4}|\\s++|.)");
+  private static final Pattern ESCAPE =
+      Pattern.compile("\\\\(u\\p{XDigit}{4}|U00(?:0\\p{XDigit}|10)\\p{XDigit}{4}|\\s++|.)");
 
   // The following patterns match a statement's token kinds: s for a string, and w for a word.
   private static final String KEY = "[sw](?:\\.[sw])*+";
@@ -113,9 +114,12 @@ public final class Toml {
       }
       return next;
     }
-    if (!PAIR.matcher(kinds).matches() || MISSING_COMMA.matcher(kinds).find()) {
+    Matcher comma = MISSING_COMMA.matcher(kinds);
+    boolean lacksComma = comma.find();
+    if (lacksComma || !PAIR.matcher(kinds).matches()) {
       throw invalid(
-          start, "has a syntax error (expected KEY = VALUE, with commas between list items)");
+          lacksComma ? statement.get(comma.start()).end() : start,
+          "has a syntax error (expected KEY = VALUE, with commas between list items)");
     }
     int sign = kinds.indexOf('=');
     List<String> path = Stream.concat(table.stream(), names(statement.subList(0, sign))).toList();
@@ -133,7 +137,7 @@ public final class Toml {
     int control = "btnfr".indexOf(escape);
     if (escape.isBlank()) {
       return "";
-    } else if (escape.length() == 5) {
+    } else if (escape.matches("[uU].+")) {
       return Character.toString(Integer.parseInt(escape.substring(1), 16));
     }
     return control < 0 ? escape : "\b\t\n\f\r".substring(control, control + 1);

@@ -8,12 +8,14 @@ import java.util.Optional;
 import java.util.Set;
 import software.amazon.awssdk.arns.Arn;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.AbortedException;
 import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.AwsAccount;
+import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.samconfig.SamConfig;
 import vaultsnapshot.stack.samconfig.SamTags;
 
@@ -153,6 +155,28 @@ public record DeployTarget(
     return accountId.isPresent() && accountId.equals(existing.accountId())
         ? Optional.empty()
         : Optional.of(new Mismatch(existing, existing.accountId().orElse("unknown")));
+  }
+
+  /**
+   * Fails if {@code sam deploy} would replace another application's stack. A failed lookup is
+   * ignored, because setup needs no other access to CloudFormation.
+   */
+  void refuseForeignStack() throws ExplainedException {
+    String name = SetupRequest.stack(config);
+    Optional<BackupStack> stack;
+    try {
+      stack = BackupStack.find(account, name);
+    } catch (ExplainedException failure) {
+      if (failure.getCause() instanceof AbortedException) {
+        throw failure;
+      }
+      return;
+    }
+    if (stack.filter(BackupStack::isForeign).isPresent()) {
+      throw new InvalidInputException(
+          "The stack %s in %s belongs to another application, which 'sam deploy' would replace. Nothing was changed. Set another stack_name for [%s] in %s, or add --config-env with a new name."
+              .formatted(name, account.region(), config.environment(), config.file()));
+    }
   }
 
   /**

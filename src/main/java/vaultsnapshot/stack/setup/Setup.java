@@ -50,6 +50,7 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
   public SetupPlan plan(SetupRequest request) throws IOException, InterruptedException {
     SamConfig config = request.readConfig();
     DeployTarget target = DeployTarget.find(aws, config, request.parameters().keySet());
+    target.refuseForeignStack();
     Optional<String> secret = findSecret(config, target);
     Map<String, String> present = config.parameters();
     Map<String, String> wanted = new LinkedHashMap<>(Map.of("ClusterName", request.cluster()));

@@ -31,7 +31,7 @@ public record StackSearch(
   public static StackSearch run(StackFinder finder, Optional<String> shellRegion)
       throws ExplainedException {
     Map<AwsAccount, List<SamConfig>> accounts = new LinkedHashMap<>();
-    for (SamConfig config : finder.clusters()) {
+    for (SamConfig config : finder.allWithStackName()) {
       AwsAccount account = AwsAccount.of(finder.aws(), config);
       // If --region selects another Region than this environment's, skip the environment, so that
       // its stack isn't reported as missing.
@@ -53,7 +53,7 @@ public record StackSearch(
       for (SamConfig config : account.getValue()) {
         String name = config.stackName().orElseThrow();
         if (found.stream().noneMatch(stack -> stack.name().equals(name))) {
-          missing.add(withoutStack(config, name, account.getKey().region()));
+          missing.add(withoutStack(config, name, account.getKey()));
         }
       }
     }
@@ -63,14 +63,19 @@ public record StackSearch(
         accounts.keySet().stream().map(AwsAccount::region).distinct().toList());
   }
 
-  private static ClusterStatus withoutStack(SamConfig config, String name, String region)
+  private static ClusterStatus withoutStack(SamConfig config, String name, AwsAccount account)
       throws InvalidInputException {
     return ClusterStatus.unknown(
         config.cluster(),
         name,
-        region,
+        account.region(),
         new ExplainedException(
-            "The stack %s doesn't exist in %s. Deploy it, or remove the environment [%s] from %s."
-                .formatted(name, region, config.environment(), config.file())));
+            "The stack %s doesn't exist in %s. Deploy it if it is new, or remove the environment [%s] from %s. %s"
+                .formatted(
+                    name,
+                    account.region(),
+                    config.environment(),
+                    config.file(),
+                    BackupStack.retainedBucketAdvice(account))));
   }
 }

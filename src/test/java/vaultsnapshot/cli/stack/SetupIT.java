@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import software.amazon.awssdk.services.cloudformation.CloudFormationClient;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandRunner;
@@ -41,6 +43,7 @@ import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Terminal;
+import vaultsnapshot.support.servers.Waiting;
 
 @Tag("both-products")
 final class SetupIT {
@@ -171,6 +174,51 @@ final class SetupIT {
     assertThat(setUp(YES)).as(cli.err()).isZero();
     assertThat(file).hasContent(filled);
     assertThat(state()).isEqualTo(state);
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void anotherRegionNeedsANewEnvironment() throws IOException {
+    assertThat(setUp(List.of("n", "y"))).as(cli.err()).isZero();
+    String oldAddress = variables.put("VAULT_ADDR", cluster.vaultAddress());
+    cli = new TestCommandLine(variables);
+
+    assertThat(setUp(List.of(), "--region", "eu-west-1")).as(cli.err()).isZero();
+
+    assertThat(cli.err()).contains("is for eu-central-1", "--region eu-west-1 --config-env NEW");
+    assertThat(cli.out()).contains("keep  VaultAddr=" + oldAddress);
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void shellsRegionIsComparedEvenIfPlanningFails() throws IOException {
+    Files.writeString(
+        file, Files.readString(file).replaceFirst("# region = .*", "region = 'eu-west-1'"));
+    addOtherPolicy();
+
+    assertRefused("is for eu-west-1, but your current Region is eu-central-1");
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void stackOfAnotherApplicationIsRefused() throws IOException {
+    try (CloudFormationClient stacks = LocalAws.shared().client(CloudFormationClient.builder())) {
+      stacks.createStack(request ->
+          request.stackName(stack).templateBody("Resources: {Orders: {Type: 'AWS::SNS::Topic'}}"));
+      Waiting.until(
+          "the stack",
+          Duration.ofMinutes(1),
+          () ->
+              stacks
+                  .describeStacks(request -> request.stackName(stack))
+                  .stacks()
+                  .getFirst()
+                  .stackStatusAsString()
+                  .equals("CREATE_COMPLETE"));
+
+      assertRefused("belongs to another application");
+      assertThat(setUp(YES, "--config-env", "staging")).as(cli.err()).isZero();
+    }
   }
 
   @Test

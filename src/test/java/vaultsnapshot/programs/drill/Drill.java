@@ -45,6 +45,7 @@ public final class Drill implements AutoCloseable {
   private static final String RESTORE = "docs/recover/restore.md";
   private static final String CLUSTER_LOST = "docs/outage/cluster-lost.md";
   private static final String KMS_KEY_LOST = "docs/outage/kms-key-lost.md";
+  private static final String REGION_LOST = "docs/outage/region-lost.md";
   private static final String ATTACK = "docs/outage/attack.md";
   private static final String KMS_KEY = "key-of-the-drill";
   private static final int SECRETS = 20;
@@ -196,7 +197,7 @@ public final class Drill implements AutoCloseable {
     System.out.println("Region lost");
     replicate();
     destroy();
-    writeSettings(Page.read("docs/outage/region-lost.md").commandBlocks().getFirst());
+    writeSettings(steps(REGION_LOST).getFirst());
     walk(steps);
     checkCluster();
     applications.resetDatabasePassword();
@@ -264,6 +265,9 @@ public final class Drill implements AutoCloseable {
     pages.add(RESTORE);
     // These pages need clusters of their own.
     pages.removeAll(List.of(KMS_KEY_LOST, "docs/outage/replace-keys.md"));
+    // The rest of that page needs a stack, so DeployIT follows it.
+    pages.remove(REGION_LOST);
+    assertThat(steps(REGION_LOST)).isSubsetOf(walked);
     for (String page : pages) {
       assertThat(Page.read(page).commandBlocks()).as("the commands of " + page).isSubsetOf(walked);
     }

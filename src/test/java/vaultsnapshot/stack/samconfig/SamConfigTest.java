@@ -143,6 +143,35 @@ final class SamConfigTest {
         .hasMessageContaining("line 2 ");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"ClusterName", "VaultAddr", SamConfig.SECRET})
+  void missingCommaIsReportedInItsLine(String parameter) throws IOException {
+    String sample = sample();
+    int comma = sample.indexOf(",\n", sample.indexOf('"' + parameter + "="));
+    String before = sample.substring(0, comma);
+
+    assertThatThrownBy(() -> config(before + "\n# A comment" + sample.substring(comma + 1)))
+        .hasMessageContaining("line " + before.lines().count() + " ");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\"\"\"\nA=1\n\"\"\"", "\"\"\"\r\nA=1\r\n  \"\"\""})
+  void lastLineBreakDoesNotJoinAValue(String string) throws IOException {
+    SamConfig config = config(TABLE + "parameter_overrides = " + string).withParameter("B", "2");
+
+    assertThat(config.setting(SamConfig.OVERRIDES)).contains("A=1 B=2");
+  }
+
+  @Test
+  void longUnicodeEscapesSurviveAnEdit() throws IOException {
+    for (int letter : Seed.random().ints(200, 0xE000, Character.MAX_CODE_POINT + 1).toArray()) {
+      SamConfig config = config(TABLE + "parameter_overrides = \"A=\\U%08X0\"".formatted(letter));
+
+      assertThat(config.withParameter("B", "2").parameters())
+          .containsEntry("A", Character.toString(letter) + "0");
+    }
+  }
+
   @Test
   void writingKeepsLinksAndPermissions() throws IOException {
     Path real = Files.writeString(folder.resolve("real"), sample(), StandardCharsets.UTF_16);
