@@ -30,7 +30,7 @@ import vaultsnapshot.core.text.Json;
  * reader records a problem and continues with an empty value, so that it finds all problems.
  */
 final class ClusterSecretReader {
-  private static final String METHODS = "token, approle, userpass, ldap, cert, aws or jwt";
+
   private static final String HEADER_TEXT = "[!-~]+";
 
   /**
@@ -121,7 +121,9 @@ final class ClusterSecretReader {
 
   private ClusterSecret secret() {
     String method =
-        text("method").map(name -> name.toLowerCase(Locale.ROOT)).orElseGet(this::inferMethod);
+        text("method")
+            .map(name -> name.toLowerCase(Locale.ROOT))
+            .orElseGet(() -> AuthMethod.infer(this::has).id());
     ClusterSecret secret = connection(login(method));
     List<String> unknown = new ArrayList<>();
     for (String key : unused.values()) {
@@ -217,66 +219,42 @@ final class ClusterSecretReader {
         .orElse(List.of());
   }
 
-  /**
-   * Returns the auth method that the secret's JSON keys imply, for a secret that doesn't set the
-   * method. A user name implies userpass, not ldap. The default is aws.
-   */
-  private String inferMethod() {
-    if (has("token")) {
-      return "token";
-    } else if (has("role_id")) {
-      return "approle";
-    } else if (has("username")) {
-      return "userpass";
-    } else if (has("jwt")) {
-      return "jwt";
-    } else if (has("secret_id")) {
-      return "approle";
-    } else if (has("password")) {
-      return "userpass";
-    } else if (has("client_cert")) {
-      return "cert";
-    }
-    return "aws";
-  }
-
   private Login login(String method) {
     String mount = text("mount").orElse(method).replaceFirst("^/?auth/", "");
-    return switch (method) {
-      case "token" ->
+    Optional<AuthMethod> known = AuthMethod.named(method);
+    if (known.isEmpty()) {
+      problems.add(naming.apply("method"), "must be " + AuthMethod.choices());
+      unused.clear();
+      return new Login.Token(new Secret(""));
+    }
+    return switch (known.get()) {
+      case TOKEN ->
           new Login.Token(
               new Secret(
                   text("token", HEADER_TEXT, "a token without spaces")
                       .orElseGet(() -> missing("token", method))));
-      case "approle" ->
+      case APPROLE ->
           new Login.AppRole(mount, required("role_id", method), text("secret_id").map(Secret::new));
-      case "userpass" -> new Login.Userpass(mount, required("username", method), password(method));
-      case "ldap" -> new Login.Ldap(mount, required("username", method), password(method));
-      case "cert" -> new Login.Cert(mount, text("role"));
-      case "aws" ->
+      case USERPASS -> new Login.Userpass(mount, required("username", method), password(method));
+      case LDAP -> new Login.Ldap(mount, required("username", method), password(method));
+      case CERT -> new Login.Cert(mount, text("role"));
+      case AWS ->
           new Login.Aws(
               mount,
               text("role"),
               text("server_id", HEADER_TEXT, "a string without spaces"),
               text("sts_region", "[a-z]{2,4}(-[a-z]+)+-[0-9]{1,2}", "a Region such as eu-west-1"),
               blankCredentials());
-      case "jwt" -> new Login.Jwt(mount, text("role"), new Secret(required("jwt", method)));
-      default -> {
-        problems.add(naming.apply("method"), "must be " + METHODS);
-        unused.clear();
-        yield new Login.Token(new Secret(""));
-      }
+      case JWT -> new Login.Jwt(mount, text("role"), new Secret(required("jwt", method)));
     };
   }
 
   /** Returns the credentials that are blank, unless another key shows that aws is intended. */
   private List<String> blankCredentials() {
-    if (Stream.of("method", "role", "server_id", "sts_region").anyMatch(this::has)) {
+    if (has("method") || AuthMethod.AWS.keys().anyMatch(this::has)) {
       return List.of();
     }
-    return Stream.of("token", "role_id", "secret_id", "username", "password", "jwt", "client_cert")
-        .filter(key -> blankKeys.contains(letters(key)))
-        .toList();
+    return AuthMethod.credentialKeys().filter(key -> blankKeys.contains(letters(key))).toList();
   }
 
   /**

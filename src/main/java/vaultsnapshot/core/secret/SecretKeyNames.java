@@ -10,25 +10,13 @@ import java.util.stream.Stream;
  * safe to log.
  */
 final class SecretKeyNames {
+  private static final List<String> OF_ANY_METHOD =
+      List.of("method", "mount", "ca_cert", "tls_server_name", "allowed_hosts", "headers");
   private static final List<String> KNOWN =
-      List.of(
-          "method",
-          "mount",
-          "token",
-          "role_id",
-          "secret_id",
-          "username",
-          "password",
-          "jwt",
-          "role",
-          "server_id",
-          "sts_region",
-          "ca_cert",
-          "client_cert",
-          "client_key",
-          "tls_server_name",
-          "allowed_hosts",
-          "headers");
+      Stream.concat(
+              OF_ANY_METHOD.stream(), Stream.of(AuthMethod.values()).flatMap(AuthMethod::keys))
+          .distinct()
+          .toList();
 
   private static final List<String> REMARKS = List.of("note", "notes", "comment", "description");
 

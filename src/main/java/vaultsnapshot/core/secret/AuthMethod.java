@@ -1,0 +1,70 @@
+package vaultsnapshot.core.secret;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The auth methods that a secret can select, each with its keys in the secret's JSON. */
+@SuppressWarnings("ImmutableEnumChecker") // List.of returns immutable lists.
+enum AuthMethod {
+  TOKEN(List.of("token"), List.of(), List.of()),
+  APPROLE(List.of("role_id"), List.of("secret_id"), List.of()),
+  USERPASS(List.of("username"), List.of("password"), List.of()),
+  LDAP(List.of(), List.of(), List.of("username", "password")),
+  CERT(List.of(), List.of("client_cert"), List.of("role", "client_key")),
+  AWS(List.of(), List.of(), List.of("role", "server_id", "sts_region")),
+  JWT(List.of("jwt"), List.of(), List.of("role"));
+
+  /** The keys that select this method if the secret names none. */
+  private final List<String> selecting;
+
+  /** The keys that select it only if no method's {@link #selecting} key is present. */
+  private final List<String> suggesting;
+
+  private final List<String> others;
+
+  AuthMethod(List<String> selecting, List<String> suggesting, List<String> others) {
+    this.selecting = selecting;
+    this.suggesting = suggesting;
+    this.others = others;
+  }
+
+  static Optional<AuthMethod> named(String name) {
+    return Stream.of(values()).filter(method -> method.id().equals(name)).findFirst();
+  }
+
+  /** Returns the method that a secret's keys imply. The default is aws, which needs none. */
+  static AuthMethod infer(Predicate<String> hasKey) {
+    return Stream.concat(
+            Stream.of(values()).filter(method -> method.selecting.stream().anyMatch(hasKey)),
+            Stream.of(values()).filter(method -> method.suggesting.stream().anyMatch(hasKey)))
+        .findFirst()
+        .orElse(AWS);
+  }
+
+  /** Returns the keys from which {@link #infer} concludes a method. */
+  static Stream<String> credentialKeys() {
+    return Stream.of(values())
+        .flatMap(method -> Stream.concat(method.selecting.stream(), method.suggesting.stream()));
+  }
+
+  /** Returns all names for a message, as in "token, approle or jwt". */
+  static String choices() {
+    return Stream.of(values())
+        .map(AuthMethod::id)
+        .collect(Collectors.joining(", "))
+        .replaceFirst(", (\\w+)$", " or $1");
+  }
+
+  /** Returns the value of the key {@code method}, which is also the default mount path. */
+  String id() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  Stream<String> keys() {
+    return Stream.of(selecting, suggesting, others).flatMap(List::stream);
+  }
+}
