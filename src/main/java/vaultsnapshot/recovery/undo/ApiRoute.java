@@ -54,78 +54,85 @@ final class ApiRoute {
 
   PlannedWrite plan(Revert.KvSecret secret) throws IOException, InterruptedException {
     Optional<SecretState> now = secret.expected();
-    Optional<SecretState> readable = now.filter(state -> state.hash().isPresent());
     SecretLimits limits =
         new SecretLimits(
             now.map(SecretState::settings).orElse(Json.of()),
             secret.settings(),
             settingsOf(secret.mount()));
-    List<FieldDiff> fields = new ArrayList<>();
+    return PlannedWrite.simple(
+        secret, now.isPresent() ? update(secret, now.get(), limits) : recreation(secret, limits));
+  }
+
+  /** Describes the write of a secret that has no metadata now. */
+  private static Difference recreation(Revert.KvSecret secret, SecretLimits limits) {
     List<Note> remarks = new ArrayList<>();
-    if (secret.getsOldValue() && readable.isPresent()) {
-      fields.addAll(
-          FieldDiffs.ofSecret(
-              readable.get().entryHashes(), secret.old().entryHashes(), Integer::equals));
-      if (readable.get().hasEnd() && !secret.old().hasEnd()) {
-        remarks.add(SideEffect.REPLACES_EXPIRING_VERSION.note());
-      }
-      if (readable.get().version() == 0 || limits.losesCurrentVersion()) {
-        remarks.add(SideEffect.LOSES_VALUE.note());
-      }
-    }
-    List<FieldDiff> settings =
-        now.map(current ->
-                FieldDiffs.between(SecretState.FIELDS, current.settings(), secret.settings()))
-            .orElse(List.of());
-    fields.addAll(settings);
-    boolean keepsHistory =
-        now.isPresent()
-            && settings.isEmpty()
-            && (now.get().version() == 0
-                ? readable.isEmpty()
-                : limits.keepsCurrentVersion(() -> ServerVersion.of(fresh.snapshot())));
-    if (now.isPresent()) {
-      limits.destruction(now.get().versionCount()).ifPresent(remarks::add);
-      if (secret.getsOldValue()
-          && (now.get().versionCount() > 1 || !remarks.contains(SideEffect.LOSES_VALUE.note()))) {
-        remarks.addAll(
-            limits.eviction(
-                now.get().version(),
-                now.get().versionCount(),
-                version -> now.get().destroyed().contains(Long.toString(version))));
-      }
-    } else if (!secret.getsOldValue()) {
+    if (!secret.getsOldValue()) {
       remarks.add(SideEffect.METADATA_ONLY.note());
     }
-    if (secret.isFromDestroyedVersion()) {
-      remarks.add(SideEffect.FROM_DESTROYED_VERSION.note(secret.old().version()));
+    destroyedSource(secret).ifPresent(remarks::add);
+    limits.deletion().filter(_ -> secret.getsOldValue()).ifPresent(remarks::add);
+    return remarks.isEmpty() ? Difference.MISSING : Difference.of(State.MISSING, remarks);
+  }
+
+  /** Describes the write of a secret that exists, although its current version may be deleted. */
+  private Difference update(Revert.KvSecret secret, SecretState now, SecretLimits limits)
+      throws IOException, InterruptedException {
+    boolean isReadable = now.hash().isPresent();
+    List<FieldDiff> settings =
+        FieldDiffs.between(SecretState.FIELDS, now.settings(), secret.settings());
+    List<FieldDiff> fields = new ArrayList<>();
+    if (secret.getsOldValue() && isReadable) {
+      fields.addAll(
+          FieldDiffs.ofSecret(now.entryHashes(), secret.old().entryHashes(), Integer::equals));
     }
-    if (readable.isEmpty()
-        && fields.isEmpty()
-        && now.filter(bare -> bare.version() == 0).isPresent()) {
+    fields.addAll(settings);
+
+    List<Note> remarks = new ArrayList<>(losses(secret, now, limits));
+    destroyedSource(secret).ifPresent(remarks::add);
+    if (!isReadable && fields.isEmpty() && now.version() == 0) {
       remarks.add(SideEffect.HAS_NO_VERSION.note());
     }
-    if (secret.getsOldValue()) {
-      limits.deletion().ifPresent(remarks::add);
+    limits.deletion().filter(_ -> secret.getsOldValue()).ifPresent(remarks::add);
+
+    State state = secret.getsOldValue() && !isReadable ? State.MISSING : State.DIFFERENT;
+    boolean keepsHistory =
+        settings.isEmpty()
+            && (now.version() == 0
+                ? !isReadable
+                : limits.keepsCurrentVersion(() -> ServerVersion.of(fresh.snapshot())));
+    return Difference.of(state, remarks)
+        .changing(state, fields)
+        .keepingHistory(keepsHistory)
+        .superseding(formerVersion(secret, limits))
+        .seeing(List.of(now.hash(), now.settings()));
+  }
+
+  /** Returns what the write does to the secret's current value and older versions. */
+  private static List<Note> losses(Revert.KvSecret secret, SecretState now, SecretLimits limits) {
+    boolean replacesValue = secret.getsOldValue() && now.hash().isPresent();
+    boolean losesValue = replacesValue && (now.version() == 0 || limits.losesCurrentVersion());
+    List<Note> losses = new ArrayList<>();
+    if (replacesValue && now.hasEnd() && !secret.old().hasEnd()) {
+      losses.add(SideEffect.REPLACES_EXPIRING_VERSION.note());
     }
-    State state =
-        now.isEmpty() || (secret.getsOldValue() && readable.isEmpty())
-            ? State.MISSING
-            : State.DIFFERENT;
-    Difference difference =
-        state == State.MISSING && remarks.isEmpty()
-            ? Difference.MISSING
-            : Difference.of(state, remarks);
-    Optional<FormerVersion> former = formerVersion(secret, limits);
-    return PlannedWrite.simple(
-        secret,
-        now.map(current ->
-                difference
-                    .changing(state, fields)
-                    .keepingHistory(keepsHistory)
-                    .superseding(former)
-                    .seeing(List.of(current.hash(), current.settings())))
-            .orElse(difference));
+    if (losesValue) {
+      losses.add(SideEffect.LOSES_VALUE.note());
+    }
+    limits.destruction(now.versionCount()).ifPresent(losses::add);
+    if (secret.getsOldValue() && (now.versionCount() > 1 || !losesValue)) {
+      losses.addAll(
+          limits.eviction(
+              now.version(),
+              now.versionCount(),
+              version -> now.destroyed().contains(Long.toString(version))));
+    }
+    return losses;
+  }
+
+  private static Optional<Note> destroyedSource(Revert.KvSecret secret) {
+    return secret.isFromDestroyedVersion()
+        ? Optional.of(SideEffect.FROM_DESTROYED_VERSION.note(secret.old().version()))
+        : Optional.empty();
   }
 
   private Optional<FormerVersion> formerVersion(Revert.KvSecret secret, SecretLimits limits)
