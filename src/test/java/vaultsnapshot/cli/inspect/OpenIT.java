@@ -330,7 +330,7 @@ final class OpenIT {
     Result closed = command.interrupt().await();
     assertThat(closed.exitCode()).isEqualTo(130);
     assertThat(closed.err())
-        .endsWith("changes your cluster.\nStopped the temporary server and deleted its data.\n");
+        .endsWith("trust what it signs.\nStopped the temporary server and deleted its data.\n");
   }
 
   private static List<Path> serverFolders() {

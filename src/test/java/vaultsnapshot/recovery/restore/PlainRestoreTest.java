@@ -1,0 +1,45 @@
+package vaultsnapshot.recovery.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.restore.check.ClusterComparison;
+import vaultsnapshot.recovery.restore.check.IncomingSnapshot;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.edit.Declarations;
+import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
+
+final class PlainRestoreTest {
+  @Test
+  void conflictsAreRemovedEvenIfTheRecoveryKeysCantBeKept() throws Exception {
+    ClusterComparison rekeyed =
+        Comparisons.of(ClusterComparison.Source.TARGET, "vault-1.15.3-awskms", false);
+    OpenSnapshot snapshot =
+        OpenableSnapshots.openBaoWith(
+            Map.of(
+                "core/audit",
+                Json.of("entries", List.of(Json.of("table", "audit-config", "path", "old/")))));
+    OpenSnapshot withoutRecoveryKey = OpenableSnapshots.openBao();
+    PlainRestore plain =
+        new PlainRestore(
+            new IncomingSnapshot.Unchanged(rekeyed, null, null, true),
+            InputStream::nullInputStream,
+            0,
+            new RewriteReport(),
+            false);
+    SkippedChecks checks = new SkippedChecks();
+
+    PlainRestore fitted =
+        plain.fittedTo(Declarations.NONE, snapshot, Optional.of(withoutRecoveryKey), checks);
+
+    assertThat(checks.reason().orElseThrow()).contains("no recovery key");
+    assertThat(fitted.keepsRecoveryKeys()).isFalse();
+    assertThat(fitted.report().leftOut()).singleElement().asString().contains("sys/audit/old/");
+  }
+}
