@@ -58,6 +58,8 @@ public final class WarningTexts {
       case TargetWarning.LostAuditDevices(List<String> devices) ->
           "These audit devices aren't in the snapshot, so they stop logging until you enable them again: "
               + String.join(", ", devices);
+      case TargetWarning.HeldSourceKeys _ ->
+          "Until this restore, this cluster had the source's encryption keys. Its disks and its earlier snapshots can still reveal them.";
       case TargetWarning.SharedSealKey _ ->
           "This cluster and the source have the same seal key, so whoever controls the copy can decrypt and forge the source's snapshots.";
       case TargetWarning.SharedToken _ ->
@@ -106,6 +108,8 @@ public final class WarningTexts {
           "To keep the current ones, let the CLI use the seal's key: see docs/recover/keys.md#recovery-keys-after-a-restore";
       case TargetWarning.LostAuditDevices _ ->
           "Before you confirm, note their options, which 'audit list -detailed' shows.";
+      case TargetWarning.HeldSourceKeys _ ->
+          "If it is a copy from a release before 0.10, follow the Security section of CHANGELOG.md.";
       case TargetWarning.SharedSealKey _ ->
           "To prevent this, initialize the copy with a seal key of its own.";
       case TargetWarning.SharedToken _ ->

@@ -77,8 +77,7 @@ final class SnapshotOpener implements AutoCloseable {
               .withKeysFirst(() -> unsealWithOwnKeys(sealed, KeyRequest.Owner.SNAPSHOT));
     } catch (InputEndedException | UnavailableKeyException noKeys) {
       throw new ExplainedException(
-          SealedSnapshot.OTHER_CLUSTER
-              + "\nIf this cluster is a copy, or was rolled back, the CLI also needs the snapshot's keys. "
+          "The snapshot comes from another cluster, or this cluster's keys changed in a restore. Check VAULT_ADDR. If it is right, the CLI needs the snapshot's keys after the cluster's. "
               + noKeys.getMessage(),
           noKeys);
     }

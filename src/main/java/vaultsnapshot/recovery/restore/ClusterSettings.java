@@ -77,6 +77,12 @@ public record ClusterSettings(
       RootTokens.Kept kept, Decrypted data, SkippedChecks checks)
       throws IOException, InterruptedException {
     List<TargetWarning> warnings = new ArrayList<>();
+    if (data.current()
+        .orElseThrow()
+        .keyring()
+        .sharesKeyWith(data.snapshot().orElseThrow().keyring())) {
+      warnings.add(new TargetWarning.HeldSourceKeys());
+    }
     Seal ofSource = data.snapshot().orElseThrow().seals().getFirst();
     if (checks.attempt(() -> data.current().orElseThrow().opens(ofSource)).orElse(false)) {
       warnings.add(new TargetWarning.SharedSealKey());

@@ -138,7 +138,7 @@ public record RestorePlan(
     return devices
         .filter(all -> !all.isEmpty())
         .map(all ->
-            "Each node must be able to write to the snapshot's audit devices, or Vault will reject all requests. They are probably the same as the current ones: "
+            "Each node must be able to write to the snapshot's audit devices, or Vault will reject all requests. Any that you enabled after the snapshot will be removed. The current ones are:  "
                 + all.keySet().stream()
                     .map(path -> AuditDevices.describe(Json.objectOrEmpty(all, path)))
                     .collect(Collectors.joining(", ")));

@@ -45,7 +45,7 @@ public final class SealedSnapshot {
   public static final String NON_VOTERS = "autopilot/non-voters";
 
   public static final String OTHER_CLUSTER =
-      "The cluster's keys don't decrypt this snapshot. Either it comes from another cluster, or this cluster's keys changed in a restore. Check VAULT_ADDR. If it is right, use another snapshot, or run 'vault-snapshot restore' with this snapshot's own unseal keys to replace all data.";
+      "The cluster's keys don't decrypt this snapshot. Either it comes from another cluster, or this cluster's keys changed in a restore. Check VAULT_ADDR. If it is right, see docs/recover/keys.md#snapshots-with-other-keys";
 
   /**
    * Matches the storage keys of the entries that are kept in memory, because they are needed for

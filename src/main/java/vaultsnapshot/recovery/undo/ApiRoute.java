@@ -71,7 +71,7 @@ final class ApiRoute {
     }
     destroyedSource(secret).ifPresent(remarks::add);
     limits.deletion().filter(_ -> secret.getsOldValue()).ifPresent(remarks::add);
-    return remarks.isEmpty() ? Difference.MISSING : Difference.of(State.MISSING, remarks);
+    return Difference.of(State.MISSING, remarks);
   }
 
   /** Describes the write of a secret that exists, although its current version may be deleted. */

@@ -56,6 +56,7 @@ final class CopiedTokensIT {
     assertThat(output)
         .contains(
             "Your token is also a root token of the source",
+            "this cluster had the source's encryption keys",
             "token revoke -accessor "
                 + api.get("auth/token/lookup-self").data().get("accessor").getAsString());
     Path copy = api.snapshot(target.newFile());

@@ -65,6 +65,11 @@ public sealed interface TargetWarning {
   /** The cluster loses these audit devices, because the snapshot doesn't have them. */
   record LostAuditDevices(List<String> devices) implements TargetWarning {}
 
+  /**
+   * The target of a copy has had its source's encryption keys, from a move or an earlier release.
+   */
+  record HeldSourceKeys() implements TargetWarning {}
+
   /** One seal key opens both a copy and its source. */
   record SharedSealKey() implements TargetWarning {}
 
