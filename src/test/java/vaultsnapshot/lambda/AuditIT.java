@@ -102,6 +102,21 @@ final class AuditIT {
     assertThat(auditor.answer("{}").getAsJsonArray("problems").toString()).contains(key, "SHA-256");
   }
 
+  @Test
+  void movedSnapshotIsAProblemButNotDamaged() {
+    String key = function.answer("{}").get("key").getAsString();
+    String receipt = key.replace(".snap", ".json");
+    String moved =
+        deployment.receipt(receipt).toString().replace(key, key.replaceFirst(".*/", "old/"));
+    s3().putObject(
+            request -> request.bucket(deployment.bucket()).key(receipt),
+            RequestBody.fromString(moved));
+
+    assertThat(auditor.answer("{}").getAsJsonArray("problems").toString())
+        .contains("is intact, but was stored under old/")
+        .doesNotContain("damaged", "Don't restore");
+  }
+
   /** Follows docs/operate/retention.md. */
   @Test
   void deletedFolderIsReportedAndBroughtBack() throws Exception {

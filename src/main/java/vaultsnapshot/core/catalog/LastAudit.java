@@ -70,7 +70,15 @@ public record LastAudit(
     }
   }
 
-  /** Returns a short reason if the backup audit found this snapshot damaged or couldn't read it. */
+  /** Returns whether a defect still holds after a later read has failed. */
+  public static boolean isLasting(String defect) {
+    return defect.startsWith(DAMAGED) || defect.startsWith(StoredSnapshotCheck.MOVED);
+  }
+
+  /**
+   * Returns a short reason if the backup audit found this snapshot damaged or moved, or couldn't
+   * read it.
+   */
   public Optional<String> objectionTo(ListedSnapshot listed) {
     for (Reading reading : snapshots) {
       if (reading.key().equals(listed.name().key())
@@ -78,6 +86,9 @@ public record LastAudit(
         String defect = reading.defect().orElse("");
         if (defect.startsWith(DAMAGED)) {
           return Optional.of("damaged, says the audit");
+        }
+        if (defect.startsWith(StoredSnapshotCheck.MOVED)) {
+          return Optional.of("moved from another prefix");
         }
         if (defect.startsWith(UNREADABLE)) {
           return Optional.of("the audit couldn't read it");

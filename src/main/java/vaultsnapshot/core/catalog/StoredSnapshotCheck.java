@@ -23,6 +23,8 @@ import vaultsnapshot.core.text.Printable;
  */
 public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongConsumer onBytes) {
   private static final String MISSING_RECEIPT = "The receipt is missing";
+
+  /** The prefix of a moved snapshot's problem. Don't reword it: stored audit records contain it. */
   static final String MOVED = "The snapshot is intact, but was stored under ";
 
   /**

@@ -26,7 +26,7 @@ final class JsonSyntax {
     try {
       reader.skipValue();
       // This fails if anything follows the object.
-      reader.peek();
+      var _ = reader.peek();
       return Optional.empty();
     } catch (IOException malformed) {
       return POSITION

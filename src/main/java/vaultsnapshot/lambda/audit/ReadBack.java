@@ -157,7 +157,7 @@ final class ReadBack {
             candidate
                 .audited()
                 .defect()
-                .filter(known -> known.startsWith(LastAudit.DAMAGED))
+                .filter(LastAudit::isLasting)
                 .or(() -> Optional.of(LastAudit.UNREADABLE + ": " + Failures.message(failure)));
       } else if (keys.isEmpty()) {
         defect = Optional.of(TOO_SLOW);
@@ -182,12 +182,15 @@ final class ReadBack {
     if (version.isEmpty()) {
       // Report no new defect: the snapshot expired during the audit, or the 404 came from a
       // gateway. Keep any damage that was found earlier.
-      return candidate.audited().defect().filter(known -> known.startsWith(LastAudit.DAMAGED));
+      return candidate.audited().defect().filter(LastAudit::isLasting);
     }
     SealEntries.Collector seal = new SealEntries.Collector();
     StoredSnapshotCheck.Defects found = reader.findDefects(name, version.get(), seal);
     VerificationReport.SnapshotResult finding = found.snapshot();
     List<String> defects = finding.problems();
+    if (StoredSnapshotCheck.isOnlyMoved(finding)) {
+      return Optional.of(defects.getFirst() + ". Check that before you restore it.");
+    }
     if (!defects.isEmpty()) {
       return Optional.of(
           "%s or has been replaced: %s. Don't restore it. Take a new snapshot, and look for an earlier S3 version of this one: aws s3api list-object-versions --bucket %s --prefix %s"
