@@ -102,7 +102,8 @@ public record StackFinder(
     List<SamConfig> named = withStackName(matching);
     Set<String> clusterNames = new HashSet<>();
     for (SamConfig config : matching) {
-      clusterNames.add(config.cluster());
+      clusterNames.add(
+          config.cluster().isEmpty() ? "(no ClusterName in samconfig.toml)" : config.cluster());
     }
     // A cluster without a stack_name counts too, or the other cluster would be taken for the only
     // one.

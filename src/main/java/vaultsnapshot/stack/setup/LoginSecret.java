@@ -87,14 +87,12 @@ record LoginSecret(AwsAccount account, String id) {
     return found.map(DescribeSecretResponse::arn);
   }
 
-  /** Reads the secret, or returns empty if its content is invalid. */
-  Optional<ClusterSecret> read() throws ExplainedException {
+  /** Reads the secret. Use the result only if {@code problems} stays empty. */
+  ClusterSecret read(Problems problems) throws ExplainedException {
     String text =
         SecretStore.text(
             call("GetSecretValue", client -> client.getSecretValue(get -> get.secretId(id))));
-    Problems problems = new Problems();
-    return Optional.of(ClusterSecret.read(text, key -> key, problems))
-        .filter(_ -> problems.found().isEmpty());
+    return ClusterSecret.read(text, key -> key, problems);
   }
 
   /** Creates the secret, and returns its ARN. Fails if the secret exists. */

@@ -82,15 +82,23 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
       LoginSecret.cas(vault);
       target.tags();
     } else {
-      Optional<ClusterSecret> stored = readSecret(secret.get(), target);
-      if (stored.filter(found -> !(found.login() instanceof Login.AppRole)).isPresent()) {
+      Problems problems = new Problems();
+      ClusterSecret stored = readSecret(secret.get(), target, problems);
+      if (!problems.found().isEmpty()) {
+        throw unusableSecret(
+            config,
+            secret.get(),
+            "has no valid credentials. " + String.join(". ", problems.found()),
+            "Correct its value (docs/reference/secret.md).");
+      }
+      if (!(stored.login() instanceof Login.AppRole)) {
         throw unusableSecret(
             config,
             secret.get(),
             "uses an auth method other than AppRole, which setup doesn't manage",
             "To test its credentials, run 'vault-snapshot check'. To change a setting, edit samconfig.toml.");
       }
-      if (missing.contains(Part.ROLE) || stored.isEmpty() || !role.accepts(stored.get().login())) {
+      if (missing.contains(Part.ROLE) || !role.accepts(stored.login())) {
         throw unusableSecret(
             config,
             secret.get(),
@@ -99,8 +107,8 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
             "Check VAULT_ADDR, --cluster-name and --role-name. If they are correct, follow \"Rotate the credentials\" in docs/setup/login.md, which updates the existing secret without a redeploy.");
       }
       wanted.put(SamConfig.SECRET, secret.get());
-      hasHeaders = !stored.get().headers().isEmpty();
-      unverifiedServer = findUnverifiedServer(stored.get());
+      hasHeaders = !stored.headers().isEmpty();
+      unverifiedServer = findUnverifiedServer(stored);
     }
     role.requirePermissions(missing);
     wanted.entrySet().removeIf(value -> value.getValue().equals(present.get(value.getKey())));
@@ -184,10 +192,10 @@ public record Setup(VaultSession admin, VaultSettings vault, AwsProfileChoice aw
         : new LoginSecret(target.account(), SetupRequest.stack(config)).find();
   }
 
-  private static Optional<ClusterSecret> readSecret(String arn, DeployTarget target)
+  private static ClusterSecret readSecret(String arn, DeployTarget target, Problems problems)
       throws ExplainedException {
     try {
-      return new LoginSecret(target.account(), arn).read();
+      return new LoginSecret(target.account(), arn).read(problems);
     } catch (ExplainedException failure) {
       throw target.withAccountHint(arn, failure);
     }

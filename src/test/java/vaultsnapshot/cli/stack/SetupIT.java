@@ -415,6 +415,7 @@ final class SetupIT {
   @ParameterizedTest
   @CsvSource({
     "canary, has no valid credentials",
+    "'{\"secret_id\": \"canary\",}', near line 1",
     "'{\"role\": \"a\"}', an auth method other than AppRole"
   })
   @Tag("openbao-only")
