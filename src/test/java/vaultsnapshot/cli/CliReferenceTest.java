@@ -7,7 +7,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.UsageMessageSpec;
 import vaultsnapshot.support.GoldenFile;
 
 /** Generates the CLI reference from each command's help, and compares it with the manual's copy. */
@@ -24,16 +23,15 @@ final class CliReferenceTest {
 
         <!-- Generated. To update, run: %s -->
 
-        This page contains the `--help` output of every command. For snapshot selection, credentials
+        This page contains the `--help` output of every command, with the common options listed only once. For snapshot selection, credentials
         and scripting, see [Using the CLI](command.md).
 
-        | Command | Description |
-        |---|---|
-        %s%s\
+        %s
+        %s\
         """
             .formatted(
                 UPDATE,
-                commands.stream().map(CliReferenceTest::row).collect(Collectors.joining()),
+                commands.stream().map(CliReferenceTest::link).collect(Collectors.joining(", ")),
                 commands.stream().map(CliReferenceTest::section).collect(Collectors.joining()));
     GoldenFile.assertMatches("docs/reference/cli.md", expected);
   }
@@ -48,15 +46,18 @@ final class CliReferenceTest {
             .flatMap(CliReferenceTest::withSubcommands));
   }
 
-  private static String row(CommandLine command) {
+  private static String link(CommandLine command) {
     String name = command.getCommandSpec().qualifiedName();
-    UsageMessageSpec usage = command.getCommandSpec().usageMessage();
-    String summary = usage.header().length > 0 ? usage.header()[0] : usage.description()[0];
-    return "| [`%s`](#%s) | %s |\n".formatted(name, name.replace(' ', '-'), summary);
+    return "[`%s`](#%s)".formatted(name.replace("vault-snapshot ", ""), name.replace(' ', '-'));
   }
 
   private static String section(CommandLine command) {
     String help = command.getUsageMessage().replaceAll("(?m) +$", "").strip();
+    if (command.getParent() != null) {
+      help =
+          help.replaceAll("(?m)^ +(-h, --help|-V, --version|--profile=NAME|--region=NAME) .*\n", "")
+              .replace("\n\n\n", "\n\n");
+    }
     return "\n## %s\n\n```text\n%s\n```\n"
         .formatted(command.getCommandSpec().qualifiedName(), help);
   }
