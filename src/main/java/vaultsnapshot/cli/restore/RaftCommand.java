@@ -111,21 +111,22 @@ public record RaftCommand(CommandContext context) {
             "Sending your client certificate and its private key to %s, which uses them to reach the leader."
                 .formatted(node));
       }
+      SealStatus before = vault.system().sealStatus(node);
       vault.system().join(node, leader);
-      context.print(describeJoin(node, vault.system().sealStatus(node)));
+      context.print(describeJoin(node, before));
       return ExitCode.SUCCESS;
     }
   }
 
-  private static String describeJoin(URI node, SealStatus status) {
-    if (!status.type().equals("shamir")) {
-      return node + " will auto-unseal and complete the join.";
-    }
+  private static String describeJoin(URI node, SealStatus before) {
     // Vault also reports success if the node already belongs to a cluster. Detect that by its seal
-    // status: a new node with Raft storage is still sealed at this point.
-    return !status.sealed() && status.storageType().equals(Optional.of("raft"))
-        ? node
-            + " already belongs to a cluster, so nothing was changed. Set VAULT_ADDR to the new node that you want to add."
+    // status: a new node with Raft storage is sealed before it joins.
+    if (!before.sealed() && before.storageType().equals(Optional.of("raft"))) {
+      return node
+          + " already belongs to a cluster, so nothing was changed. Set VAULT_ADDR to the new node that you want to add.";
+    }
+    return !before.type().equals("shamir")
+        ? node + " will auto-unseal and complete the join."
         : "To complete the join, unseal " + node + " with the cluster's unseal keys.";
   }
 

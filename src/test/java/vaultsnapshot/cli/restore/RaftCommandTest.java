@@ -19,7 +19,8 @@ final class RaftCommandTest {
   @ParameterizedTest
   @CsvSource({
     "'\"sealed\":false', '\"sealed\":true', with the cluster's unseal keys",
-    "shamir, awskms, will auto-unseal",
+    "'shamir\",\"initialized\":true,\"sealed\":false', 'awskms\",\"initialized\":false,\"sealed\":true', will auto-unseal",
+    "shamir, awskms, already belongs to a cluster",
     "shamir, shamir, already belongs to a cluster"
   })
   void joinSaysWhatTheNodeNeeds(String replaced, String replacement, String message) {
