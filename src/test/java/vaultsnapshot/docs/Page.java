@@ -57,6 +57,16 @@ public record Page(String text) {
         .orElseThrow(() -> new AssertionError("No command '" + start + "'"));
   }
 
+  /** Returns the first inline code that begins with this text. */
+  public String inlineCode(String start) {
+    return Pattern.compile("`(" + Pattern.quote(start) + "[^`]*)`")
+        .matcher(text)
+        .results()
+        .map(code -> code.group(1))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("No code '" + start + "'"));
+  }
+
   /** Returns the content of all code blocks in this language. */
   public String blocks(String language) {
     return eachBlock(language).collect(Collectors.joining());

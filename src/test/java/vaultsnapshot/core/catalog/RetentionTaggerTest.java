@@ -282,6 +282,18 @@ final class RetentionTaggerTest {
   }
 
   @Test
+  void expiryReplacesAVirusScannersTags() throws Exception {
+    List<String> keys = List.of(OLD, OLD.replace(".snap", ".json"));
+    for (String key : keys) {
+      put(key);
+      bucket.tag(key, Map.of("scan", "clean"));
+    }
+    putDays("18", "19", "20", "21");
+    backup.run(BackupFixture.scheduled(NOW));
+    assertThat(keys).allSatisfy(key -> assertThat(bucket.tags(key)).containsOnlyKeys("retention"));
+  }
+
+  @Test
   void auditRecordExpiresDespiteAVirusScannersTag() throws Exception {
     Bucket s3 = bucket.bucket(FakeBucket.settings("2,14,60,400"));
     List<String> records =

@@ -1,6 +1,7 @@
 package vaultsnapshot.programs.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -22,9 +23,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.docs.Page;
+import vaultsnapshot.support.keys.KeyedCluster;
+import vaultsnapshot.support.keys.KeyedCluster.Unseal;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.ClusterKeys;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.KvStore;
 import vaultsnapshot.support.servers.LocalAws;
@@ -43,6 +48,7 @@ import vaultsnapshot.support.servers.WorkFolder;
 public final class Drill implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String RESTORE = "docs/recover/restore.md";
+  private static final String NODE_LOST = "docs/outage/node-lost.md";
   private static final String CLUSTER_LOST = "docs/outage/cluster-lost.md";
   private static final String KMS_KEY_LOST = "docs/outage/kms-key-lost.md";
   private static final String REGION_LOST = "docs/outage/region-lost.md";
@@ -59,16 +65,14 @@ public final class Drill implements AutoCloseable {
   private static final Pattern RECOVERY_QUESTION =
       Pattern.compile("recovery key (\\d) of \\d \\(hidden\\): \\z");
 
-  /** With auto-unseal and {@code retry_join}, the page says to leave these out. */
-  private static final Pattern SKIPPED =
-      Pattern.compile("vault operator unseal; |(?m)^.* raft join\\b.*$");
-
   /** The nodes get the key of their seal from this one, too. */
   private final LocalAws aws = LocalAws.shared();
 
   private final WorkFolder home = WorkFolder.temporary("drill");
+  private final Product product;
   private final LocalCluster cluster;
   private boolean autoUnseal;
+  private boolean retryJoin;
   private final String bucket = "snapshots-" + UUID.randomUUID();
   private final FakeSsh hosts;
   private final Terminal terminal;
@@ -86,14 +90,12 @@ public final class Drill implements AutoCloseable {
    * @param keys the key for auto-unseal; none for unseal keys
    */
   Drill(Product product, String... keys) throws IOException {
+    this.product = product;
     this.autoUnseal = keys.length > 0;
     this.cluster = LocalCluster.startWithAutopilot(product, 3, keys);
     this.unsealKeys = cluster.keys().unsealKeys();
     this.recoveryKeys = cluster.keys().recoveryKeys();
     this.token = cluster.keys().rootToken();
-    if (autoUnseal) {
-      cluster.nodes().forEach(node -> node.configure(cluster.addresses(), keys));
-    }
     this.hosts = new FakeSsh(cluster.nodes());
     createBucket(bucket);
     createBucket(bucket + "-replica");
@@ -133,7 +135,9 @@ public final class Drill implements AutoCloseable {
   }
 
   /** Replaces a cluster whose nodes unseal themselves and join by themselves. */
-  void replaceCluster() throws IOException, InterruptedException {
+  void replaceCluster(String sealKey) throws IOException, InterruptedException {
+    retryJoin = true;
+    cluster.nodes().forEach(node -> node.configure(cluster.addresses(), sealKey));
     prepare();
     destroy();
     walk(steps(CLUSTER_LOST));
@@ -164,17 +168,7 @@ public final class Drill implements AutoCloseable {
     prepare();
     walk(List.of(preparation().getLast()));
 
-    System.out.println("One node lost");
-    cluster.nodes().get(2).kill();
-    walk(steps("docs/outage/node-lost.md"));
-    checkCluster();
-
-    System.out.println("Quorum lost");
-    awaitEqualIndexes();
-    cluster.nodes().get(1).kill();
-    cluster.nodes().get(2).kill();
-    walk(steps("docs/outage/quorum-lost.md"));
-    checkCluster();
+    replaceNodes();
 
     System.out.println("Wrong data written");
     writeAll(WRONG);
@@ -207,6 +201,81 @@ public final class Drill implements AutoCloseable {
     System.out.println("After an attack");
     repelAttack();
     requireAllWalked();
+  }
+
+  /** Follows node-lost.md and quorum-lost.md with only the permissions that they list. */
+  private void replaceNodes() throws IOException, InterruptedException {
+    String root = token;
+    new BaoSetup(admin()).policy("peers", Page.read(NODE_LOST).blocks("hcl"));
+    JsonObject operator =
+        admin().post("auth/token/create", Json.of("policies", List.of("peers"))).auth();
+    token = operator.get("client_token").getAsString();
+
+    System.out.println("One node lost");
+    cluster.nodes().get(2).kill();
+    walk(steps(NODE_LOST));
+    checkCluster();
+    assertThat(
+            walk(
+                List.of(
+                    "VAULT_ADDR=$(address vault-1) vault-snapshot raft remove-peer typo || echo refused")))
+        .contains("has no peer 'typo'", "refused");
+    assertThat(
+            terminal.run(
+                "VAULT_ADDR=$(address vault-2) vault-snapshot raft join $(address vault-1)",
+                _ -> ""))
+        .contains("already belongs to a cluster");
+
+    System.out.println("Quorum lost");
+    awaitEqualIndexes();
+    cluster.nodes().get(1).kill();
+    cluster.nodes().get(2).kill();
+    walk(steps("docs/outage/quorum-lost.md"));
+    checkCluster();
+    token = root;
+  }
+
+  /** Loses and regains quorum around a rekey that one node misses, and then replaces nodes. */
+  void loseNodesAfterRekey() throws IOException, InterruptedException {
+    writeSettings(preparation().getFirst());
+    writeAll(WRONG);
+    LocalNode absent = cluster.standbys().getFirst();
+    LocalNode informed = cluster.standbys().getLast();
+    absent.kill();
+    if (autoUnseal) {
+      recoveryKeys = KeyedCluster.rekey(product, Unseal.AUTO, admin(), recoveryKeys.subList(0, 2));
+    } else {
+      unsealKeys = KeyedCluster.rekey(product, Unseal.SHAMIR, admin(), unsealKeys.subList(0, 2));
+    }
+    ClusterKeys current = new ClusterKeys(token, unsealKeys, unsealKeys.size());
+    writeAll(GOOD);
+    LocalNode leader = cluster.leader();
+    leader.kill();
+    informed.kill();
+    informed.start();
+    informed.unseal(current);
+    long newest = appliedIndex(informed);
+    informed.kill();
+
+    absent.start();
+    if (!autoUnseal) {
+      assertThatThrownBy(() -> absent.unseal(current)).hasMessageContaining("sys/unseal");
+      absent.unseal(cluster.keys());
+    }
+    assertThat(appliedIndex(absent)).as("the node that ran most recently").isLessThan(newest);
+    informed.start();
+    informed.unseal(current);
+    assertThat(cluster.leader()).isSameAs(informed);
+    leader.start();
+    leader.unseal(current);
+    checkCluster();
+    replaceNodes();
+  }
+
+  private long appliedIndex(LocalNode node) throws IOException, InterruptedException {
+    Waiting.until("an unsealed node", LIMIT, () -> !node.isSealed());
+    String status = terminal.run("vault status -address=" + node.address(), _ -> "");
+    return Long.parseLong(status.replaceFirst("(?s).*Raft Applied Index +(\\d+).*", "$1"));
   }
 
   /** The cluster has other keys than the snapshot by now, so its root tokens survive a restore. */
@@ -388,7 +457,10 @@ public final class Drill implements AutoCloseable {
               .replace("remove-peer " + name, "remove-peer " + node.id());
     }
     if (autoUnseal) {
-      text = SKIPPED.matcher(text).replaceAll("");
+      text = text.replace("vault operator unseal; ", "");
+    }
+    if (retryJoin) {
+      text = text.replaceAll("(?m)^.* raft join\\b.*$", "");
     }
     Optional<S3Object> snapshot = objects(bucket).filter(Drill::isSnapshot).findFirst();
     return snapshot.isEmpty()

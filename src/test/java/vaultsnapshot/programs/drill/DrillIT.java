@@ -2,6 +2,10 @@ package vaultsnapshot.programs.drill;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import vaultsnapshot.support.keys.KeyedCluster.Unseal;
 import vaultsnapshot.support.servers.Product;
 
 /** The variants of the pages that {@code ./drill} doesn't try. */
@@ -18,7 +22,19 @@ final class DrillIT {
   @Tag("vault")
   void clusterWithAutoUnsealIsReplaced() throws Exception {
     try (Drill drill = new Drill(Product.VAULT, "kms-key")) {
-      drill.replaceCluster();
+      drill.replaceCluster("kms-key");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @EnabledIfSystemProperty(named = "seals", matches = "all")
+  void rekeyedClusterLosesNodesButNoData(Unseal unseal) throws Exception {
+    try (Drill drill =
+        unseal == Unseal.AUTO
+            ? new Drill(Product.chosen(), "kms-key")
+            : new Drill(Product.chosen())) {
+      drill.loseNodesAfterRekey();
     }
   }
 }

@@ -116,6 +116,36 @@ final class BucketPolicyTest {
   }
 
   @Test
+  void policyForAnExistingBucketAlsoAffectsItsOtherUsers() {
+    Stack stack =
+        ExampleStack.with(
+            Map.of("AdministratorArns", ADMINISTRATOR, "ExistingBucketName", "shared"));
+    Policies user =
+        new Policies(
+            Policies.allBut().identity(),
+            Policies.ofDocument(stack.output("BucketPolicy").orElseThrow()).identity());
+    String bucket = "arn:aws:s3:::shared";
+    AccessRequest deleteOwn = request(DEVELOPER, "s3:DeleteObject", bucket + "/team/file");
+    assertThat(user.allow(deleteOwn)).isTrue();
+    assertThat(user.allow(deleteOwn.with("aws:SecureTransport", "false"))).isFalse();
+    assertThat(user.allow(request(DEVELOPER, "s3:DeleteObject", bucket + "/prod/a.snap")))
+        .isFalse();
+    for (String action : List.of("s3:PutLifecycleConfiguration", "s3:PutBucketPolicy")) {
+      assertThat(user.allow(request(DEVELOPER, action, bucket))).isFalse();
+      assertThat(user.allow(request(ADMINISTRATOR, action, bucket))).isTrue();
+    }
+  }
+
+  @Test
+  void createdBucketStopsAnotherStackFromExpiringSnapshots() {
+    assertThat(
+            allows(
+                request(
+                    ACCOUNT + "role/staging", "s3:PutObjectTagging", BUCKET + "/staging/a.snap")))
+        .isFalse();
+  }
+
+  @Test
   void stringEqualsIsCaseSensitive() {
     Policies role = Policies.of(STACK, "SnapshotRole");
     AccessRequest tag = request(STACK.arn("SnapshotRole"), "s3:PutObjectTagging", SNAPSHOT);

@@ -61,7 +61,10 @@ public final class KeyedCluster implements AutoCloseable {
     server =
         LocalCluster.start(
             1,
-            configuration.andThen(KeyedCluster::allowAdministration),
+            node -> {
+              allowAdministration(node);
+              configuration.accept(node);
+            },
             sealKey.stream().toArray(String[]::new));
     shares =
         (sealKey.isPresent() ? server.keys().recoveryKeys() : server.keys().unsealKeys())
@@ -157,16 +160,24 @@ public final class KeyedCluster implements AutoCloseable {
 
   /** Replaces the unseal or recovery keys, and raises their threshold. */
   public void rekey() {
-    String unsealKeys = IS_VAULT ? "sys/rekey" : "sys/rotate/root";
-    String recoveryKeys = IS_VAULT ? "sys/rekey-recovery-key" : "sys/rotate/recovery";
-    String path = sealKey.isPresent() ? recoveryKeys : unsealKeys;
+    shares =
+        rekey(Product.chosen(), sealKey.isPresent() ? Unseal.AUTO : Unseal.SHAMIR, admin(), shares);
+  }
+
+  /** Rekeys any cluster with a quorum of its keys, and returns the new keys. */
+  public static List<String> rekey(
+      Product product, Unseal unseal, BaoApi admin, List<String> shares) {
+    String unsealKeys = product == Product.VAULT ? "sys/rekey" : "sys/rotate/root";
+    String recoveryKeys =
+        product == Product.VAULT ? "sys/rekey-recovery-key" : "sys/rotate/recovery";
+    String path = unseal == Unseal.AUTO ? recoveryKeys : unsealKeys;
     JsonObject status =
-        content(admin().put(path + "/init", Json.of("secret_shares", 3, "secret_threshold", 3)));
+        content(admin.put(path + "/init", Json.of("secret_shares", 3, "secret_threshold", 3)));
     String nonce = status.get("nonce").getAsString();
     for (String share : shares) {
-      status = content(admin().put(path + "/update", Json.of("key", share, "nonce", nonce)));
+      status = content(admin.put(path + "/update", Json.of("key", share, "nonce", nonce)));
     }
-    shares = Json.texts(status, "keys_base64");
+    return Json.texts(status, "keys_base64");
   }
 
   private static JsonObject content(BaoAnswer response) {
