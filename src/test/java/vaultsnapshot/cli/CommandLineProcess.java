@@ -12,8 +12,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.servers.BaoApi;
@@ -21,6 +23,7 @@ import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.StateHome;
+import vaultsnapshot.support.servers.Terminal;
 import vaultsnapshot.support.servers.Waiting;
 
 /** Runs the packaged command line in its own process. */
@@ -73,6 +76,19 @@ public final class CommandLineProcess {
   /** Runs a command with these lines on standard input. */
   public Result answer(List<String> lines, String... arguments) {
     return start(lines, arguments).await();
+  }
+
+  /** Runs a command on a terminal of 100 columns, and returns the screen. It must succeed. */
+  public String onTerminal(Function<String, String> answers, String... arguments)
+      throws IOException, InterruptedException {
+    Map<String, String> all = new HashMap<>(LocalAws.shared().environment());
+    all.put("PATH", System.getenv("PATH"));
+    all.putAll(environment);
+    String command =
+        Stream.concat(java(cache.option(), LocalAws.shared()).stream(), Stream.of(arguments))
+            .map(Printable::shellWord)
+            .collect(Collectors.joining(" "));
+    return Terminal.screenOf(new Terminal(folder, all).run("stty cols 100; " + command, answers));
   }
 
   public Running start(List<String> lines, String... arguments) {

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.recovery.restore.send.Stage;
 import vaultsnapshot.support.fakes.NoAws;
@@ -30,6 +31,7 @@ public final class TestCommandLine {
   private Path workingDirectory = SHARED_DIRECTORY;
   private final Map<String, String> variables = new HashMap<>(NoAws.VARIABLES);
   private boolean terminal;
+  private Layout.Streams layouts = Layout.Streams.PLAIN;
   private InstantSource clock = InstantSource.system();
   private Consumer<String> listener = _ -> {};
   private final Output out = new Output();
@@ -57,6 +59,13 @@ public final class TestCommandLine {
   public static TestCommandLine onTerminal(Map<String, String> variables) {
     TestCommandLine cli = new TestCommandLine(variables);
     cli.terminal = true;
+    return cli;
+  }
+
+  /** Like {@link #onTerminal}, but with the compact output of a terminal that wraps no lines. */
+  public static TestCommandLine compact(Map<String, String> variables) {
+    TestCommandLine cli = onTerminal(variables);
+    cli.layouts = new Layout.Streams(new Layout(1_000), new Layout(1_000), true);
     return cli;
   }
 
@@ -106,6 +115,7 @@ public final class TestCommandLine {
     return new Commands(
             new CommandContext(
                     variables, input, new SafeOutput(out), new SafeOutput(err), terminal, clock)
+                .with(layouts)
                 .withWorkingDirectory(workingDirectory))
         .run(arguments);
   }

@@ -21,6 +21,7 @@ import vaultsnapshot.cli.plan.saved.SavedPlan;
 import vaultsnapshot.cli.plan.text.PlanRenderer;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Line;
+import vaultsnapshot.cli.terminal.Placement;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -92,11 +93,11 @@ public final class ApprovalPrompt {
     return run;
   }
 
-  PlanReport report() {
+  public PlanReport report() {
     return report;
   }
 
-  void show() throws IOException, InterruptedException {
+  public void show() throws IOException, InterruptedException {
     inputs.runRecord().planned(report);
     Plan plan = report.plan();
     boolean foundNothing =
@@ -106,9 +107,9 @@ public final class ApprovalPrompt {
             && plan.skipped().stream().allMatch(skip -> skip.category() == Skip.Category.ABSENT)
             && plan.notices().isEmpty();
     if (!foundNothing && (!inputs.options().json() || asks())) {
-      print(firstView());
+      context.printPlan(firstView());
     } else if (!report.takesBackup()) {
-      print(renderer().backup());
+      context.printLines(renderer().backup());
     }
   }
 
@@ -118,15 +119,14 @@ public final class ApprovalPrompt {
     }
     return inputs.options().listsAll(context)
         ? renderer().complete()
-        : renderer().folded(prompts() ? "type d" : "add --all");
+        : prompts()
+            ? PlanRenderer.of(report, context, context.placement()).folded("type d")
+            : PlanRenderer.of(report, context, context.placement().withoutDetails())
+                .folded("add --all");
   }
 
   private PlanRenderer renderer() {
-    return new PlanRenderer(report, context.layouts().out(), context.clock().instant());
-  }
-
-  private void print(List<Line> lines) {
-    Line.print(lines, context.out(), context.layouts().out());
+    return PlanRenderer.of(report, context, Placement.COMPLETE);
   }
 
   /**

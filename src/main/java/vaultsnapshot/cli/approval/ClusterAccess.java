@@ -101,7 +101,7 @@ public record ClusterAccess(
   @Override
   public OpenSnapshot unseal(SealedSnapshot.Archive fresh)
       throws IOException, InterruptedException {
-    return input.withKeysFirst(() -> LiveSnapshots.unseal(fresh, unsealer));
+    return input.withKeysFirst(() -> LiveSnapshots.unseal(context, fresh, unsealer));
   }
 
   @Override

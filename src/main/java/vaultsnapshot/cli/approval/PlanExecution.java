@@ -160,10 +160,8 @@ public record PlanExecution(
    * Shows a plan without asking for approval or applying it. The status in the run's JSON record
    * remains "not started".
    */
-  public PlanReport showOnly(PreparedRun planned) throws IOException, InterruptedException {
-    ApprovalPrompt prompt = promptFor(planned, OlderOption.none(context()));
-    prompt.show();
-    return prompt.report();
+  public void showOnly(PreparedRun planned) throws IOException, InterruptedException {
+    promptFor(planned, OlderOption.none(context())).show();
   }
 
   /**
@@ -319,12 +317,13 @@ public record PlanExecution(
             layouts.out(),
             options.listsAll(context()),
             runRecord.hasSentWrites(),
-            repeatsFailures());
+            repeatsFailures(),
+            context().placement());
     // Otherwise, the plan has just said this.
     if (runRecord.hasSentWrites() || options.json()) {
       hints.forEach(hint -> context().print(hint.text()));
     }
-    Line.print(renderer.summary(), context().out(), layouts.out());
+    context().printLines(renderer.summary());
     Line.print(renderer.failures(), context().err(), layouts.err());
     return result;
   }

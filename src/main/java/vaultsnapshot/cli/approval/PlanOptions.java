@@ -80,6 +80,14 @@ public final class PlanOptions {
     return out;
   }
 
+  /** Makes the output compact if a person reads it on a terminal, and answers every question. */
+  public void choosePlacement(CommandContext context, ParseResult arguments) {
+    if (Stream.of("--all", "--yes", "--confirm", "--json", "--dry-run", "--out")
+        .noneMatch(arguments::hasMatchedOption)) {
+      context.preferCompact(arguments.originalArgs());
+    }
+  }
+
   public Interaction interaction(CommandContext context, boolean yes, PauseOptions pause) {
     return new Interaction(
         context.terminal(),

@@ -37,7 +37,7 @@ public final class LiveSnapshots {
       CommandContext context, VaultSession cluster, StagedFile file, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
     download(context, cluster, file);
-    return unseal(file::open, unsealer);
+    return unseal(context, file::open, unsealer);
   }
 
   /**
@@ -49,17 +49,20 @@ public final class LiveSnapshots {
       CommandContext context, VaultSession cluster, StagedFile file, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
     UnpackedArchive content = unpack(context, cluster, file);
-    return unseal(() -> content.open(_ -> {}, () -> {}), unsealer);
+    return unseal(context, () -> content.open(_ -> {}, () -> {}), unsealer);
   }
 
   /**
    * Decrypts a snapshot that was just taken of the running cluster, with that cluster's seal. The
    * caller closes the result.
    */
-  public static OpenSnapshot unseal(SealedSnapshot.Archive archive, SnapshotUnsealer unsealer)
+  public static OpenSnapshot unseal(
+      CommandContext context, SealedSnapshot.Archive archive, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
     try {
-      return unsealer.unsealWithSeal(new SealedSnapshot(archive), KeyRequest.Owner.RUNNING_CLUSTER);
+      SealedSnapshot sealed = new SealedSnapshot(archive);
+      context.dialog().keyIsChecked(sealed.seal().keyId());
+      return unsealer.unsealWithSeal(sealed, KeyRequest.Owner.RUNNING_CLUSTER);
     } catch (DamagedArchiveException damaged) {
       throw damaged.ofRunningCluster();
     }

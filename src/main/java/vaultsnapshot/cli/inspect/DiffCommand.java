@@ -36,6 +36,7 @@ import vaultsnapshot.cli.selection.UncoveredTime;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.SecretPath;
+import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
@@ -258,7 +259,10 @@ public final class DiffCommand implements Callable<Integer> {
     Optional<OpenedSnapshot> newer = Optional.empty();
     try (CatalogConnection store = CatalogConnection.open(context)) {
       List<ListedSnapshot> snapshots = newestFirst(store, start, leftOut);
-      context.note(DiffTexts.download(snapshots));
+      if (!json) {
+        context.preferCompact(List.of());
+      }
+      context.note(TextKind.PROGRESS, DiffTexts.download(snapshots));
       try (SnapshotDownloads downloads = new SnapshotDownloads(context, store, snapshots)) {
         for (int i = 0; i < snapshots.size(); i++) {
           SnapshotName name = snapshots.get(i).name();

@@ -12,8 +12,8 @@ import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 
 /**
- * The result of {@code diff --since} on a terminal. It has a line for each interval between
- * snapshots that has changes or couldn't be fully compared.
+ * The result of {@code diff --since} on a terminal. It lists each interval between snapshots that
+ * has changes or couldn't be fully compared.
  */
 final class HistoryTable {
   private static final int TIMES_WIDTH = 2 * "2026-12-24T09:23:00Z  ".length();
@@ -70,8 +70,9 @@ final class HistoryTable {
       hidden++;
     } else {
       shown++;
-      table.row(
-          from.toString(), until.toString(), summary.text(layout, TIMES_WIDTH) + "  " + details);
+      List<String> lines = summary.lines(layout, TIMES_WIDTH);
+      table.row(from.toString(), until.toString(), lines.getFirst() + "  " + details);
+      lines.stream().skip(1).forEach(line -> table.row("", "", line));
     }
   }
 

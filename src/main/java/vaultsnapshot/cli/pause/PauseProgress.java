@@ -7,6 +7,7 @@ import java.util.Optional;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.plan.text.PlanRenderer;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.recovery.cluster.RunningRequests;
 import vaultsnapshot.recovery.pause.Activity;
@@ -38,7 +39,12 @@ public final class PauseProgress implements PauseListener {
 
   @Override
   public void reached(Stage stage) {
-    context.print(text(stage));
+    TextKind kind =
+        switch (stage) {
+          case SENDING, APPLYING, ENDING_PAUSE -> TextKind.PROGRESS;
+          default -> TextKind.CONSEQUENCE;
+        };
+    context.print(kind, text(stage));
   }
 
   @Override

@@ -8,6 +8,7 @@ import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.cluster.SafetyBackup;
 import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.recovery.pause.PauseCheck;
 import vaultsnapshot.recovery.pause.PauseListener;
 import vaultsnapshot.recovery.pause.PausePlan;
@@ -96,7 +97,7 @@ public final class PauseReport implements PauseRunner.Listener {
 
   @Override
   public void checking() {
-    context.print("The data is written. Checking that Vault can read it.");
+    context.print(TextKind.PROGRESS, "The data is written. Checking that Vault can read it.");
   }
 
   @Override

@@ -153,8 +153,7 @@ public final class RunRecord implements AutoCloseable {
     if (file.isPresent()) {
       try {
         JsonFile.write(file.get(), document());
-        textContext()
-            .print("Saved a record of this run: " + Printable.shellWord(file.get().toString()));
+        textContext().print(describeSaved(file.get()));
       } catch (ExplainedException failure) {
         context.warn(
             "Warning: Couldn't save the result to this command's local log file. The data in Vault isn't affected. "
@@ -162,6 +161,13 @@ public final class RunRecord implements AutoCloseable {
       }
       file = Optional.empty();
     }
+  }
+
+  private String describeSaved(Path json) {
+    String stem = json.toString().replaceFirst("[.]json$", "");
+    return context.placement().sharesLines() && Path.of(stem + ".snap").toFile().length() > 0
+        ? "Saved a backup and a record: " + context.shortPath(Path.of(stem)) + ".{snap,json}"
+        : "Saved a record of this run: " + Printable.shellWord(json.toString());
   }
 
   private String now() {

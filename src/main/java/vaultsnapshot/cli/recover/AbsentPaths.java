@@ -10,6 +10,7 @@ import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.notes.NoteText;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 
@@ -65,6 +66,13 @@ final class AbsentPaths {
               "If the item is in a namespace, start the path with that namespace, or set VAULT_NAMESPACE.");
     }
     areExplained = true;
+  }
+
+  /** Returns whether {@link #introduce} would only say that the snapshot lacks the paths. */
+  boolean needNoExplanation() {
+    return report.plan().skipped().stream()
+        .flatMap(skip -> skip.reasons().stream())
+        .allMatch(note -> note.isSpellingHint() || note.is(Problem.NOT_IN_SNAPSHOT));
   }
 
   private void print(Predicate<Note> isShown, Predicate<Skip> isWanted) {

@@ -15,8 +15,6 @@ import vaultsnapshot.cli.plan.suggest.Suggestions;
 import vaultsnapshot.cli.plan.text.PlanRenderer;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
-import vaultsnapshot.cli.terminal.Layout;
-import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.plan.Note;
@@ -53,11 +51,8 @@ record HeldVersionOffer(
     }
     PlanReport report = recovery.execution().withBackup(report(write.get().plan()));
     CommandContext context = recovery.context();
-    Layout layout = context.layouts().out();
-    Line.print(
-        new PlanRenderer(report, layout, context.clock().instant()).complete(),
-        context.out(),
-        layout);
+    context.printPlan(
+        PlanRenderer.of(report, context, context.placement().withoutDetails()).complete());
     context.print(
         "Answer y to roll back to this version, or n to decrypt the snapshot and recover from that instead."
             + (older.isOffered()

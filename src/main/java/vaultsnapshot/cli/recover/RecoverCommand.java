@@ -152,6 +152,8 @@ public final class RecoverCommand implements Callable<Integer> {
               SELECTING);
       RecoverArguments arguments =
           saved.isPresent() ? saved.get().request(RecoverArguments.class) : readArguments();
+      planOptions.choosePlacement(
+          context, Objects.requireNonNull(spec).commandLine().getParseResult());
       CommandContext text = runRecord.textContext();
       try (VaultClient vault = planOptions.connect(text);
           SnapshotUnsealer unsealer = snapshot.unsealer(text)) {

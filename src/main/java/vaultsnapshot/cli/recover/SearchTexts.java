@@ -53,6 +53,20 @@ record SearchTexts(CommandContext context, RecoveryRequest request, boolean list
                 : "the most recent one that differs");
   }
 
+  /** Returns a question that also takes the place of a plan without rows or warnings. */
+  String findingAndQuestion(Search search, OlderSnapshots candidates, String snapshot) {
+    String older = candidates.describeAs("older one");
+    return search.reason() == Reason.ABSENT
+        ? "This isn't in %s. Search %s?".formatted(snapshot, older)
+        : "This already matches %s. Search %s for %s?"
+            .formatted(
+                snapshot,
+                older,
+                request.onlyRefills(search.paths())
+                    ? "items that are missing now"
+                    : "one that differs");
+  }
+
   /**
    * Tells the user that a search found no suitable snapshot.
    *

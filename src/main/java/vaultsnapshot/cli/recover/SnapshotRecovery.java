@@ -128,14 +128,12 @@ record SnapshotRecovery(
   }
 
   /**
-   * Shows a plan that has nothing to write. Its result isn't printed yet, because a search of older
-   * snapshots may still find something to recover.
+   * Prepares to show a plan that has nothing to write. It can still be shown after a search has
+   * closed its snapshot.
    */
-  Outcome show(SnapshotPlan empty) throws IOException, InterruptedException {
-    return new Outcome(
-        empty.run(),
-        execution.showOnly(prepare(empty, true, new DeclinedPlans(), LaterEdits.NONE)),
-        RunResult.of(List.of(), empty.run().plan().skipped(), List.of()));
+  ApprovalPrompt viewOf(SnapshotPlan empty) throws IOException, InterruptedException {
+    return execution.promptFor(
+        prepare(empty, true, new DeclinedPlans(), LaterEdits.NONE), OlderOption.none(context()));
   }
 
   /** Returns the text of a notice from a plan that isn't shown. */

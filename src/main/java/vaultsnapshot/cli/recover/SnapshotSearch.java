@@ -11,6 +11,7 @@ import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.OpenedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotDownloads;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Amounts;
@@ -146,7 +147,7 @@ final class SnapshotSearch {
       });
     }
     if (found.isPresent() && context.terminal()) {
-      context.note("Found " + found.get().opened().file().location());
+      context.note(TextKind.SOURCE, "Found " + found.get().opened().file().location());
     }
     return found;
   }

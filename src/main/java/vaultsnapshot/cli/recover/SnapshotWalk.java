@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.approval.ApprovalPrompt;
 import vaultsnapshot.cli.approval.Interaction;
 import vaultsnapshot.cli.approval.Interaction.Question;
 import vaultsnapshot.cli.approval.OlderOption;
 import vaultsnapshot.cli.plan.suggest.RecoverArguments;
+import vaultsnapshot.cli.plan.text.Times;
 import vaultsnapshot.cli.recover.SearchPolicy.Answered;
 import vaultsnapshot.cli.recover.SearchPolicy.Declined;
 import vaultsnapshot.cli.recover.SearchPolicy.Event;
@@ -32,6 +34,7 @@ import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.InputEndedException;
+import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -73,6 +76,9 @@ final class SnapshotWalk implements AutoCloseable {
   private LaterEdits laterEdits = LaterEdits.NONE;
   private Set<String> namespaces = Set.of();
   private boolean foundKvUpgrade;
+
+  /** The empty plan that a question has summarized. It is shown unless a search finds another. */
+  private Optional<ApprovalPrompt> postponed = Optional.empty();
 
   /** The exclusions outside the requested paths that no moved mount has explained yet. */
   private final Set<String> strayExclusions = new HashSet<>();
@@ -135,7 +141,7 @@ final class SnapshotWalk implements AutoCloseable {
 
   private TemporarySnapshot fetch() throws IOException, InterruptedException {
     try (SelectedSnapshot selected = SnapshotSelector.select(context, argument)) {
-      context.note("Reading " + selected.location());
+      context.note(TextKind.SOURCE, "Reading " + selected.location());
       return TemporarySnapshot.copyAndHash(context, selected);
     }
   }
@@ -232,15 +238,57 @@ final class SnapshotWalk implements AutoCloseable {
   }
 
   private Event ask(Search search) throws IOException, InterruptedException {
+    OlderSnapshots candidates = oldest(search.candidates());
     if (search.reason() == Reason.EMPTY_PLAN) {
-      outcome = Optional.of(recovery.show(plan()));
-    } else if (search.reason() == Reason.ABSENT) {
+      ApprovalPrompt view = recovery.viewOf(plan());
+      RunResult result = RunResult.of(List.of(), plan().run().plan().skipped(), List.of());
+      outcome = Optional.of(new Outcome(plan().run(), view.report(), result));
+      postponed = Optional.of(view);
+    }
+    if (fitsInQuestion(search)) {
+      // The question names the snapshot.
+      context.dialog().takeSources();
+      return new Answered(
+          context.confirms(texts.findingAndQuestion(search, candidates, describeSnapshot())));
+    }
+    showPostponed();
+    if (search.reason() == Reason.ABSENT) {
       absentPaths.orElseThrow().introduce(search.paths());
     }
     return new Answered(
-        context.confirms(
-            texts.question(
-                search, oldest(search.candidates()), !plan().run().damaged().isEmpty())));
+        context.confirms(texts.question(search, candidates, !plan().run().damaged().isEmpty())));
+  }
+
+  /** Returns whether one sentence says all that the first snapshot's plan has found. */
+  private boolean fitsInQuestion(Search search) {
+    if (!context.placement().sharesLines() || !plan().origin().isChosen()) {
+      return false;
+    }
+    return switch (search.reason()) {
+      case EMPTY_PLAN ->
+          plan().isIntact()
+              && outcome.orElseThrow().report().hints().isEmpty()
+              && outcome.orElseThrow().report().excluded().isEmpty();
+      case ABSENT ->
+          request.selection().paths().size() == 1 && absentPaths.orElseThrow().needNoExplanation();
+      case MATCHING, DECLINED -> false;
+    };
+  }
+
+  private String describeSnapshot() {
+    return argument.equals("newest")
+        ? "the newest snapshot"
+        : "the snapshot of "
+            + Times.withAge(
+                outcome.orElseThrow().report().snapshots().getFirst().takenAt(),
+                context.clock().instant());
+  }
+
+  private void showPostponed() throws IOException, InterruptedException {
+    if (postponed.isPresent()) {
+      postponed.get().show();
+      postponed = Optional.empty();
+    }
   }
 
   private Event search(Search search) throws IOException, InterruptedException {
@@ -260,6 +308,7 @@ final class SnapshotWalk implements AutoCloseable {
               pass.findOther(request.with(seen.run().request().selection()), seen);
         };
     if (found.isEmpty()) {
+      showPostponed();
       texts.notFound(search, pass.extent());
       List<String> upgrades = pass.kvUpgradesBefore(seen);
       upgrades.forEach(context::print);
@@ -269,6 +318,7 @@ final class SnapshotWalk implements AutoCloseable {
     }
     try (seen) {
       plan = found;
+      postponed = Optional.empty();
       isExhausted = false;
       if (search.reason() == Reason.DECLINED) {
         compareWithDeclined(seen);
@@ -330,6 +380,7 @@ final class SnapshotWalk implements AutoCloseable {
       case EXPLAIN_ABSENT -> absentPaths.orElseThrow().explain(remark.paths());
       case NO_SEARCH_IN_DRY_RUN -> texts.noSearchInDryRun(oldest(countOlder(true)));
       case RESULT_OF_EMPTY_PLAN -> {
+        showPostponed();
         hintAtAccess();
         recovery.execution().finish(outcome.orElseThrow().report(), outcome.orElseThrow().result());
       }

@@ -21,6 +21,7 @@ import vaultsnapshot.cli.cluster.LiveSnapshots;
 import vaultsnapshot.cli.pause.RunRecord;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.Problems;
@@ -55,8 +56,10 @@ public final class RunBackup {
   private final Instant started;
   private Optional<RunDirectory> directory = Optional.empty();
   private Optional<Path> before = Optional.empty();
+  private Optional<Path> pauseBackup = Optional.empty();
   private Optional<String> lastResort = Optional.empty();
   private Optional<String> error = Optional.empty();
+  private boolean hasPointedToFile;
 
   /**
    * Prepares the backup for an approved plan.
@@ -110,13 +113,14 @@ public final class RunBackup {
   public boolean beginPause(Path backup, String howToRestore) {
     before = Optional.of(backup).filter(_ -> report.takesBackup());
     lastResort = Optional.of(howToRestore);
+    pauseBackup = Optional.of(backup);
     return savePlanned();
   }
 
   private boolean takeFirst() throws IOException, InterruptedException {
     try {
       RunDirectory files = directory();
-      context.note("Backing up the cluster to " + quoted(files.path()));
+      context.note(TextKind.PROGRESS, "Backing up the cluster to " + quoted(files.path()));
       download(files, files.before());
       before = Optional.of(files.before());
     } catch (IOException failure) {
@@ -145,10 +149,20 @@ public final class RunBackup {
       if (before.isPresent()) {
         savePaths(selection);
       }
-      return save(
-          planned,
-          List.of(
-              "This was saved before the first write. The run may have applied only part of its plan."));
+      boolean isSaved =
+          save(
+              planned,
+              List.of(
+                  "This was saved before the first write. The run may have applied only part of its plan."));
+      if (isSaved && !context.placement().prints(TextKind.WAY_BACK)) {
+        context.print(
+            "To revert this run%s, see %s"
+                .formatted(
+                    before.isPresent() ? " or delete its backup" : "",
+                    context.shortPath(directory().instructions())));
+        hasPointedToFile = true;
+      }
+      return isSaved;
     } catch (IOException unwritable) {
       // The end of the run tries again, and reports the failure.
       return false;
@@ -176,9 +190,14 @@ public final class RunBackup {
     RevertInstructions instructions =
         manual.after(sent, confirmed, finishBackup(selection.only(sent), hasEnded));
     boolean isSaved = instructions.isWorthSaving() && save(instructions, List.of());
-    instructions.forTerminal(isSaved).forEach(context::print);
+    boolean fileSuffices = hasPointedToFile && isSaved && hasEnded && error.isEmpty();
+    TextKind kind = fileSuffices ? TextKind.WAY_BACK : TextKind.CONSEQUENCE;
+    instructions.forTerminal(isSaved).forEach(paragraph -> context.print(kind, paragraph));
     if (!instructions.isWorthSaving() && error.isEmpty()) {
       directory.ifPresent(files -> files.instructions().toFile().delete());
+      if (hasPointedToFile) {
+        context.print("No command is left in revert.txt, so the CLI removed that file.");
+      }
       // A write that Vault refused in part may still need the snapshot.
       if (!runner.hasSentWrites()
           || directory.filter(files -> Files.exists(files.before())).isEmpty()) {
@@ -187,6 +206,7 @@ public final class RunBackup {
     }
     directory.ifPresent(files ->
         context.print(
+            kind,
             isSaved
                 ? "This is saved in %s. Delete that directory (%s) once you are sure that this run was right."
                     .formatted(quoted(files.instructions()), Amounts.size(files.sizeBytes()))
@@ -319,7 +339,10 @@ public final class RunBackup {
                       List.of(header),
                       caveats,
                       instructions.forFile(),
-                      lastResort.stream().toList())
+                      lastResort.stream().toList(),
+                      List.of(
+                          "Once you are sure that this run was right, delete this directory"
+                              + pauseBackup.map(file -> " and " + quoted(file)).orElse(".")))
                   .flatMap(List::stream)
                   .collect(Collectors.joining("\n\n")));
       return true;

@@ -4,6 +4,7 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -42,9 +43,15 @@ record RunDirectory(Path path) {
     var ownerOnly =
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
     Files.createDirectories(parent(context), ownerOnly);
-    return new RunDirectory(
-        Files.createTempDirectory(
-            parent(context), SnapshotName.stamp(context.clock().instant()) + "-", ownerOnly));
+    String stamp = SnapshotName.stamp(context.clock().instant());
+    for (int number = 1; true; number++) {
+      try {
+        return new RunDirectory(
+            Files.createDirectory(parent(context).resolve(stamp + "-" + number), ownerOnly));
+      } catch (FileAlreadyExistsException taken) {
+        // Another run started in the same second, so try the next number.
+      }
+    }
   }
 
   Path before() {

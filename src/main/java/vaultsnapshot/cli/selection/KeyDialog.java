@@ -51,6 +51,8 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
         || notice instanceof UnsealNotice.UsesSpareKey
         || notice instanceof UnsealNotice.UsedSpareKeyAgain) {
       context.warn(text(notice));
+    } else if (notice instanceof UnsealNotice.UsesServiceKey(String name)) {
+      context.note(context.dialog().kindOfKey(name), text(notice));
     } else {
       context.note(text(notice));
     }

@@ -65,9 +65,12 @@ public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newest
 
   /** Describes the number of snapshots and their total size, for a message. */
   public String describe() {
+    return describeAs("older snapshot");
+  }
+
+  public String describeAs(String noun) {
     long bytes = newestFirst.stream().mapToLong(ListedSnapshot::sizeBytes).sum();
-    return "%s (%s)"
-        .formatted(Amounts.count(newestFirst.size(), "older snapshot"), Amounts.size(bytes));
+    return "%s (%s)".formatted(Amounts.count(newestFirst.size(), noun), Amounts.size(bytes));
   }
 
   /** Reads the snapshot with the given S3 key, and returns whether the search can end. */

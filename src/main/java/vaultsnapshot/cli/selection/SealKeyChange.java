@@ -85,6 +85,9 @@ public final class SealKeyChange {
         history = new EarlierKeys(store.catalog()).compare(location, seal);
       }
     }
+    if (history instanceof SameKey) {
+      context.dialog().keyIsChecked(seal.keyId());
+    }
     if (history instanceof NoEarlierSnapshot) {
       context.note(
           "This snapshot is sealed with the key %s. Check that the cluster you backed up used this seal key; the CLI has no earlier snapshot to confirm it. If the key is unfamiliar, the snapshot may be forged, so don't use it."

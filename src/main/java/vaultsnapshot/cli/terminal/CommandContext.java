@@ -11,8 +11,10 @@ import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -40,6 +42,7 @@ public record CommandContext(
     LoginToken loginToken,
     AwsProfileChoice aws,
     StatusLine status,
+    Dialog dialog,
     Path workingDirectory) {
   public static final String DRY_RUN = "This was a dry run. Nothing was changed.";
 
@@ -75,18 +78,36 @@ public record CommandContext(
         new LoginToken(variables),
         new AwsProfileChoice(variables),
         new StatusLine(err),
+        new Dialog(),
         Path.of("").toAbsolutePath());
   }
 
   /** Prints a line of the command's result. */
   public void print(String line) {
-    status.erase();
+    prepareScreen();
     layouts.out().println(out, line, Layout.Colour.NONE);
+  }
+
+  /** Prints a line to standard output, unless its kind has another place. */
+  public void print(TextKind kind, String line) {
+    place(kind, line, this::print);
+  }
+
+  /** Prints rendered lines to standard output. */
+  public void printLines(List<Line> lines) {
+    status.erase();
+    Line.print(lines, out, layouts.out());
+  }
+
+  /** Prints a plan, whose header names the snapshots that were read for it. */
+  public void printPlan(List<Line> lines) {
+    dialog.takeSources();
+    printLines(lines);
   }
 
   /** Prints a line of the command's result that reports a failure. */
   public void printFailure(String line) {
-    status.erase();
+    prepareScreen();
     layouts.out().println(out, line, Layout.Colour.RED);
   }
 
@@ -95,20 +116,66 @@ public record CommandContext(
    * and lines that people save.
    */
   public void printData(String text) {
-    status.erase();
+    prepareScreen();
     out.println(text);
   }
 
   /** Prints a line about progress or a problem, to standard error. */
   public void note(String line) {
-    status.erase();
+    prepareScreen();
     layouts.err().println(err, line, Layout.Colour.NONE);
+  }
+
+  /** Prints a line to standard error, unless its kind has another place. */
+  public void note(TextKind kind, String line) {
+    place(kind, line, this::note);
+  }
+
+  /**
+   * Makes the output compact, if a person reads all of it on a terminal.
+   *
+   * @param typed the command-line arguments, which a header doesn't repeat
+   */
+  public void preferCompact(List<String> typed) {
+    if (terminal && layouts.areMerged() && !layouts.out().isPlain()) {
+      dialog.makeCompact(typed);
+    }
+  }
+
+  public Placement placement() {
+    return dialog.placement();
+  }
+
+  private void place(TextKind kind, String line, Consumer<String> screen) {
+    switch (placement().of(kind)) {
+      case SCREEN -> screen.accept(line);
+      case STATUS_LINE -> showStatus(line);
+      case HEADER -> {
+        dialog.addSource(line);
+        showStatus(line);
+      }
+      case DETAILS -> {
+        dialog.addDetail(line);
+        showStatus(line);
+      }
+      case REVERT_FILE -> {}
+    }
+  }
+
+  private void showStatus(String line) {
+    status.show(layouts.err().window().cutToRow(Printable.line(line)));
+  }
+
+  /** A warning, error or question that precedes the plan's header must not lack its snapshot. */
+  private void prepareScreen() {
+    status.erase();
+    dialog.takeSources().forEach(line -> layouts.err().println(err, line, Layout.Colour.NONE));
   }
 
   /** Reports which of many steps is running. On a terminal, each line replaces the previous one. */
   public void noteStep(String line) {
     if (terminal) {
-      status.show(line);
+      showStatus(line);
     } else {
       note(line);
     }
@@ -116,13 +183,13 @@ public record CommandContext(
 
   /** Prints a warning to standard error. */
   public void warn(String line) {
-    status.erase();
+    prepareScreen();
     layouts.err().println(err, line, Layout.Colour.YELLOW);
   }
 
   /** Prints an error message to standard error. */
   public void fail(String line) {
-    status.erase();
+    prepareScreen();
     layouts.err().println(err, line, Layout.Colour.RED);
   }
 
@@ -140,7 +207,7 @@ public record CommandContext(
    */
   public String askForLine(String question, String expected)
       throws IOException, InterruptedException {
-    status.erase();
+    prepareScreen();
     HiddenInput.discardUnread();
     out.print(layouts.out().wrap(question));
     out.flush();
@@ -186,6 +253,7 @@ public record CommandContext(
         loginToken,
         aws,
         status,
+        dialog,
         directory);
   }
 
@@ -203,6 +271,7 @@ public record CommandContext(
         loginToken,
         aws,
         status,
+        dialog,
         workingDirectory);
   }
 
@@ -293,6 +362,14 @@ public record CommandContext(
     return name.startsWith("~/")
         ? Path.of(home.isEmpty() ? System.getProperty("user.home") : home, name.substring(2))
         : Path.of(name);
+  }
+
+  /** Returns a path as a shell word, with {@code ~} for the home directory. */
+  public String shortPath(Path path) {
+    Path home = file("~/");
+    return home.getNameCount() > 0 && path.startsWith(home)
+        ? "~/" + Printable.shellWord(home.relativize(path).toString())
+        : Printable.shellWord(path.toString());
   }
 
   /** Returns the machine's time zone. */

@@ -29,6 +29,15 @@ public record Layout(int width, Window window) {
      */
     static final Window UNKNOWN = new Window(40, 10_000);
 
+    /** Shortens a status line, because only the cursor's row can be erased. */
+    String cutToRow(String line) {
+      String cut = line;
+      while (rowsOf(cut + " ") > 1) {
+        cut = cut.substring(0, cut.offsetByCodePoints(cut.length(), -1));
+      }
+      return cut;
+    }
+
     /** Reads the output of {@code stty size}. */
     static Window parse(String size) {
       Matcher numbers = Pattern.compile("(\\d{1,5}) (\\d{1,5})").matcher(size.strip());

@@ -17,6 +17,7 @@ import vaultsnapshot.cli.plan.suggest.SuggestedUndo;
 import vaultsnapshot.cli.plan.suggest.Suggestions;
 import vaultsnapshot.cli.plan.suggest.UndoArguments;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FormerVersion;
@@ -130,7 +131,9 @@ record PreparedUndo(Inputs inputs, UndoArguments arguments, UndoRun planned)
     inputs
         .access()
         .context()
-        .print("Comparing the cluster with the FROM snapshot to verify the result.");
+        .print(
+            TextKind.PROGRESS,
+            "Comparing the cluster with the FROM snapshot to verify the result.");
     return planned.conclude(ofWrites);
   }
 }

@@ -41,6 +41,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.ScriptInput;
 import vaultsnapshot.cli.terminal.SecretPath;
+import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.vault.VaultClient;
@@ -163,6 +164,8 @@ public final class UndoCommand implements Callable<Integer> {
         to =
             saved.get().snapshots().stream().skip(1).map(PlanReport.Snapshot::location).findFirst();
       }
+      planOptions.choosePlacement(
+          context, Objects.requireNonNull(spec).commandLine().getParseResult());
       CommandContext text = runRecord.textContext();
       try (VaultClient vault = planOptions.connect(text);
           SnapshotUnsealer unsealer = new SpareKeyOption().unsealer(text)) {
@@ -215,12 +218,13 @@ public final class UndoCommand implements Callable<Integer> {
       UndoTimes times = UndoTimes.of(from, first, to, Optional.ofNullable(second));
       PlanReport.Cluster cluster = execution.checkCluster();
       checkToken(execution);
-      context.note("From: " + first.location());
+      context.note(TextKind.SOURCE, "From: " + first.location());
       // Print the end of the period, unless the end time lies after the selected snapshot.
       // UndoPreparation then prints it, once it has chosen the next snapshot or the running
       // cluster.
       if (times.uncovered().isEmpty()) {
         context.note(
+            TextKind.SOURCE,
             "To:   "
                 + (second == null
                     ? "the running cluster at " + cluster.address()

@@ -6,6 +6,7 @@ import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -571,6 +572,35 @@ final class RevertIT {
       assertThat(values()).containsOnly("new");
       assertThat(PrintedCommand.allIn(instructions())).containsExactly(commandOf(run));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"interrupted", "unwritable"})
+  void terminalGetsTheCommandIfTheFileIsNotEnough(String fault) {
+    try (FaultyConnection connection = new FaultyConnection(vault)) {
+      variables.put("VAULT_ADDR", connection.address().toString());
+      Thread command = Thread.currentThread();
+      connection.beforeWrite(
+          "kv/a", fault.equals("interrupted") ? command::interrupt : this::blockInstructions);
+      Result run =
+          vault.run(
+              TestCommandLine.compact(variables),
+              List.of("y"),
+              "recover",
+              "kv/a",
+              "--snapshot",
+              snapshot);
+      Thread.interrupted();
+
+      assertThat(run.out())
+          .containsSubsequence(
+              "or delete its backup, see", "-1/revert.txt", "before.snap", "--paths");
+    }
+  }
+
+  private void blockInstructions() {
+    File file = directories().getFirst().resolve("revert.txt").toFile();
+    assertThat(file.delete() && file.mkdir()).isTrue();
   }
 
   @Test

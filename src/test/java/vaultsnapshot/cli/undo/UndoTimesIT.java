@@ -134,7 +134,8 @@ final class UndoTimesIT {
 
     assertThat(output)
         .containsSubsequence(
-            "13:23:00 UTC to 2025-12-24 14:23:00 UTC",
+            "13:23:00 UTC",
+            "to 2025-12-24 14:23:00 UTC",
             "+ kv/db",
             "covers more time",
             "Undone. Reverted 1 item");

@@ -2,6 +2,7 @@ package vaultsnapshot.support.servers;
 
 import java.io.IOException;
 import java.io.Reader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -61,5 +62,25 @@ public final class Terminal {
           "These commands failed:\n" + commands + "\nOutput:\n" + output);
     }
     return output.toString();
+  }
+
+  /**
+   * Returns whether this machine has util-linux's {@code script}. Others take different options.
+   */
+  public static boolean isAvailable() {
+    try (var version = new ProcessBuilder("script", "--version").start().getInputStream()) {
+      return Machine.isLinux()
+          && new String(version.readAllBytes(), StandardCharsets.UTF_8).contains("util-linux");
+    } catch (IOException missing) {
+      return false;
+    }
+  }
+
+  /** Returns what the screen shows after this output, without colours and erased lines. */
+  public static String screenOf(String output) {
+    return output
+        .replace("\r\n", "\n")
+        .replaceAll("(?md)^.*\r", "")
+        .replaceAll("\\e\\[[\\d;]*[mK]", "");
   }
 }

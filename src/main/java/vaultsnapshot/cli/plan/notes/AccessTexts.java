@@ -8,6 +8,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.cli.terminal.Placement;
+import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.access.AccessChange;
@@ -30,15 +32,20 @@ public final class AccessTexts {
    * @param listsAll whether to list every secret ID instead of only the first few
    */
   public static List<String> describe(FullPath path, AccessChange access, boolean listsAll) {
+    return describe(path, access, listsAll, Placement.COMPLETE);
+  }
+
+  public static List<String> describe(
+      FullPath path, AccessChange access, boolean listsAll, Placement placement) {
     List<String> lines = new ArrayList<>();
-    access.attachments().map(AccessTexts::describe).ifPresent(lines::add);
+    access.attachments().map(attachments -> describe(attachments, placement)).ifPresent(lines::add);
     List<String> secretIds =
         access.secretIds().stream().map(secretId -> describe(secretId, path)).toList();
     lines.addAll(listsAll ? secretIds : new Folding(MAX_SECRET_IDS).first(secretIds));
     return lines;
   }
 
-  private static String describe(AccessChange.Attachments attachments) {
+  private static String describe(AccessChange.Attachments attachments, Placement placement) {
     String known =
         attachments.counts().entrySet().stream()
             .map(kind -> Amounts.count(kind.getValue(), Printable.line(kind.getKey())))
@@ -49,12 +56,15 @@ public final class AccessTexts {
     }
     String partial =
         known.isEmpty() ? "attachments unknown" : "currently attached to at least " + known;
+    boolean explains = placement.prints(TextKind.EXPLANATION);
     return switch (attachments.gap().get()) {
       case DEFAULT_POLICY -> "attached to nearly every token";
       case PERMISSION_DENIED ->
-          partial + " (your token can't read all roles, users, entities and groups)";
+          partial
+              + (explains ? " (your token can't read all roles, users, entities and groups)" : "");
       case NEEDS_SNAPSHOT ->
-          partial + " (there may be more; add --exact --dry-run to count them all)";
+          partial
+              + (explains ? " (there may be more; add --exact --dry-run to count them all)" : "");
     };
   }
 

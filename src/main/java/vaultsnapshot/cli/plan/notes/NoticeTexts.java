@@ -1,10 +1,13 @@
 package vaultsnapshot.cli.plan.notes;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
+import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
@@ -16,6 +19,9 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 public final class NoticeTexts {
   private static final String REMOVED_ROLES =
       "Roles that you removed after the snapshot return with their auth method.";
+
+  /** What the values of {@link Notice#ISSUED_SINCE} count. */
+  private static final List<String> ISSUED = List.of("secret ID", "token");
 
   private NoticeTexts() {}
 
@@ -142,6 +148,54 @@ public final class NoticeTexts {
         });
   }
 
+  /** Returns the kind of text that a notice's {@link #brief} version omits. */
+  public static TextKind kindOfRest(Note notice) {
+    return notice.is(Notice.WIDER_THAN_REQUESTED) || notice.is(Notice.WHOLE_MOUNTS)
+        ? TextKind.EXPLANATION
+        : TextKind.CONSEQUENCE;
+  }
+
+  /** Returns whether {@link #kept} covers a notice. */
+  public static boolean isAboutKept(Note notice) {
+    return notice.is(Notice.ADDED_SINCE) || notice.is(Notice.ISSUED_SINCE);
+  }
+
+  /** Combines a result's notices about the items, secret IDs and tokens that an undo has kept. */
+  public static Optional<String> kept(PlanReport report, List<Note> notices) {
+    List<String> counts = new ArrayList<>();
+    List<String> toRevoke = new ArrayList<>();
+    Optional<Note> added = notices.stream().filter(note -> note.is(Notice.ADDED_SINCE)).findFirst();
+    added.ifPresent(note -> counts.add(Amounts.count(note.paths().size(), "newer item")));
+    for (Note note : notices) {
+      for (int i = 0; i < ISSUED.size(); i++) {
+        if (note.is(Notice.ISSUED_SINCE) && note.number(i) > 0) {
+          counts.add(Amounts.count(note.number(i), "newer " + ISSUED.get(i)));
+          toRevoke.add(ISSUED.get(i) + "s");
+        }
+      }
+    }
+    List<String> steps = new ArrayList<>();
+    if (!toRevoke.isEmpty()) {
+      steps.add("revoke those " + String.join(" and ", toRevoke));
+    }
+    if (added.isPresent()) {
+      steps.add(
+          "review the items:"
+              + report
+                  .suggestions()
+                  .commands()
+                  .diff(report.suggestions().snapshot(), Optional.empty(), List.of()));
+    }
+    return counts.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "Kept %s. After an attack, %s%s"
+                .formatted(
+                    String.join(" and ", counts),
+                    String.join(", and ", steps),
+                    added.isPresent() ? "" : "."));
+  }
+
   private static String firstPaths(NoteText note) {
     return Problems.firstOf(note.note().paths().stream().map(note.suggest()::path).toList(), ", ");
   }
@@ -151,10 +205,10 @@ public final class NoticeTexts {
   }
 
   private static String issued(NoteText note) {
-    List<String> nouns = List.of("secret ID", "token");
+
     return Stream.of(0, 1)
         .filter(index -> note.note().number(index) > 0)
-        .map(index -> note.count(index, nouns.get(index)))
+        .map(index -> note.count(index, ISSUED.get(index)))
         .collect(Collectors.joining(" and "));
   }
 

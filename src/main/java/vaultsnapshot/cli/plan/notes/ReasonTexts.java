@@ -2,11 +2,14 @@ package vaultsnapshot.cli.plan.notes;
 
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
 import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.terminal.Placement;
+import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -14,6 +17,8 @@ import vaultsnapshot.recovery.snapshot.IdentityPath;
 
 /** The wording for why a change isn't reverted, and for how to resolve a conflict. */
 public final class ReasonTexts {
+  private static final String ANYWAY = "To revert it anyway, ";
+
   private ReasonTexts() {}
 
   static String of(MergeSkipReason code, NoteText note) {
@@ -125,6 +130,10 @@ public final class ReasonTexts {
    * item anyway, and how to exclude it.
    */
   public static List<String> remedies(List<NoteText> reasons) {
+    return remedies(reasons, Placement.COMPLETE);
+  }
+
+  public static List<String> remedies(List<NoteText> reasons, Placement placement) {
     Set<String> reverts = new LinkedHashSet<>();
     Set<String> accepts = new LinkedHashSet<>();
     for (NoteText note : reasons) {
@@ -144,7 +153,17 @@ public final class ReasonTexts {
             "To %s%s, add: %s".formatted(goal, caveat, note.suggest().each("--exclude", excluded)));
       }
     }
-    return Stream.concat(reverts.stream(), accepts.stream()).toList();
+    return placement.prints(TextKind.EXPLANATION)
+        ? Stream.concat(reverts.stream(), accepts.stream()).toList()
+        : List.copyOf(reverts);
+  }
+
+  /** Returns a remedy's command, if the remedy has no other step and no caveat. */
+  public static Optional<String> onlyCommand(String remedy) {
+    List<String> lines = remedy.lines().toList();
+    return lines.size() == 2 && lines.getFirst().equals(ANYWAY + "run:")
+        ? Optional.of(lines.getLast())
+        : Optional.empty();
   }
 
   private static String revert(MergeSkipReason reason, NoteText note) {
@@ -154,8 +173,7 @@ public final class ReasonTexts {
       case LINK_TO_NAMESAKE ->
           "To add the membership anyway, run this afterwards:" + addMember(note);
       case UNKNOWN_RECORD ->
-          "To revert it anyway, "
-              + (note.isUndo() ? suggest.undoUpToNow(items) : note.recover(Flag.OVERWRITE));
+          ANYWAY + (note.isUndo() ? suggest.undoUpToNow(items) : note.recover(Flag.OVERWRITE));
       case BOUND_TO_PASSWORD, BOUND_TO_RUN_CREDENTIALS ->
           "To revert both the settings and the password or key, " + withOldCredentials(note);
       case LIFTS_REVOCATION ->
@@ -185,7 +203,7 @@ public final class ReasonTexts {
                   ? "To revert it anyway, remove any references to the new one, and "
                   : note.item().text().matches("(.*/)?auth/.+/")
                       ? "To revert it anyway, move or disable the new auth method, and "
-                      : "To revert it anyway, ")
+                      : ANYWAY)
               + suggest.undoUpToNow(items);
       case CYCLE ->
           "To revert it anyway, remove the subgroup membership that causes the cycle, and "
@@ -193,7 +211,7 @@ public final class ReasonTexts {
       case ENGINE_ELSEWHERE ->
           "To revert it anyway, move the mount back to its original path, and "
               + suggest.undoUpToNow(items);
-      default -> "To revert it anyway, " + suggest.undoUpToNow(items);
+      default -> ANYWAY + suggest.undoUpToNow(items);
     };
   }
 

@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.inspect.diff.Change.Kind;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 
 /**
- * A one-line summary of the changes from one readable snapshot to the next, for a terminal.
+ * A summary of the changes from one readable snapshot to the next, for a terminal.
  *
  * @param first the first few changes, with deletions before other changes
  * @param gaps descriptions of what couldn't be compared, such as "2 unreadable snapshots". If there
@@ -22,6 +22,7 @@ import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
  */
 public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<String> gaps) {
   private static final int MAX_NAMED = 3;
+  private static final int MAX_LINES = 10;
   private static final List<Kind> ORDER = List.of(Kind.DELETED, Kind.CHANGED, Kind.ADDED);
 
   /**
@@ -42,7 +43,7 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
         changes.stream()
             .filter(change -> hasOnlyAdded || change.kind() != Kind.ADDED)
             .sorted(Comparator.comparingInt(change -> ORDER.indexOf(change.kind())))
-            .limit(MAX_NAMED)
+            .limit(MAX_LINES)
             .toList(),
         changes.stream().collect(Collectors.groupingBy(Change::kind, Collectors.counting())),
         gaps);
@@ -71,7 +72,7 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
    * @param indent the number of characters that precede the summary on its line
    */
   public String text(Layout layout, int indent) {
-    int named = first.size();
+    int named = Math.min(first.size(), MAX_NAMED);
     while (named > 1 && indent + text(named).length() > layout.window().columns()) {
       named--;
     }
@@ -79,6 +80,21 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
   }
 
   private String text(int named) {
+    return String.join(", ", parts(named));
+  }
+
+  /** Returns a line for each deleted or changed path. The last one ends with the other counts. */
+  public List<String> lines(Layout layout, int indent) {
+    if (first.isEmpty() || first.getFirst().kind() == Kind.ADDED) {
+      return List.of(text(layout, indent));
+    }
+    List<String> parts = parts(first.size());
+    List<String> lines = new ArrayList<>(parts.subList(0, first.size() - 1));
+    lines.add(String.join(", ", parts.subList(first.size() - 1, parts.size())));
+    return lines;
+  }
+
+  private List<String> parts(int named) {
     List<Change> shown = first.subList(0, named);
     List<String> parts = new ArrayList<>(shown.stream().map(IntervalSummary::signed).toList());
     List<String> rest = new ArrayList<>();
@@ -93,7 +109,7 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
       parts.add("and " + String.join(", ", rest));
     }
     gaps.forEach(gap -> parts.add("? " + gap));
-    return String.join(", ", parts);
+    return parts;
   }
 
   /**

@@ -16,10 +16,13 @@ import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.notes.NoteText;
 import vaultsnapshot.cli.plan.notes.NoticeTexts;
 import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
 import vaultsnapshot.cli.terminal.Line;
+import vaultsnapshot.cli.terminal.Placement;
+import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
@@ -27,18 +30,29 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
  * Renders a plan as text: a header, the sections with the risky ones first, caveats, and totals.
+ *
+ * @param sources the snapshots whose locations the header shows
+ * @param explanations what the command has held back for the plan's details
  */
-public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
+public record PlanRenderer(
+    PlanReport report,
+    Layout layout,
+    Instant now,
+    Placement placement,
+    List<PlanReport.Snapshot> sources,
+    List<String> explanations) {
 
   private static final int PROMPT_LINES = 2;
   private static final int PROMPT_WIDTH = 80;
 
   private static final int MAX_SAME_NOTICES = 2;
   private static final int MAX_COMMAND_ROWS = 3;
+  private static final String HEADER_INDENT = " ".repeat("Snapshot: ".length());
 
   /**
    * How much of the notices and advice a plan prints after its changes: shortened, all but the
@@ -48,6 +62,25 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
     BRIEF,
     USUAL,
     ALL
+  }
+
+  public PlanRenderer(PlanReport report, Layout layout, Instant now) {
+    this(report, layout, now, Placement.COMPLETE, List.of(), List.of());
+  }
+
+  /** Returns a renderer that adds the texts that the command has held back for this plan. */
+  public static PlanRenderer of(PlanReport report, CommandContext context, Placement placement) {
+    return new PlanRenderer(
+        report,
+        context.layouts().out(),
+        context.clock().instant(),
+        placement,
+        context.placement().prints(TextKind.SOURCE)
+            ? List.of()
+            : report.snapshots().stream()
+                .filter(snapshot -> !context.dialog().wasTyped(snapshot.location()))
+                .toList(),
+        placement.prints(TextKind.EXPLANATION) ? context.dialog().details() : List.of());
   }
 
   /** Returns the plan with all of its items, but without routine notices. */
@@ -66,7 +99,7 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
   private List<Line> unfolded(Caveats caveats) {
     return join(
         header(),
-        Section.unfolded(new Sections(report).ofPlan(_ -> true), layout),
+        Section.unfolded(new Sections(report, placement).ofPlan(_ -> true), layout),
         notices(caveats),
         oldCredentials(caveats),
         totals(caveats));
@@ -77,7 +110,7 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
    * totals.
    */
   public List<Line> detailsOf(Predicate<FullPath> isShown) {
-    return Section.unfolded(new Sections(report).ofPlan(isShown), layout);
+    return Section.unfolded(new Sections(report, placement).ofPlan(isShown), layout);
   }
 
   /**
@@ -99,7 +132,7 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
     return join(
         header(),
         FoldedSections.fit(
-            new Sections(report).ofPlan(_ -> true),
+            new Sections(report, placement).ofPlan(_ -> true),
             layout,
             room,
             "This plan is shortened. To see everything, " + howToUnfold + "."),
@@ -113,31 +146,50 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
         "Cluster:  %s (%s%s)%s\n"
             .formatted(
                 SafeText.word(name),
-                name.equals(cluster.name()) || cluster.name().isEmpty()
+                name.equals(cluster.name())
+                        || cluster.name().isEmpty()
+                        || !placement.prints(TextKind.EXPLANATION)
                     ? ""
                     : SafeText.word(cluster.name()) + ", ",
                 Printable.line(cluster.address()),
                 cluster.namespace().isEmpty()
                     ? ""
                     : ", only namespace " + SafeText.word(cluster.namespace()));
-    Instant first = report.snapshots().getFirst().takenAt();
-    text +=
-        switch (report.operation()) {
-          case RECOVER -> "Snapshot: " + Times.withAge(first, now);
-          case UNDO ->
-              "Reverts:  changes from %s to %s"
-                  .formatted(
-                      Times.full(first),
-                      report.snapshots().size() == 1
-                          ? "now"
-                          : Times.full(report.snapshots().getLast().takenAt()));
-        };
     Stream<String> otherCluster =
         report.plan().notices().stream()
             .filter(notice -> notice.is(Notice.OTHER_CLUSTER))
             .map(notice -> NoteText.ofNotice(report, notice));
     return join(
-        Line.wrap("", text, Colour.NONE, layout), warnings(otherCluster), List.of(Line.EMPTY));
+        Line.wrap("", text, Colour.NONE, layout),
+        period(),
+        Line.wrap("", String.join("\n", explanations), Colour.NONE, layout),
+        warnings(otherCluster),
+        List.of(Line.EMPTY));
+  }
+
+  private List<Line> period() {
+    PlanReport.Snapshot first = report.snapshots().getFirst();
+    PlanReport.Snapshot last = report.snapshots().getLast();
+    if (report.operation() == PlanReport.Operation.RECOVER) {
+      return withLocation("Snapshot: " + Times.withAge(first.takenAt(), now), first, "");
+    }
+    String from = "Reverts:  changes from " + Times.full(first.takenAt());
+    if (report.snapshots().size() == 1) {
+      return withLocation(from, first, " to now");
+    }
+    String to = "to " + Times.full(last.takenAt());
+    return sources.isEmpty()
+        ? Line.wrap("", from + " " + to, Colour.NONE, layout)
+        : join(withLocation(from, first, ""), withLocation(HEADER_INDENT + to, last, ""));
+  }
+
+  private List<Line> withLocation(String start, PlanReport.Snapshot snapshot, String end) {
+    if (!sources.contains(snapshot)) {
+      return Line.wrap("", start + end, Colour.NONE, layout);
+    }
+    String rest = "(" + Printable.line(snapshot.location()) + ")" + end;
+    String gap = start.length() + rest.length() < layout.width() ? " " : "\n" + HEADER_INDENT;
+    return Line.wrap("", start + gap + rest, Colour.NONE, layout);
   }
 
   private List<Line> warnings(Stream<String> texts) {
@@ -186,6 +238,7 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
     int limit = isBrief ? MAX_SAME_NOTICES : Integer.MAX_VALUE;
     return report.plan().notices().stream()
         .filter(notice -> !notice.is(Notice.OTHER_CLUSTER))
+        .filter(notice -> !(placement.sharesLines() && notice.is(Notice.OVERWRITE_ASSUMED)))
         .filter(notice -> caveats == Caveats.ALL || !isRoutine(notice))
         .collect(
             Collectors.groupingBy(
@@ -194,7 +247,7 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
                 Collectors.mapping(
                     note ->
                         NoticeTexts.brief(note)
-                            .filter(_ -> isBrief)
+                            .filter(_ -> isBrief || !placement.prints(NoticeTexts.kindOfRest(note)))
                             .orElseGet(() -> NoteText.ofNotice(report, note)),
                     Collectors.toList())))
         .values()
@@ -219,14 +272,29 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
         "Plan: "
             + String.join(", ", counts)
             + "."
+            + (placement.sharesLines() && overwritesUnasked() ? " Overwrites current values." : "")
             + (plan.canApply() && plan.changes().stream().noneMatch(PlannedChange::pause)
                 ? " No downtime."
-                : "");
+                : "")
+            + (summaryHasBackup() ? " Backup first." : "");
     return join(
         warnings(report.hints().stream().filter(hint -> hint.item().isEmpty()).map(Hint::text)),
         Line.wrap("", text + overlappingRisks(), Colour.BOLD, layout),
         backup(caveats),
         report.downtime().map(this::downtime).orElse(List.of()));
+  }
+
+  /** A KV v2 value that stays in the secret's history doesn't count, and its row says so. */
+  private boolean overwritesUnasked() {
+    Plan plan = report.plan();
+    return plan.notices().contains(Notice.OVERWRITE_ASSUMED.note())
+        && (plan.replacesData()
+            || !plan.changes().stream().allMatch(change -> change.has(SideEffect.KEEPS_VERSION)));
+  }
+
+  /** A missing backup is a warning, so it keeps its own line. */
+  private boolean summaryHasBackup() {
+    return placement.sharesLines() && report.takesBackup();
   }
 
   /** Returns the lines that say whether a backup comes first, and what it can't revert. */
@@ -243,6 +311,7 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
   private List<Line> backupLine() {
     return report
         .backup()
+        .filter(_ -> !summaryHasBackup())
         .map(backup ->
             Line.wrap(
                 "",

@@ -13,11 +13,13 @@ import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.notes.AccessTexts;
 import vaultsnapshot.cli.plan.notes.NoteText;
+import vaultsnapshot.cli.plan.notes.NoticeTexts;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
 import vaultsnapshot.cli.terminal.Line;
+import vaultsnapshot.cli.terminal.Placement;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
@@ -46,9 +48,17 @@ public record ResultRenderer(
     Layout layout,
     boolean listsAll,
     boolean hasSentWrites,
-    boolean repeatsFailures) {
+    boolean repeatsFailures,
+    Placement placement) {
   public ResultRenderer(PlanReport report, RunResult result, Layout layout, boolean listsAll) {
-    this(report, result, layout, listsAll, !result.written().isEmpty(), listsAll);
+    this(
+        report,
+        result,
+        layout,
+        listsAll,
+        !result.written().isEmpty(),
+        listsAll,
+        Placement.COMPLETE);
   }
 
   /** Returns the lines for standard output. Scripts look for the words "Recovered" and "Undone". */
@@ -61,7 +71,7 @@ public record ResultRenderer(
           ? text(nothingWritten(), Colour.NONE)
           : List.of();
     }
-    Sections sections = new Sections(report);
+    Sections sections = new Sections(report, placement.withoutDetails());
     List<Section> kept =
         new ArrayList<>(
             sections.ofSkips(
@@ -76,7 +86,12 @@ public record ResultRenderer(
                 .toList(),
             report.cluster().namespace())
         .ifPresent(advice -> lines.addAll(text(advice, Colour.NONE)));
-    result.notices().stream()
+    List<Note> notices = new ArrayList<>(result.notices());
+    if (placement.sharesLines()) {
+      NoticeTexts.kept(report, notices).ifPresent(line -> lines.addAll(text(line, Colour.NONE)));
+      notices.removeIf(NoticeTexts::isAboutKept);
+    }
+    notices.stream()
         .filter(note -> !note.is(Notice.ACCESS_CHANGES_BLOCKED))
         .forEach(note -> lines.addAll(text(NoteText.ofNotice(report, note), Colour.NONE)));
     if (countNeedingOverwrite() > 0) {
@@ -271,7 +286,7 @@ public record ResultRenderer(
    * because a second run wouldn't print them again.
    */
   private List<Line> failureRows(List<Skip> failures) {
-    List<Section> sections = new Sections(report).ofSkips(failures);
+    List<Section> sections = new Sections(report, placement.withoutDetails()).ofSkips(failures);
     boolean hasCommands =
         failures.stream()
             .anyMatch(skip ->

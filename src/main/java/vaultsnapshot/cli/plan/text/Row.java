@@ -55,6 +55,10 @@ record Row(
     }
   }
 
+  Row withNotes(List<String> others) {
+    return new Row(marker, path, pause, fields, times, () -> others);
+  }
+
   /** Returns the path with all details, on one line if they fit there. */
   List<Line> lines(Layout layout) {
     List<String> details = details();
@@ -104,7 +108,24 @@ record Row(
    * a diff instead.
    */
   Stream<String> edits() {
-    return fields.stream().map(Row::describe).filter(text -> !text.isEmpty());
+    List<FieldDiff> secrets = fields.stream().filter(Row::isChangedSecret).toList();
+    if (secrets.size() < 2) {
+      return describeAll(fields.stream());
+    }
+    return Stream.concat(
+        Stream.of(
+            secrets.stream()
+                .map(field -> SafeText.word(field.name()))
+                .collect(Collectors.joining(", ", "", " (sensitive)"))),
+        describeAll(fields.stream().filter(field -> !isChangedSecret(field))));
+  }
+
+  private static Stream<String> describeAll(Stream<FieldDiff> fields) {
+    return fields.map(Row::describe).filter(text -> !text.isEmpty());
+  }
+
+  private static boolean isChangedSecret(FieldDiff field) {
+    return field instanceof FieldDiff.Sensitive secret && secret.edit() == FieldDiff.Edit.CHANGE;
   }
 
   List<Line> policyDiff(Layout layout) {

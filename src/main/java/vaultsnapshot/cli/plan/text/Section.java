@@ -2,9 +2,14 @@ package vaultsnapshot.cli.plan.text;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.plan.notes.ReasonTexts;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
 import vaultsnapshot.cli.terminal.Line;
+import vaultsnapshot.cli.terminal.Placement;
+import vaultsnapshot.cli.terminal.TextKind;
 
 /**
  * One section of a plan or result: a heading with its rows.
@@ -13,8 +18,22 @@ import vaultsnapshot.cli.terminal.Line;
  *     shortened
  * @param shared the messages that apply to all of the section's rows, which are printed once below
  *     them
+ * @param commands the command that reverts each row, if the rows share one sentence of advice
+ * @param isInline whether the rows' paths follow the heading on its line
  */
-record Section(String title, boolean isRisky, List<Row> rows, List<String> shared) {
+record Section(
+    String title,
+    boolean isRisky,
+    List<Row> rows,
+    List<String> shared,
+    List<String> commands,
+    boolean isInline) {
+  private static final int MAX_CONDENSED_ROWS = 10;
+
+  Section(String title, boolean isRisky, List<Row> rows, List<String> shared) {
+    this(title, isRisky, rows, shared, List.of(), false);
+  }
+
   Section(String title, boolean isRisky, List<Row> rows) {
     this(title, isRisky, rows, List.of());
   }
@@ -24,9 +43,45 @@ record Section(String title, boolean isRisky, List<Row> rows, List<String> share
    * of the first message, without a final sentence that introduces a command.
    */
   Section reasonOnly() {
+    if (shared.isEmpty()) {
+      return new Section(title, isRisky, rows);
+    }
     String reason =
         shared.getFirst().lines().findFirst().orElse("").replaceFirst("(?<=\\.) [^.]*:$", "");
     return new Section(title, isRisky, rows, List.of(reason));
+  }
+
+  /** Returns a section of skipped items in fewer lines, if that hides no consequence. */
+  Section condensed(Placement placement) {
+    if (rows.size() > MAX_CONDENSED_ROWS) {
+      return this;
+    }
+    // How an untouched item differs from the snapshot is only an explanation.
+    boolean needsOnlyPaths =
+        rows.stream()
+            .allMatch(row ->
+                row.marker() == Row.Marker.UNTOUCHED
+                    && row.notes().get().isEmpty()
+                    && (row.fields().isEmpty() || !placement.prints(TextKind.EXPLANATION)));
+    return needsOnlyPaths
+        ? new Section(title, isRisky, rows, shared, List.of(), true)
+        : withSharedAdvice();
+  }
+
+  private Section withSharedAdvice() {
+    List<Row> shorter = new ArrayList<>();
+    List<String> found = new ArrayList<>();
+    for (Row row : rows) {
+      List<String> notes = row.notes().get();
+      Optional<String> command =
+          notes.isEmpty() ? Optional.empty() : ReasonTexts.onlyCommand(notes.getLast());
+      if (command.isEmpty() || rows.size() == 1) {
+        return this;
+      }
+      found.add(command.get());
+      shorter.add(row.withNotes(notes.subList(0, notes.size() - 1)));
+    }
+    return new Section(title, isRisky, shorter, shared, found, false);
   }
 
   List<Line> footer(Layout layout) {
@@ -36,6 +91,24 @@ record Section(String title, boolean isRisky, List<Row> rows, List<String> share
           Line.wrap(
               "    ", (lines.isEmpty() ? "For each of these: " : "") + note, Colour.NONE, layout));
     }
+    if (!commands.isEmpty()) {
+      lines.addAll(
+          Line.wrap(
+              "    ",
+              "To revert one anyway, run its command:\n" + String.join("\n", commands),
+              Colour.NONE,
+              layout));
+    }
+    return lines;
+  }
+
+  private List<Line> headingAndRows(Layout layout) {
+    if (isInline) {
+      String paths = SafeText.words(rows.stream().map(Row::path).toList());
+      return Line.wrap("", "%s (%d): %s".formatted(title, rows.size(), paths), Colour.NONE, layout);
+    }
+    List<Line> lines = new ArrayList<>(heading(layout));
+    rows.forEach(row -> lines.addAll(row.lines(layout)));
     return lines;
   }
 
@@ -47,8 +120,7 @@ record Section(String title, boolean isRisky, List<Row> rows, List<String> share
   static List<Line> unfolded(List<Section> sections, Layout layout) {
     List<Line> lines = new ArrayList<>();
     for (Section section : sections) {
-      lines.addAll(section.heading(layout));
-      section.rows.forEach(row -> lines.addAll(row.lines(layout)));
+      lines.addAll(section.headingAndRows(layout));
       lines.addAll(section.footer(layout));
       lines.add(Line.EMPTY);
     }

@@ -20,7 +20,9 @@ import vaultsnapshot.cli.plan.notes.NoteText;
 import vaultsnapshot.cli.plan.notes.ReasonTexts;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand;
 import vaultsnapshot.cli.plan.text.Row.Marker;
+import vaultsnapshot.cli.terminal.Placement;
 import vaultsnapshot.cli.terminal.SecretsInArguments;
+import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.Problem;
@@ -33,7 +35,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * Sorts a plan's changes and skipped items into sections. Each change appears once, in the section
  * for its greatest risk.
  */
-record Sections(PlanReport report, Map<FullPath, Hint> hints) {
+record Sections(PlanReport report, Placement placement, Map<FullPath, Hint> hints) {
 
   /**
    * The most reasons for skipping that get a section of their own, in each category of skipped
@@ -49,9 +51,10 @@ record Sections(PlanReport report, Map<FullPath, Hint> hints) {
     NONE
   }
 
-  Sections(PlanReport report) {
+  Sections(PlanReport report, Placement placement) {
     this(
         report,
+        placement,
         report.hints().stream()
             .filter(hint -> hint.item().isPresent())
             .collect(
@@ -162,7 +165,11 @@ record Sections(PlanReport report, Map<FullPath, Hint> hints) {
               notesOf(group.getFirst(), group.stream().map(Skip::path).toList())));
     }
     sections.removeIf(section -> section.rows().isEmpty());
-    return sections;
+    return sections.stream().map(this::condensed).toList();
+  }
+
+  private Section condensed(Section section) {
+    return placement.sharesLines() ? section.condensed(placement) : section;
   }
 
   List<Section> ofExcluded() {
@@ -171,7 +178,7 @@ record Sections(PlanReport report, Map<FullPath, Hint> hints) {
             .map(path ->
                 new Row(Marker.UNTOUCHED, typed(path), false, List.of(), List.of(), List::of))
             .toList();
-    return rows.isEmpty() ? List.of() : List.of(new Section("Excluded", false, rows));
+    return rows.isEmpty() ? List.of() : List.of(condensed(new Section("Excluded", false, rows)));
   }
 
   private String title(Category category) {
@@ -230,15 +237,28 @@ record Sections(PlanReport report, Map<FullPath, Hint> hints) {
     if (change.access().isPresent() && change.isIrreversible()) {
       notes.add("access change");
     }
-    change.notes().forEach(note -> notes.add(new NoteText(report, change.path(), note).inRow()));
+    change
+        .notes()
+        .forEach(note ->
+            notes.add(new NoteText(report, change.path(), withoutHeaderDate(note)).inRow()));
     change
         .access()
-        .ifPresent(access -> notes.addAll(AccessTexts.describe(change.path(), access, true)));
+        .ifPresent(
+            access -> notes.addAll(AccessTexts.describe(change.path(), access, true, placement)));
     hintFor(change.path())
         .filter(hint -> hint.policy().isEmpty())
         .map(Hint::text)
         .ifPresent(notes::add);
     return notes;
+  }
+
+  private Note withoutHeaderDate(Note note) {
+    if (!placement.sharesLines() || !note.is(SideEffect.REVERTS_WRITES)) {
+      return note;
+    }
+    Instant day = report.snapshots().getFirst().takenAt();
+    return SideEffect.REVERTS_WRITES.listing(
+        note.values().stream().map(value -> Times.withoutDate(value, day)).toList());
   }
 
   private Optional<Hint> hintFor(FullPath path) {
@@ -265,7 +285,7 @@ record Sections(PlanReport report, Map<FullPath, Hint> hints) {
                 new NoteText(report.operation(), report.suggestions(), skip.path(), peers, note))
             .toList();
     List<String> notes = new ArrayList<>(reasons.stream().map(NoteText::inRow).toList());
-    notes.addAll(ReasonTexts.remedies(reasons));
+    notes.addAll(ReasonTexts.remedies(reasons, placement));
     // The user must first fix what blocks the mount, for example by registering a plugin or moving
     // another mount. Suggest repeating the command afterwards.
     if (skip.category() == Category.BLOCKER

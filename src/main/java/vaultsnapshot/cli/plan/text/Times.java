@@ -65,6 +65,11 @@ public final class Times {
     return times.stream().sorted().map(time -> new Written(time, brief(time, day))).toList();
   }
 
+  /** Shortens an ISO time on the same day as {@code other}. Any other text is returned as is. */
+  static String withoutDate(String text, Instant other) {
+    return text.replaceFirst("^" + other.atZone(ZoneOffset.UTC).toLocalDate() + "T(.*)Z$", "$1");
+  }
+
   /** Formats a time, without its date if {@code other} is on the same day. */
   private static String brief(Instant time, Instant other) {
     return FULL.format(time).replace(FULL.format(other).replaceFirst(" .*", " "), "");

@@ -111,7 +111,7 @@ final class BackedUpCluster implements AutoCloseable {
    */
   String type(String commands, String... answers) throws IOException, InterruptedException {
     Deque<String> unused = new ArrayDeque<>(List.of(answers));
-    String screen =
+    String output =
         new Terminal(vault.file(""), variables)
             .run(
                 "stty cols %d rows 40; set +e\n%s\necho exit $?".formatted(COLUMNS, commands),
@@ -124,10 +124,8 @@ final class BackedUpCluster implements AutoCloseable {
                   return QUESTION.matcher(end).find()
                       ? Objects.requireNonNullElse(unused.poll(), "q")
                       : "";
-                })
-            .replace("\r\n", "\n")
-            .replaceAll("(?md)^.*\r", "")
-            .replaceAll("\\e\\[[\\d;]*[mK]", "");
+                });
+    String screen = Terminal.screenOf(output);
 
     assertThat(unused).as(screen).isEmpty();
     return screen;

@@ -110,8 +110,7 @@ final class OneScreenIT {
     vault.write(POLICY, "{'policy':'# wrong'}");
 
     assertThat(unwrapped(type("recover " + POLICY)))
-        .containsSubsequence(
-            "most recent one that differs?", "20251224T122300Z.snap", "Recovered " + POLICY)
+        .containsSubsequence("one that differs?", "20251224T122300Z.snap", "Recovered " + POLICY)
         .doesNotContain("exit");
 
     assertThat(vault.read(POLICY, "policy")).isEqualTo("# right");
@@ -122,7 +121,7 @@ final class OneScreenIT {
     vault.write(POLICY, "{'policy':'# newer'}");
 
     assertThat(unwrapped(type("recover --snapshot 2025-12-24T12:30Z " + POLICY)))
-        .containsSubsequence("This plan overwrites current values", "Apply?")
+        .containsSubsequence("Overwrites current values", "Apply?")
         .containsOnlyOnce("[y/N]");
 
     assertThat(vault.read(POLICY, "policy")).isEqualTo("# right");

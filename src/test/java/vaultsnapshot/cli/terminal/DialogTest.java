@@ -1,0 +1,27 @@
+package vaultsnapshot.cli.terminal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+final class DialogTest {
+  @Test
+  void onlyACheckedKeyMayLeaveTheScreen() {
+    Dialog dialog = new Dialog();
+    dialog.keyIsChecked("");
+    dialog.keyIsChecked("arn:own");
+
+    assertThat(dialog.kindOfKey("KMS key arn:own")).isEqualTo(TextKind.EXPLANATION);
+    assertThat(dialog.kindOfKey("KMS key arn:forged/arn:own")).isEqualTo(TextKind.CONSEQUENCE);
+  }
+
+  @Test
+  void explanationsStayIfThePromptHasNoDetails() {
+    assertThat(Placement.COMPACT.withoutDetails().prints(TextKind.EXPLANATION)).isTrue();
+  }
+
+  @Test
+  void statusLineNeverWraps() {
+    assertThat(new Layout.Window(40, 10).cutToRow("Reading s3://bucket")).isEqualTo("Reading s");
+  }
+}
