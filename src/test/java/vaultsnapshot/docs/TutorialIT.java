@@ -89,7 +89,9 @@ final class TutorialIT {
   }
 
   private static String comparable(String text) {
-    return text.replaceAll(" +", " ").replaceAll("[-\\d]{10}T[:\\d]{8}Z", "TIME");
+    return text.replaceAll("\\d{8}T\\d{6}Z", "STAMP")
+        .replaceAll(" +", " ")
+        .replaceAll("[-\\d]{10}T[:\\d]{8}Z", "TIME");
   }
 
   @Test
@@ -224,7 +226,7 @@ final class TutorialIT {
     variables.put("PATH", bin + ":" + System.getenv("PATH"));
     variables.put("BAO_BINARY", InstalledTools.openBao().toString());
     variables.put("PYTHONPATH", InstalledTools.projectFolder().resolve("tools").toString());
-    variables.put("TERM", "dumb");
+    variables.put("TERM", "vt100");
     return variables;
   }
 }
