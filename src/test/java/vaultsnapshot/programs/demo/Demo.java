@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.StartUpCache;
@@ -21,6 +23,7 @@ import vaultsnapshot.support.servers.ClusterKeys;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Terminal;
 import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.servers.function.SamCli;
 
@@ -123,28 +126,54 @@ public final class Demo {
     say("Vault can't undelete this secret. Find it in the snapshot and recover it:");
   }
 
-  private void recover() {
+  private void recover() throws IOException, InterruptedException {
     Result changes = type("diff", "newest");
     if (!changes.out().equals("- " + SECRET + "\n")) {
       throw new IllegalStateException("diff failed: " + changes.out() + changes.err());
     }
     print(changes.out() + changes.err().lines().toList().getLast());
-    Result result = type("recover", SECRET);
-    print(result.err() + result.out());
+    repair(List.of(), "recover", SECRET);
     say("");
     say("$ vault kv get -field=password " + SECRET);
     JsonObject data = admin.get("secret/data/app/db").data().getAsJsonObject("data");
     say(text(data, "password"));
   }
 
-  private void undoAccident() {
+  private void undoAccident() throws IOException, InterruptedException {
     POLICIES.forEach(name -> admin.delete("sys/policies/acl/" + name));
     say("");
     say("A bad 'terraform apply' deletes two policies. One command reverts it:");
-    Result result = type("undo", "newest", "--confirm", vault.leader().address().getHost());
-    print(result.err() + result.out());
+    repair(List.of("--confirm", host()), "undo", "newest");
     // This fails if one of them is still missing.
     POLICIES.forEach(name -> admin.get("sys/policies/acl/" + name));
+  }
+
+  private String host() {
+    return vault.leader().address().getHost();
+  }
+
+  /** Shows a repair as a person sees it, or as a script does if no terminal can be simulated. */
+  private void repair(List<String> scriptOptions, String... arguments)
+      throws IOException, InterruptedException {
+    if (!Terminal.isAvailable()) {
+      Result result =
+          type(Stream.concat(Stream.of(arguments), scriptOptions.stream()).toArray(String[]::new));
+      print(result.err() + result.out());
+      return;
+    }
+    showCommand(arguments);
+    Iterator<String> keys = vault.keys().unsealKeys().iterator();
+    print(command.onTerminal(screen -> answer(screen, keys), arguments));
+  }
+
+  private String answer(String screen, Iterator<String> keys) {
+    if (screen.endsWith("(hidden): ")) {
+      return keys.next();
+    }
+    if (screen.endsWith("(" + host() + "): ")) {
+      return host();
+    }
+    return screen.endsWith("[y/N] ") ? "y" : "";
   }
 
   /** Shows and runs a command. It gets the unseal keys, and then a yes. */
@@ -152,9 +181,13 @@ public final class Demo {
     ClusterKeys keys = vault.keys();
     List<String> answers = new ArrayList<>(keys.unsealKeys().subList(0, keys.threshold()));
     answers.add("yes");
+    showCommand(arguments);
+    return command.answer(answers, arguments);
+  }
+
+  private static void showCommand(String... arguments) {
     say("");
     say("$ vault-snapshot " + String.join(" ", arguments));
-    return command.answer(answers, arguments);
   }
 
   private static void print(String output) {
