@@ -28,5 +28,5 @@ def add_to(folder: pathlib.Path, jar: pathlib.Path, for_publishing: bool) -> Non
              f"Its copyright notices and licenses: {AWS_LC_LICENSE}"]
     if for_publishing:
         parts.append(downloads.fetch(AWS_LC_LICENSE, AWS_LC_LICENSE_SHA256, program.TARGET).read_text(encoding="utf-8"))
-    parts.append(re.sub("(?m)^#.*\n", "", own_notices))
+    parts.append(re.sub("(?m)^# (Aggregated on |META-INF/).*\n", "", own_notices))
     (folder / "THIRD-PARTY.txt").write_text("\n\n".join(part.strip() for part in parts) + "\n", encoding="utf-8")

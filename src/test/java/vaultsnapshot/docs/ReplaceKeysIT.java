@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,8 @@ final class ReplaceKeysIT {
     replaceKeys(auto, "auto-unseal");
     replaceKeys(wrongOrder, "Shamir keys");
     rotate(wrongOrder);
-    shamir.type(page.command("sleep"), _ -> "");
+    assertThat(page.text()).contains("Wait three minutes");
+    Thread.sleep(Duration.ofMinutes(3));
 
     assertThat(readsNewSecret(intruders.get(shamir), shamir)).as("Shamir").isFalse();
     assertThat(readsNewSecret(intruders.get(auto), auto)).as("auto-unseal").isFalse();
