@@ -2,9 +2,8 @@ package vaultsnapshot.programs.drill;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.support.keys.KeyedCluster.Unseal;
 import vaultsnapshot.support.servers.Product;
 
@@ -27,8 +26,7 @@ final class DrillIT {
   }
 
   @ParameterizedTest
-  @EnumSource
-  @EnabledIfSystemProperty(named = "seals", matches = "all")
+  @MethodSource("vaultsnapshot.cli.restore.AftermathIT#seals")
   void rekeyedClusterLosesNodesButNoData(Unseal unseal) throws Exception {
     try (Drill drill =
         unseal == Unseal.AUTO
