@@ -18,7 +18,6 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.recovery.apply.PlanRunner;
@@ -165,9 +164,9 @@ public final class RunRecord implements AutoCloseable {
 
   private String describeSaved(Path json) {
     String stem = json.toString().replaceFirst("[.]json$", "");
-    return context.placement().sharesLines() && Path.of(stem + ".snap").toFile().length() > 0
+    return Path.of(stem + ".snap").toFile().length() > 0
         ? "Saved a backup and a record: " + context.shortPath(Path.of(stem)) + ".{snap,json}"
-        : "Saved a record of this run: " + Printable.shellWord(json.toString());
+        : "Saved a record: " + context.shortPath(json);
   }
 
   private String now() {

@@ -35,7 +35,7 @@ record SearchTexts(CommandContext context, RecoveryRequest request, boolean list
    */
   String question(Search search, OlderSnapshots candidates, boolean keepsCredentials) {
     if (search.reason() == Reason.ABSENT) {
-      return "Search %s, the newest first?".formatted(candidates.describe());
+      return offer(search, candidates.describe());
     }
     String finding = nothingAt(search.paths());
     if (search.reason() == Reason.EMPTY_PLAN) {
@@ -44,27 +44,22 @@ record SearchTexts(CommandContext context, RecoveryRequest request, boolean list
               ? "The command above reverts the credentials to those of this snapshot. If they were already wrong by then, an older snapshot may have the right ones."
               : "The damage may be older than this snapshot.";
     }
-    return "%s Search %s for %s?"
-        .formatted(
-            finding,
-            candidates.describe(),
-            request.onlyRefills(search.paths())
-                ? "items that are missing now"
-                : "the most recent one that differs");
+    return finding + " " + offer(search, candidates.describe());
   }
 
   /** Returns a question that also takes the place of a plan without rows or warnings. */
   String findingAndQuestion(Search search, OlderSnapshots candidates, String snapshot) {
-    String older = candidates.describeAs("older one");
-    return search.reason() == Reason.ABSENT
-        ? "This isn't in %s. Search %s?".formatted(snapshot, older)
-        : "This already matches %s. Search %s for %s?"
-            .formatted(
-                snapshot,
-                older,
-                request.onlyRefills(search.paths())
-                    ? "items that are missing now"
-                    : "one that differs");
+    String finding = search.reason() == Reason.ABSENT ? "This isn't in" : "This already matches";
+    return "%s %s. %s"
+        .formatted(finding, snapshot, offer(search, candidates.describeAs("older one")));
+  }
+
+  private String offer(Search search, String candidates) {
+    String goal =
+        request.onlyRefills(search.paths())
+            ? " for items that are missing now"
+            : " for one that differs";
+    return "Search %s%s?".formatted(candidates, search.reason() == Reason.ABSENT ? "" : goal);
   }
 
   /**

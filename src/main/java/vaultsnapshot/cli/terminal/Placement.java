@@ -37,7 +37,7 @@ public enum Placement {
     return of(kind) == Place.SCREEN;
   }
 
-  /** Returns whether related facts share a line, such as a plan's counts and its backup. */
+  /** Returns whether related facts share a line, such as a heading and its untouched items. */
   public boolean sharesLines() {
     return this != COMPLETE;
   }

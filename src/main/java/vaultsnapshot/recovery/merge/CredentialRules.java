@@ -46,8 +46,7 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
   boolean hasLoginOfRun(StoredItem old, StoredItem to, StoredItem now) {
     Set<String> fields = new HashSet<>(rulesOf(old).credentials());
     rulesOf(old).accounts().forEach(account -> account.password().forEach(fields::remove));
-    return mode.revertsRun()
-        && old.source().isOfAuthMethod()
+    return old.source().isOfAuthMethod()
         && fields.stream()
             .map(List::of)
             .anyMatch(field -> differ(field, old, to) && !differ(field, to, now));

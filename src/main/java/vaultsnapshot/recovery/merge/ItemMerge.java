@@ -212,11 +212,15 @@ final class ItemMerge {
     }
     List<String> lost = new ArrayList<>(credentials.lostIn(old, now.get()));
     lost.retainAll(credentials.lostIn(old, to));
-    if (!oldCredentials
-        && credentials.hasLoginOfRun(old, to, now.get())
-        && mayGrantMore(mount, now.get().fields(), result.fields())) {
+    if (states.mode.revertsRun() && mayGrantMore(mount, now.get().fields(), result.fields())) {
       // The other settings stay too, because they say who may log in with these policies.
-      return Merge.leaving(item, MergeSkipReason.BOUND_TO_RUN_CREDENTIALS);
+      List<String> revived = now.get().secretIdsRevivedSince(old);
+      if (!revived.isEmpty()) {
+        return Merge.NOTHING.noting(item, MergeSkipReason.BOUND_TO_REVIVED_SECRET_IDS, revived);
+      }
+      if (!oldCredentials && credentials.hasLoginOfRun(old, to, now.get())) {
+        return Merge.leaving(item, MergeSkipReason.BOUND_TO_RUN_CREDENTIALS);
+      }
     }
     if (oldCredentials && !lost.isEmpty() && old.source().type().isKey()) {
       // Revert the whole key instead of merging its fields, because its current settings can refer

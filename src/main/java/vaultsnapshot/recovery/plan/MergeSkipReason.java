@@ -45,6 +45,11 @@ public enum MergeSkipReason implements Note.Code {
    * and their holders could gain access.
    */
   BOUND_TO_RUN_CREDENTIALS(Kind.CONFLICT),
+  /**
+   * An AppRole isn't reverted, because secret IDs that a run revived could gain access. The details
+   * are their accessors.
+   */
+  BOUND_TO_REVIVED_SECRET_IDS(Kind.CONFLICT),
   /** Reverting a CRL would make certificates valid again that the current CRL revokes. */
   LIFTS_REVOCATION(Kind.CONFLICT),
   /**

@@ -9,6 +9,11 @@ public enum Notice implements Note.Code {
   /** The undo reverts an earlier run, because that run wrote its whole {@code --paths} file. */
   REVERTS_RUN,
   /**
+   * The revert of a run changes policies or groups that the logins and identities which the run
+   * created may have. The note's paths are those items.
+   */
+  CREATED_ACCESS_MAY_WIDEN,
+  /**
    * The server was upgraded between the two snapshots. The note's values are the old and the new
    * version.
    */

@@ -55,7 +55,10 @@ final class ReviewedFacts {
 
   /** The notes that need no review, because they only hold back a write that could open access. */
   private static final Set<Note.Code> SAFEGUARDS =
-      Set.of(MergeSkipReason.KEPT_IN_DENYING_GROUP, MergeSkipReason.BOUND_TO_RUN_CREDENTIALS);
+      Set.of(
+          MergeSkipReason.KEPT_IN_DENYING_GROUP,
+          MergeSkipReason.BOUND_TO_RUN_CREDENTIALS,
+          MergeSkipReason.BOUND_TO_REVIVED_SECRET_IDS);
 
   /**
    * The notes whose values aren't compared with the saved plan, because the values are error

@@ -123,6 +123,9 @@ public final class UndoRun implements PlannedRun<UndoRun> {
     if (inputs.isWiderThanRequested()) {
       notices.add(Notice.WIDER_THAN_REQUESTED.note());
     }
+    if (inputs.incident().mode().revertsRun()) {
+      notices.addAll(CreatedAccess.warningsFor(writes.plan()));
+    }
     if (inputs.incident().versions().size() > 1) {
       notices.add(Notice.SERVER_UPGRADED.listing(inputs.incident().versions()));
     }

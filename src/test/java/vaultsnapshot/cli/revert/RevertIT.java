@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.revert;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.contentOf;
 import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
@@ -187,7 +188,7 @@ final class RevertIT {
     assertThat(values()).containsExactly("new", "colleague");
     assertThat(get("single")).isEqualTo("new");
     assertThat(run.out())
-        .contains("Irreversible without the backup", "Backup: taken")
+        .contains("Irreversible without the backup", "Backup first.")
         .endsWith("Recovered 3 items.\n");
     assertThat(commandOf(run).variables())
         .isEqualTo(Map.of("VAULT_ADDR", variables.get("VAULT_ADDR"), "VAULT_NAMESPACE", "root"));
@@ -204,13 +205,13 @@ final class RevertIT {
   void runThatLosesNothingTakesNoBackup() {
     vault.delete("kv/gone");
     put("history", "new");
-    assertThat(output(overwrite("kv/gone secret/history"), 0)).doesNotContain("Backup:");
+    assertThat(output(overwrite("kv/gone secret/history"), 0)).doesNotContain("Backup");
     put("history", "new");
     assertThat(
             output(
                 vault.undo(new TestCommandLine(variables), snapshot, "--path", "secret/history"),
                 0))
-        .doesNotContain("Backup:");
+        .doesNotContain("Backup");
     assertThat(directories())
         .allSatisfy(run -> assertThat(run.toFile().list()).containsExactly("revert.txt"));
   }
@@ -355,7 +356,9 @@ final class RevertIT {
     assertThat(List.of("kv/a", "kv/b"))
         .filteredOn(path -> vault.mayRead(login, path))
         .containsExactly("kv/a");
-    assertThat(revert).contains("stays in identity/group/name/guests");
+    assertThat(revert)
+        .contains("stays in identity/group/name/guests")
+        .doesNotContain("more access");
 
     assertThat(Json.texts(vault.read("identity/group/name/admins"), "member_entity_ids")).isEmpty();
   }
@@ -863,6 +866,73 @@ final class RevertIT {
         .contains("admin");
   }
 
+  @Test
+  void revivedSecretIdGetsNoWiderPolicies() throws Exception {
+    String role = "auth/robots/role/ci";
+    vault.enable("auth/robots", "approle");
+    vault.write(role, "{'role_id':'ci','token_policies':'narrow'}");
+    JsonElement leaked = vault.write(role + "/secret-id", "{}").get("secret_id");
+    String from = vault.snapshot();
+    vault.write(role + "/secret-id/destroy", "{'secret_id':%s}", leaked);
+    vault.write(role, "{'token_policies':'admin'}");
+    JsonElement current = vault.write(role + "/secret-id", "{}").get("secret_id");
+    // Snapshots record their time in whole seconds.
+    Thread.sleep(1100);
+    Result run = vault.recover(from, role, "--overwrite", "--old-credentials");
+    JsonElement later = vault.write(role + "/secret-id", "{}").get("secret_id");
+
+    Result refused = vault.paste(commandOf(run), "--confirm=127.0.0.1");
+
+    assertThat(policiesOfRobot(leaked)).containsExactly("default", "narrow");
+    assertThat(output(refused, 3)).contains("revived secret IDs could gain access");
+
+    PastedVaultCommands.run(
+        refused
+            .out()
+            .replace(
+                "vault write", "vault write -namespace= -address=" + variables.get("VAULT_ADDR")),
+        variables);
+    revert(run, 0);
+
+    assertThatThrownBy(() -> policiesOfRobot(leaked)).hasMessageContaining("invalid");
+    assertThat(policiesOfRobot(current)).contains("admin");
+    assertThat(policiesOfRobot(later)).contains("admin");
+  }
+
+  private static List<String> policiesOfRobot(JsonElement secretId) {
+    return Json.texts(
+        vault.logIn("auth/robots/login", "{'role_id':'ci','secret_id':%s}".formatted(secretId)),
+        "policies");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"rule", "policies", "parent"})
+  @Tag("openbao-only")
+  void revertThatLiftsADenialNamesTheKeptEntity(String name) {
+    BaoSetup setup = new BaoSetup(vault.admin());
+    setup.policy(name, "path \"kv/b\" { capabilities = [\"deny\"] }");
+    String team =
+        vault.identity(
+            "group",
+            name + "-team",
+            "{'member_entity_ids':'%s'}",
+            vault.identity("entity", name, "{}"));
+    vault.identity("group", name, "{'policies':'%s','member_group_ids':'%s'}", name, team);
+    String entity = "identity/entity/name/" + name;
+    String group = "identity/group/name/" + name;
+    String from = vault.snapshot();
+    vault.delete(entity);
+    switch (name) {
+      case "rule" -> setup.policy(name, "# The guests have left.");
+      case "policies" -> vault.write(group, "{'policies':[]}");
+      default -> vault.write(group, "{'member_group_ids':[]}");
+    }
+
+    Result run = vault.recover(from, entity, group, "sys/policies/acl/" + name, "--overwrite");
+
+    assertThat(revert(run, 0)).contains("more access to what the run created: " + entity + ".");
+  }
+
   /** Returns the option that reverts a run's write, so that a test needs no pause to make it. */
   private String pathsOfRun(String path) throws IOException {
     return "--paths="
@@ -933,7 +1003,7 @@ final class RevertIT {
               output(
                   vault.recover(run[0], OIDC_KEY, "--overwrite", "--old-credentials", "--dry-run"),
                   0))
-          .contains("Backup: taken")
+          .contains("Backup first.")
           .doesNotContain("won't return");
       assertThat(
               output(

@@ -3,10 +3,8 @@ package vaultsnapshot.cli.plan.notes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
+import vaultsnapshot.cli.plan.suggest.Suggestions;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Amounts;
@@ -17,6 +15,12 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 
 /** The wording for caveats about a mount, or about a whole plan or result. */
 public final class NoticeTexts {
+  public static final String OVERWRITES = "Overwrites current values.";
+
+  private static final String WIDER_PERIOD =
+      "This plan covers more time than you asked for, and may revert intended changes.";
+  private static final String WHOLE_MOUNTS =
+      "Whole mounts regain revoked users and credentials, but no leases or newer keys.";
   private static final String REMOVED_ROLES =
       "Roles that you removed after the snapshot return with their auth method.";
 
@@ -28,15 +32,19 @@ public final class NoticeTexts {
   static String of(Notice code, NoteText note) {
     return switch (code) {
       case WIDER_THAN_REQUESTED ->
-          "This plan covers more time than you asked for, because 'undo' can only work between snapshots. It may revert intended changes too. Review every path, and use --exclude for changes that you want to keep.\nThe plan marks KV v2 changes made outside your time range, but can't tell when other items changed. A value that no snapshot captured can't be recovered.";
+          WIDER_PERIOD
+              + "\n'undo' can only work between snapshots. Review every path, and use --exclude for changes that you want to keep.\nThe plan marks KV v2 changes made outside your time range, but can't tell when other items changed. A value that no snapshot captured can't be recovered.";
       case REVERTS_RUN ->
           "This plan reverts an earlier run. It keeps what that run created, and passwords that were set since.";
+      case CREATED_ACCESS_MAY_WIDEN ->
+          "Warning: This plan changes policies or groups, which can give more access to what the run created: %s. Disable any unwanted entity, and delete logins as revert.txt says."
+              .formatted(firstPaths(note));
       case SERVER_UPGRADED ->
           "The server was upgraded from %s to %s in this period, so the plan may list changes that the upgrade itself made. Use --exclude to keep those changes."
               .formatted(
                   Printable.line(note.note().text(0)), Printable.line(note.note().lastText()));
       case OTHER_CLUSTER ->
-          "Warning: The snapshot is from another cluster, %s (ID %s). That is expected if you have rebuilt the cluster. Otherwise, check that VAULT_ADDR and the snapshot are the ones you meant."
+          "Warning: The snapshot is from another cluster, %s (ID %s). That is expected if you have rebuilt or copied the cluster. Otherwise, check that VAULT_ADDR and the snapshot are the ones you meant."
               .formatted(note.value(1), note.value(0));
       case NEWER_SNAPSHOT ->
           "This plan recovers an outdated copy of %s. A later snapshot has a more recent copy. To use that copy, skip the path now with --exclude, then %s"
@@ -51,7 +59,7 @@ public final class NoticeTexts {
       case ITEMS_LEFT_BEHIND ->
           "Warning: Unlike a plan that you skipped, this plan doesn't recreate %s. To recover that too, %s"
               .formatted(firstPaths(note), recoverFromSkippedPlan(note));
-      case OVERWRITE_ASSUMED -> "This plan overwrites current values with those from the snapshot.";
+      case OVERWRITE_ASSUMED -> OVERWRITES;
       case VERSION_CHOSEN_BY_DATE ->
           "This plan uses version %s (written %s) from the secret's history in Vault. That version already existed when the snapshot was taken, but its value hasn't been compared with the snapshot. Without the keys, the CLI also can't check the secret's metadata, or that this is the same mount."
               .formatted(note.value(0), note.value(1));
@@ -86,22 +94,15 @@ public final class NoticeTexts {
       case WHOLE_MOUNTS ->
           !note.note().values().isEmpty()
               ? REMOVED_ROLES
-              : "Each mount that is recovered whole gets exactly the contents that it had in the snapshot. Any users, secret IDs and certificates that you revoked since then become valid again, so revoke them again. Leases, tokens and any newer encryption key versions aren't recovered.";
+              : WHOLE_MOUNTS
+                  + "\nEach gets exactly the contents that it had in the snapshot, so revoke those users, secret IDs and certificates again. Its tokens aren't recovered.";
       case DATABASE_PASSWORDS ->
           "If a database's root password has changed since the snapshot, Vault will have the old one: afterwards, write the current password to MOUNT/config/NAME. Static role passwords will be rotated.";
-      case ADDED_SINCE ->
-          "Kept %s added between the FROM snapshot and now, including later work. To list all remaining differences, run:%s"
-              .formatted(
-                  Amounts.count(note.note().paths().size(), "item"),
-                  note.suggest()
-                      .commands()
-                      .diff(note.suggest().snapshot(), Optional.empty(), List.of()));
+      case ADDED_SINCE, ISSUED_SINCE -> kept(note.suggest(), List.of(note.note())).orElse("");
       case CREDENTIALS_CHANGED_SINCE ->
           "These items keep their current passwords or keys, which differ from those in the snapshot that you reverted to: "
               + firstPaths(note);
-      case ISSUED_SINCE ->
-          "'undo' didn't revoke the %s issued since the snapshot. After an attack, do that yourself."
-              .formatted(issued(note));
+
       case TOKENS_REVOKED ->
           "%s disappeared, counting logouts and backups. 'undo' can't revive tokens."
               .formatted(note.count(0, "unexpired token"));
@@ -131,17 +132,13 @@ public final class NoticeTexts {
   public static Optional<String> brief(Note notice) {
     return Optional.ofNullable(
         switch (notice.code()) {
-          case Notice.WIDER_THAN_REQUESTED ->
-              "This plan covers more time than you asked for, and may revert intended changes.";
+          case Notice.WIDER_THAN_REQUESTED -> WIDER_PERIOD;
           case Notice.TOKENS_REVOKED ->
               "%s disappeared. 'undo' can't revive tokens."
                   .formatted(Amounts.count(notice.number(0), "unexpired token"));
           case Notice.NEW_IDS ->
               "Recreated entities, groups and CAs get new IDs, which breaks references to them.";
-          case Notice.WHOLE_MOUNTS ->
-              !notice.values().isEmpty()
-                  ? REMOVED_ROLES
-                  : "Whole mounts regain revoked users and credentials, but no leases or newer keys.";
+          case Notice.WHOLE_MOUNTS -> !notice.values().isEmpty() ? REMOVED_ROLES : WHOLE_MOUNTS;
           case Notice.DATABASE_PASSWORDS ->
               "Databases get the snapshot's root passwords, and static roles are rotated.";
           default -> null;
@@ -161,7 +158,7 @@ public final class NoticeTexts {
   }
 
   /** Combines a result's notices about the items, secret IDs and tokens that an undo has kept. */
-  public static Optional<String> kept(PlanReport report, List<Note> notices) {
+  public static Optional<String> kept(Suggestions suggest, List<Note> notices) {
     List<String> counts = new ArrayList<>();
     List<String> toRevoke = new ArrayList<>();
     Optional<Note> added = notices.stream().filter(note -> note.is(Notice.ADDED_SINCE)).findFirst();
@@ -181,10 +178,7 @@ public final class NoticeTexts {
     if (added.isPresent()) {
       steps.add(
           "review the items:"
-              + report
-                  .suggestions()
-                  .commands()
-                  .diff(report.suggestions().snapshot(), Optional.empty(), List.of()));
+              + suggest.commands().diff(suggest.snapshot(), Optional.empty(), List.of()));
     }
     return counts.isEmpty()
         ? Optional.empty()
@@ -202,14 +196,6 @@ public final class NoticeTexts {
 
   private static String recoverFromSkippedPlan(NoteText note) {
     return note.suggest().recoverFrom(note.note().text(0), note.note().paths());
-  }
-
-  private static String issued(NoteText note) {
-
-    return Stream.of(0, 1)
-        .filter(index -> note.note().number(index) > 0)
-        .map(index -> note.count(index, ISSUED.get(index)))
-        .collect(Collectors.joining(" and "));
   }
 
   private static String recoveredWithout(String lost, NoteText note) {

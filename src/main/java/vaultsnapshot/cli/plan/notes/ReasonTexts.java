@@ -4,6 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
@@ -41,6 +42,8 @@ public final class ReasonTexts {
               .formatted(note.values());
       case BOUND_TO_RUN_CREDENTIALS ->
           "keeps its current policies and settings, because it keeps a password or role ID that the run may have brought back";
+      case BOUND_TO_REVIVED_SECRET_IDS ->
+          "keeps its current policies and settings, because its revived secret IDs could gain access";
       case BOUND_TO_SETTINGS ->
           "its policies aren't reverted, because a change to %s stays in place; together with that change, the old policies could grant unintended access"
               .formatted(note.values());
@@ -176,6 +179,9 @@ public final class ReasonTexts {
           ANYWAY + (note.isUndo() ? suggest.undoUpToNow(items) : note.recover(Flag.OVERWRITE));
       case BOUND_TO_PASSWORD, BOUND_TO_RUN_CREDENTIALS ->
           "To revert both the settings and the password or key, " + withOldCredentials(note);
+      case BOUND_TO_REVIVED_SECRET_IDS ->
+          "To revert it, destroy those secret IDs, and then repeat this 'undo':"
+              + destroySecretIds(note);
       case LIFTS_REVOCATION ->
           "To revert it anyway, and let those certificates log in again, "
               + note.recover(Flag.OVERWRITE);
@@ -233,6 +239,15 @@ public final class ReasonTexts {
     return IdentityPath.byName(path.text())
         .filter(identity -> identity.kind().equals("entity"))
         .isPresent();
+  }
+
+  private static String destroySecretIds(NoteText note) {
+    String endpoint =
+        note.suggest().path(new FullPath(note.item().text() + "/secret-id-accessor/destroy"));
+    return note.note().values().stream()
+        .map(accessor -> endpoint + " secret_id_accessor=" + SafeText.word(accessor))
+        .map(arguments -> note.suggest().commands().vault("write", arguments))
+        .collect(Collectors.joining());
   }
 
   private static String withOldCredentials(NoteText note) {

@@ -238,7 +238,7 @@ public record PlanRenderer(
     int limit = isBrief ? MAX_SAME_NOTICES : Integer.MAX_VALUE;
     return report.plan().notices().stream()
         .filter(notice -> !notice.is(Notice.OTHER_CLUSTER))
-        .filter(notice -> !(placement.sharesLines() && notice.is(Notice.OVERWRITE_ASSUMED)))
+        .filter(notice -> !notice.is(Notice.OVERWRITE_ASSUMED))
         .filter(notice -> caveats == Caveats.ALL || !isRoutine(notice))
         .collect(
             Collectors.groupingBy(
@@ -272,11 +272,11 @@ public record PlanRenderer(
         "Plan: "
             + String.join(", ", counts)
             + "."
-            + (placement.sharesLines() && overwritesUnasked() ? " Overwrites current values." : "")
+            + (overwritesUnasked() ? " " + NoticeTexts.OVERWRITES : "")
             + (plan.canApply() && plan.changes().stream().noneMatch(PlannedChange::pause)
                 ? " No downtime."
                 : "")
-            + (summaryHasBackup() ? " Backup first." : "");
+            + (report.takesBackup() ? " Backup first." : "");
     return join(
         warnings(report.hints().stream().filter(hint -> hint.item().isEmpty()).map(Hint::text)),
         Line.wrap("", text + overlappingRisks(), Colour.BOLD, layout),
@@ -292,39 +292,22 @@ public record PlanRenderer(
             || !plan.changes().stream().allMatch(change -> change.has(SideEffect.KEEPS_VERSION)));
   }
 
-  /** A missing backup is a warning, so it keeps its own line. */
-  private boolean summaryHasBackup() {
-    return placement.sharesLines() && report.takesBackup();
-  }
-
-  /** Returns the lines that say whether a backup comes first, and what it can't revert. */
+  /** Returns the lines that say why no backup comes first, or else what it can't revert. */
   public List<Line> backup() {
     return backup(Caveats.BRIEF);
   }
 
   private List<Line> backup(Caveats caveats) {
-    List<String> limits =
-        report.takesBackup() ? RevertLimit.describe(report, caveats != Caveats.BRIEF) : List.of();
-    return join(backupLine(), warnings(limits.stream()));
+    return warnings(
+        report.takesBackup()
+            ? RevertLimit.describe(report, caveats != Caveats.BRIEF).stream()
+            : report.backup().map(backup -> "Backup: " + describeMissing(backup)).stream());
   }
 
-  private List<Line> backupLine() {
-    return report
-        .backup()
-        .filter(_ -> !summaryHasBackup())
-        .map(backup ->
-            Line.wrap(
-                "",
-                "Backup: " + describe(backup),
-                report.takesBackup() ? Colour.NONE : Colour.YELLOW,
-                layout))
-        .orElse(List.of());
-  }
-
-  private String describe(PlanReport.Backup backup) {
+  private String describeMissing(PlanReport.Backup backup) {
     String remedy = " To take one first, run: " + report.suggestions().commands().inline("backup");
     return switch (backup) {
-      case TAKEN -> "taken before the first write, so that you can revert this run.";
+      case TAKEN -> throw new IllegalArgumentException("The backup isn't missing");
       case SKIPPED -> "none, because of --no-backup.";
       case ONLY_OF_PAUSE -> "only the one that a pause always takes, because of --no-backup.";
       case DENIED -> "none, because your token can't read sys/storage/raft/snapshot." + remedy;

@@ -86,12 +86,10 @@ public record ResultRenderer(
                 .toList(),
             report.cluster().namespace())
         .ifPresent(advice -> lines.addAll(text(advice, Colour.NONE)));
-    List<Note> notices = new ArrayList<>(result.notices());
-    if (placement.sharesLines()) {
-      NoticeTexts.kept(report, notices).ifPresent(line -> lines.addAll(text(line, Colour.NONE)));
-      notices.removeIf(NoticeTexts::isAboutKept);
-    }
-    notices.stream()
+    NoticeTexts.kept(report.suggestions(), result.notices())
+        .ifPresent(line -> lines.addAll(text(line, Colour.NONE)));
+    result.notices().stream()
+        .filter(note -> !NoticeTexts.isAboutKept(note))
         .filter(note -> !note.is(Notice.ACCESS_CHANGES_BLOCKED))
         .forEach(note -> lines.addAll(text(NoteText.ofNotice(report, note), Colour.NONE)));
     if (countNeedingOverwrite() > 0) {

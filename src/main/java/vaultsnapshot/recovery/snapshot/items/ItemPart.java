@@ -217,6 +217,11 @@ public final class ItemPart {
                 .orElse(true));
   }
 
+  /** Returns whether this AppRole secret ID was issued before {@code time}. */
+  public boolean wasIssuedBefore(Instant time) {
+    return Json.text(fields, "creation_time").map(Instant::parse).filter(time::isAfter).isPresent();
+  }
+
   private static String hmac(String key, String text) {
     try {
       Mac mac = Mac.getInstance("HmacSHA256");

@@ -293,6 +293,21 @@ public final class StoredItem {
     return lost.isEmpty() && companionsDiffer ? List.of("key material") : lost;
   }
 
+  /**
+   * Returns the accessors of this AppRole's secret IDs that an earlier state lacks, although they
+   * had been issued by then. Only a recovery or a restore brings a secret ID back.
+   */
+  public List<String> secretIdsRevivedSince(StoredItem earlier) {
+    // A snapshot's time is rounded to the nearest second.
+    Instant latest = earlier.first.takenAt().minusMillis(500);
+    return secretIds.keySet().stream()
+        .filter(secretId -> !earlier.records.containsKey(secretId.source().key()))
+        .filter(secretId -> secretId.wasIssuedBefore(latest))
+        .flatMap(secretId -> Json.text(secretId.fields(), "secret_id_accessor").stream())
+        .sorted()
+        .toList();
+  }
+
   /** Returns whether a later item is the same item, and not one recreated under its name. */
   public boolean isSameItemAs(StoredItem later) {
     return !ItemComparison.forward(main.orElseThrow(), later.main.orElseThrow()).isCreatedAgain();

@@ -35,6 +35,7 @@ record SampleValues(List<String> names) {
               "destroyed-versions",
               "removed-versions" ->
               "VERSIONS";
+          case "bound-to-revived-secret-ids" -> "ACCESSOR";
           case "reverts-writes" -> "COUNT TIMES";
           case "edited-outside" -> "TIMES";
           case "deleted-after" -> "DURATION";

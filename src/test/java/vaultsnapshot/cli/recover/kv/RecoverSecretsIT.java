@@ -146,11 +146,7 @@ final class RecoverSecretsIT {
     Result recovered = cli.answer(answers, "recover", "lost/app");
     assertThat(recovered.out())
         .as(recovered.err())
-        .contains(
-            "Search 5 older snapshots (",
-            "), the newest first? [y/N]",
-            "Snapshot: ",
-            "Recovered lost/app.");
+        .contains("Search 5 older snapshots (", ")? [y/N]", "Snapshot: ", "Recovered lost/app.");
     assertThat(recovered.err())
         .contains("lost/app isn't in this snapshot", "Searching snapshot 3 of 5.")
         .endsWith(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -142,6 +143,25 @@ final class ScreensIT {
     assertScreen("history", "diff --since 6h");
   }
 
+  @Test
+  void busyIntervalGetsTenLinesWithDeletionsFirst() throws Exception {
+    try (BackedUpCluster busy = new BackedUpCluster(1)) {
+      busy.vault.enable("kv", "kv1");
+      IntStream.range(10, 24).forEach(i -> busy.vault.write("kv/" + i, "{'value':'right'}"));
+      busy.backUpUntil(1);
+      IntStream.range(10, 27).forEach(i -> busy.vault.write("kv/" + i, "{'value':'wrong'}"));
+      busy.vault.delete("kv/22", "kv/23");
+      busy.backUpUntil(0);
+
+      assertThat(busy.type(SETUP + "vault-snapshot diff --since 6h").lines())
+          .filteredOn(line -> line.contains(" kv/"))
+          .map(line -> line.substring(line.indexOf(" kv/") - 1).strip())
+          .hasSize(10)
+          .startsWith("- kv/22", "- kv/23", "~ kv/10")
+          .endsWith("~ kv/17, and 4 more changed, 3 added");
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"n", "y"})
   void emptyPlanFollowsASearchThatIsDeclinedOrInVain(String answer) throws Exception {
@@ -152,7 +172,7 @@ final class ScreensIT {
   @Test
   void runWithYesPrintsEverything() throws Exception {
     assertThat(type("recover sys/policies/acl/spare --overwrite --yes"))
-        .containsSubsequence("Reading s3:", "Backup: taken", "To revert this run:", "Delete that");
+        .containsSubsequence("Reading s3:", "Backup first.", "To revert this run:", "Delete that");
   }
 
   @Test
