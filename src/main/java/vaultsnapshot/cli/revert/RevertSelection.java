@@ -25,13 +25,6 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
    */
   public static final String MARK = "  # written or attempted";
 
-  private static final Set<SideEffect> REPLACING_CREDENTIALS =
-      Set.of(
-          SideEffect.REPLACES_CREDENTIALS,
-          SideEffect.INVALIDATES_SECRET_IDS,
-          SideEffect.DESTROYS_KEY,
-          SideEffect.REVERTS_MFA_SECRETS);
-
   RevertSelection only(Set<FullPath> written) {
     return new RevertSelection(
         namespace, changes.stream().filter(change -> written.contains(change.path())).toList());
@@ -86,7 +79,7 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
             typeable(change -> change.replacesData() && change.has(SideEffect.UNRECOGNIZED_RECORD)),
             typeable(change ->
                 after.isPresent()
-                    && change.sideEffects().anyMatch(REPLACING_CREDENTIALS::contains)),
+                    && change.sideEffects().anyMatch(SideEffect::replacesCredentials)),
             /* exact= */ false,
             Exclusions.NONE,
             /* hasPathFile= */ true)

@@ -127,6 +127,11 @@ public enum Notice implements Note.Code {
    */
   POLICIES_MISSING,
   /**
+   * The plan recreates logins without the entities that restricted them. The note's paths are those
+   * entities.
+   */
+  RESTRICTIONS_MISSING,
+  /**
    * Failed writes have blocked other access changes. The note's paths are those of the failed
    * writes.
    */

@@ -184,4 +184,11 @@ public enum SideEffect implements Note.Code {
   boolean isFollowUp() {
     return this == ROTATES_PASSWORD || this == REBUILDS_CRL || this == CHECKS_IN_ACCOUNTS;
   }
+
+  public boolean replacesCredentials() {
+    return this == REPLACES_CREDENTIALS
+        || this == INVALIDATES_SECRET_IDS
+        || this == DESTROYS_KEY
+        || this == REVERTS_MFA_SECRETS;
+  }
 }

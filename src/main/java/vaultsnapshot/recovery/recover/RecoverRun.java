@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.recover;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -10,6 +11,7 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.recovery.apply.PlannedRun;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.compare.MissingRestrictions;
 import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.plan.ComparedPaths;
@@ -24,6 +26,7 @@ import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 
@@ -34,7 +37,7 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
   private final PathsLeftOut withheld;
   private final List<Note> notices;
   private final RecoveryPlan plan;
-  private final List<Note> missingPolicies;
+  private final List<Note> warnings;
   private final OpenSnapshot source;
   private Optional<PausePlan> pause = Optional.empty();
 
@@ -67,14 +70,14 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
       List<Note> notices,
       OpenSnapshot source,
       RecoveryPlan plan,
-      List<Note> missingPolicies) {
+      List<Note> warnings) {
     this.inputs = inputs;
     this.request = request;
     this.withheld = withheld;
     this.notices = notices;
     this.source = source;
     this.plan = plan;
-    this.missingPolicies = missingPolicies;
+    this.warnings = warnings;
   }
 
   /**
@@ -129,14 +132,14 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
           new RecoverPlanner(
               request, withheld, source, inputs.cluster(), inputs.listener().comparing());
       RecoveryPlan plan = planner.plan(inputs.origin());
-      return new RecoverRun(
-          inputs,
-          request,
-          withheld,
-          notices,
-          source,
-          plan,
-          MissingPolicies.find(plan.writes().plan(), source, request.api()));
+      Plan changes = plan.writes().plan();
+      List<Note> warnings = new ArrayList<>(MissingPolicies.find(changes, source, request.api()));
+      if (plan.needsPause() && inputs.cluster().hasSnapshot()) {
+        warnings.addAll(
+            MissingRestrictions.find(
+                changes, new SnapshotMounts(source), inputs.cluster().run().mounts()));
+      }
+      return new RecoverRun(inputs, request, withheld, notices, source, plan, warnings);
     } finally {
       inputs.listener().compared();
     }
@@ -199,7 +202,7 @@ public final class RecoverRun implements PlannedRun<RecoverRun> {
         .plan()
         .withNotices(couldKeepIds() ? List.of(Notice.EXACT_KEEPS_IDS.note()) : List.of())
         .withNotices(notices)
-        .withNotices(missingPolicies);
+        .withNotices(warnings);
   }
 
   @Override

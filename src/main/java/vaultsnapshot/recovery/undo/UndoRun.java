@@ -15,6 +15,7 @@ import vaultsnapshot.recovery.apply.PlannedRun;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.compare.MissingRestrictions;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
@@ -104,6 +105,9 @@ public final class UndoRun implements PlannedRun<UndoRun> {
                 writes.plan().changes().isEmpty()
                     ? List.of()
                     : findNotices(inputs, selection, writes))
+            .withNotices(
+                MissingRestrictions.find(
+                    writes.plan(), inputs.incident().older(), cluster.mounts()))
             .withNotices(revokedTokens(inputs.incident()))
             .withNotices(
                 inputs.incident().mode().revertsRun()

@@ -112,6 +112,9 @@ public final class NoticeTexts {
       case POLICIES_MISSING ->
           "Warning: This plan can lock users out, because it replaces their current policies with ones that don't exist: %s. To recover them too, %s"
               .formatted(note.paths(), note.includingOthers());
+      case RESTRICTIONS_MISSING ->
+          "Warning: This plan recreates logins without the entities that disabled them or gave them a deny rule: %s. Recover those entities too, or the logins can gain access."
+              .formatted(firstPaths(note));
       case AFFECTS_OWN_TOKEN ->
           "Warning: These changes could take access away from your own token: %s. The CLI can't tell which policy you depend on, so you could be locked out before the command finishes. To be safe, use a token with a POLICY that allows these writes, and that this plan doesn't change. An administrator with 'sudo' on auth/token/create can create it with 'vault token create -orphan -policy=POLICY -ttl=1h'."
               .formatted(note.paths());
@@ -185,7 +188,7 @@ public final class NoticeTexts {
         : Optional.of(
             "Kept %s. After an attack, %s%s"
                 .formatted(
-                    String.join(" and ", counts),
+                    String.join(", ", counts).replaceFirst("(.*), ", "$1 and "),
                     String.join(", and ", steps),
                     added.isPresent() ? "" : "."));
   }

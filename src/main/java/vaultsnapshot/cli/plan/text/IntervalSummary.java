@@ -83,14 +83,16 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
     return String.join(", ", parts(named));
   }
 
-  /** Returns a line for each deleted or changed path. The last one ends with the other counts. */
+  /** Returns a line for each deleted or changed path. The other counts follow the last one. */
   public List<String> lines(Layout layout, int indent) {
     if (first.isEmpty() || first.getFirst().kind() == Kind.ADDED) {
       return List.of(text(layout, indent));
     }
     List<String> parts = parts(first.size());
     List<String> lines = new ArrayList<>(parts.subList(0, first.size() - 1));
-    lines.add(String.join(", ", parts.subList(first.size() - 1, parts.size())));
+    List<String> end = parts.subList(first.size() - 1, parts.size());
+    String joined = String.join(", ", end);
+    lines.addAll(indent + joined.length() <= layout.window().columns() ? List.of(joined) : end);
     return lines;
   }
 

@@ -54,6 +54,11 @@ public record PlanRenderer(
   private static final int MAX_COMMAND_ROWS = 3;
   private static final String HEADER_INDENT = " ".repeat("Snapshot: ".length());
 
+  /** A plan within both limits is quick to read, so it scrolls rather than hide anything. */
+  private static final int SMALL_PLAN_ITEMS = 12;
+
+  private static final int SMALL_PLAN_LINES = 80;
+
   /**
    * How much of the notices and advice a plan prints after its changes: shortened, all but the
    * routine notices, or everything.
@@ -114,7 +119,7 @@ public record PlanRenderer(
   }
 
   /**
-   * Returns the plan, shortened if necessary to fit on one screen.
+   * Returns the plan. A large one is shortened to fit on one screen.
    *
    * @param howToUnfold the words that complete the hint "To see everything, ...", such as "add
    *     --all"
@@ -122,12 +127,17 @@ public record PlanRenderer(
   public List<Line> folded(String howToUnfold) {
     int height =
         layout.window().rows() - PROMPT_LINES * layout.window().rowsOf(" ".repeat(PROMPT_WIDTH));
-    if (report.plan().changes().size() + report.plan().skipped().size() < height
-        && Line.height(complete(), layout) <= height) {
+    int items = report.plan().changes().size() + report.plan().skipped().size();
+    int limit = items <= SMALL_PLAN_ITEMS ? Math.max(height, SMALL_PLAN_LINES) : height;
+    if (items < limit && Line.height(complete(), layout) <= limit) {
       return complete();
     }
     List<Line> footer =
-        join(notices(Caveats.BRIEF), oldCredentials(Caveats.BRIEF), totals(Caveats.BRIEF));
+        join(
+            warnings(FoldedRisk.describe(report)),
+            notices(Caveats.BRIEF),
+            oldCredentials(Caveats.BRIEF),
+            totals(Caveats.BRIEF));
     int room = height - Line.height(join(header(), footer), layout);
     return join(
         header(),

@@ -252,6 +252,30 @@ final class PlanRendererTest {
   }
 
   @Test
+  void smallPlanScrollsInASmallWindow() {
+    Layout window = new Layout(80, new Layout.Window(24, 80));
+    PlanRenderer renderer = new PlanRenderer(incident(1), window, SamplePlans.NOW);
+
+    assertThat(renderer.folded("type d")).hasSizeGreaterThan(24).isEqualTo(renderer.complete());
+  }
+
+  @Test
+  void shortenedPlanNamesTheOneItemThatLosesWork() {
+    PlannedChange[] changes =
+        IntStream.range(100, 200)
+            .mapToObj(i -> change(Action.UPDATE, "secret/" + i))
+            .toArray(PlannedChange[]::new);
+    changes[25] = changes[25].noting(List.of(SideEffect.REVERTS_WRITES.note(2)));
+    changes[50] = changes[50].noting(List.of(SideEffect.REPLACES_CREDENTIALS.note("password")));
+
+    assertThat(Line.join(screen(report(Operation.RECOVER, plan(changes)))))
+        .contains(
+            "shortened",
+            "Reverts more than one write: secret/125\n",
+            "Replaces current passwords or keys: secret/150\n");
+  }
+
+  @Test
   void longPolicyDiffFillsTheScreen() {
     List<Line> lines =
         screen(

@@ -149,16 +149,16 @@ final class ScreensIT {
       busy.vault.enable("kv", "kv1");
       IntStream.range(10, 24).forEach(i -> busy.vault.write("kv/" + i, "{'value':'right'}"));
       busy.backUpUntil(1);
-      IntStream.range(10, 27).forEach(i -> busy.vault.write("kv/" + i, "{'value':'wrong'}"));
+      IntStream.range(10, 37).forEach(i -> busy.vault.write("kv/" + i, "{'value':'wrong'}"));
       busy.vault.delete("kv/22", "kv/23");
       busy.backUpUntil(0);
 
-      assertThat(busy.type(SETUP + "vault-snapshot diff --since 6h").lines())
-          .filteredOn(line -> line.contains(" kv/"))
-          .map(line -> line.substring(line.indexOf(" kv/") - 1).strip())
-          .hasSize(10)
+      assertThat(busy.type("stty cols 80; vault-snapshot diff --since 6h").lines())
+          .filteredOn(line -> line.contains(" kv/") || line.contains("added"))
+          .map(line -> line.strip().replaceFirst(".*Z +", ""))
+          .hasSize(11)
           .startsWith("- kv/22", "- kv/23", "~ kv/10")
-          .endsWith("~ kv/17, and 4 more changed, 3 added");
+          .endsWith("~ kv/17", "and 4 more changed, 13 added");
     }
   }
 

@@ -1,0 +1,50 @@
+package vaultsnapshot.cli.plan.text;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.SideEffect;
+
+/** The risks that only a row's details show. A shortened plan cuts those, so it lists these. */
+enum FoldedRisk {
+  SEVERAL_WRITES("Reverts more than one write"),
+  CREDENTIALS("Replaces current passwords or keys"),
+  SECRET_IDS("Makes secret IDs valid again"),
+  DESTROYED_VALUES("Brings back destroyed values"),
+  EXPIRY("Recovers values that will expire");
+
+  private final String label;
+
+  FoldedRisk(String label) {
+    this.label = label;
+  }
+
+  private boolean appliesTo(PlannedChange change) {
+    return switch (this) {
+      case SEVERAL_WRITES -> change.has(SideEffect.REVERTS_WRITES);
+      case CREDENTIALS -> change.sideEffects().anyMatch(SideEffect::replacesCredentials);
+      case SECRET_IDS -> change.revivesSecretIds();
+      case DESTROYED_VALUES -> change.has(SideEffect.FROM_DESTROYED_VERSION);
+      case EXPIRY -> change.has(SideEffect.DELETED_AFTER);
+    };
+  }
+
+  /** Returns a line for each risk of a plan, with the first paths that have it. */
+  static Stream<String> describe(PlanReport report) {
+    return Stream.of(values()).flatMap(risk -> risk.lineFor(report).stream());
+  }
+
+  private Optional<String> lineFor(PlanReport report) {
+    List<String> paths =
+        report.plan().changes().stream()
+            .filter(this::appliesTo)
+            .map(change -> report.suggestions().path(change.path()))
+            .toList();
+    return paths.isEmpty()
+        ? Optional.empty()
+        : Optional.of(label + ": " + Problems.firstOf(paths, ", "));
+  }
+}

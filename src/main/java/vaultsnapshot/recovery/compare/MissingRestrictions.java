@@ -1,0 +1,141 @@
+package vaultsnapshot.recovery.compare;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.merge.Denials;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+
+/**
+ * Finds the users and AppRoles that a plan recreates without an entity that restricted them. At
+ * their next login, Vault would give them a new entity that is enabled and denies nothing.
+ */
+public final class MissingRestrictions {
+  private final SnapshotMounts older;
+  private final SnapshotMounts current;
+
+  private MissingRestrictions(SnapshotMounts older, SnapshotMounts current) {
+    this.older = older;
+    this.current = current;
+  }
+
+  /** Returns a warning that lists those entities, or an empty list if there are none. */
+  public static List<Note> find(Plan plan, SnapshotMounts older, SnapshotMounts current)
+      throws IOException {
+    MissingRestrictions finder = new MissingRestrictions(older, current);
+    Set<FullPath> entities = new TreeSet<>();
+    for (Map.Entry<String, Set<String>> logins : finder.loginsCreatedBy(plan).entrySet()) {
+      entities.addAll(finder.lostEntities(logins.getKey(), logins.getValue()));
+    }
+    plan.changes().forEach(change -> entities.remove(change.path()));
+    return entities.isEmpty()
+        ? List.of()
+        : List.of(Notice.RESTRICTIONS_MISSING.about(List.copyOf(entities)));
+  }
+
+  /** Returns the logins by the prefix of their namespace, in the form of {@link #loginsOf}. */
+  private Map<String, Set<String>> loginsCreatedBy(Plan plan) throws IOException {
+    Map<String, NamespacedMount> mounts = new HashMap<>();
+    for (PlannedChange change : plan.changes()) {
+      if (change.action() == PlannedChange.Action.CREATE && change.access().isPresent()) {
+        older
+            .owning(change.path().text())
+            .filter(mount -> mount.entry().rootType().matches("userpass|approle"))
+            .ifPresent(mount -> mounts.put(change.path().text(), mount));
+      }
+    }
+    Map<String, Set<String>> logins = new HashMap<>();
+    for (StoredItem item :
+        read(mounts.values().stream().map(older::folderOf).distinct().toList(), mounts.keySet())) {
+      NamespacedMount mount = Objects.requireNonNull(mounts.get(item.path()));
+      String name = Json.text(item.fields(), "role_id").orElse(item.path().replaceFirst(".*/", ""));
+      logins
+          .computeIfAbsent(mount.namespacePrefix(), _ -> new HashSet<>())
+          .add((mount.accessor() + "/" + name).toLowerCase(Locale.ROOT));
+    }
+    return logins;
+  }
+
+  private List<FullPath> lostEntities(String namespace, Set<String> logins) throws IOException {
+    Set<String> withoutEntity = new HashSet<>(logins);
+    identities(current, namespace).all().stream()
+        .flatMap(MissingRestrictions::loginsOf)
+        .forEach(withoutEntity::remove);
+    IdentityStore then = identities(older, namespace);
+    List<Identity> lost =
+        then.all().stream()
+            .filter(entity -> loginsOf(entity).anyMatch(withoutEntity::contains))
+            .toList();
+    Set<String> denying =
+        denying(namespace, lost.stream().flatMap(entity -> then.policiesOf(entity).stream()));
+    return lost.stream()
+        .filter(entity ->
+            entity.isDisabled()
+                || then.policiesOf(entity).stream()
+                    .anyMatch(policy -> denying.contains(pathOf(namespace, policy))))
+        .map(entity -> new FullPath(namespace + "identity/" + entity.path()))
+        .toList();
+  }
+
+  /** Returns the paths of those policies that had a {@code deny} rule. */
+  private Set<String> denying(String namespace, Stream<String> policies) throws IOException {
+    String folder = older.folderOf(older.system(older.namespaceOf(namespace + "sys/"))) + "policy/";
+    Set<String> paths =
+        policies.map(policy -> pathOf(namespace, policy)).collect(Collectors.toSet());
+    return read(List.of(folder), paths).stream()
+        .filter(policy -> Denials.areIn(Json.text(policy.fields(), "Raw").orElse("")))
+        .map(StoredItem::path)
+        .collect(Collectors.toSet());
+  }
+
+  private List<StoredItem> read(List<String> folders, Set<String> paths) throws IOException {
+    if (paths.isEmpty()) {
+      return List.of();
+    }
+    OpenSnapshot snapshot = older.snapshot();
+    return StoredItem.find(
+            snapshot, new RecordNames(snapshot), folders, (path, _) -> paths.contains(path))
+        .values()
+        .stream()
+        .filter(item -> item.main().isPresent())
+        .toList();
+  }
+
+  private static IdentityStore identities(SnapshotMounts mounts, String namespace)
+      throws IOException {
+    Optional<NamespacedMount> mount = mounts.owning(namespace + "identity/");
+    return mount.isEmpty()
+        ? IdentityStore.of(List.of())
+        : IdentityStore.read(mounts.snapshot(), mounts.folderOf(mount.get()));
+  }
+
+  /** Vault ignores the case of an alias's name. */
+  private static Stream<String> loginsOf(Identity entity) {
+    return entity.aliases().stream().map(alias -> alias.login().toLowerCase(Locale.ROOT));
+  }
+
+  private static String pathOf(String namespace, String policy) {
+    return namespace + "sys/policies/acl/" + policy.toLowerCase(Locale.ROOT);
+  }
+}
